@@ -105,7 +105,9 @@ public record PlacementParts(
       MeterRegistry metrics,
       Optional<ClusterKey> key) {
     return new PlacementParts(
-        address -> NettyServerBuilder.forAddress(address, listening),
+        // With a fixed window, gRPC sends no pings to measure the bandwidth.
+        address -> NettyServerBuilder.forAddress(address, listening)
+            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW),
         hostPort -> NettyChannelBuilder.forTarget(hostPort, connecting)
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveWithoutCalls(true)
