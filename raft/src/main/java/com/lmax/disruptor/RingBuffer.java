@@ -1,17 +1,22 @@
 package com.lmax.disruptor;
 
+import io.quorate.raft.mailbox.EventQueue;
 import io.quorate.raft.mailbox.Mailbox;
 import io.quorate.raft.mailbox.StandIn;
 
 /**
- * Publishes events to a {@link Mailbox}. Created by {@link com.lmax.disruptor.dsl.Disruptor}. Thread-safe. {@link
+ * Publishes events to an {@link EventQueue}. Created by {@link com.lmax.disruptor.dsl.Disruptor}. Thread-safe. {@link
  * #tryPublishEvent} respects the ring's size; {@link #publishEvent} may exceed it up to the mailbox's hard limit.
  */
 public final class RingBuffer<E> implements StandIn {
   private final EventFactory<E> factory;
-  private final Mailbox<E> mailbox;
+  private final EventQueue<E> mailbox;
 
   public RingBuffer(EventFactory<E> factory, Mailbox<E> mailbox) {
+    this(factory, (EventQueue<E>) mailbox);
+  }
+
+  public RingBuffer(EventFactory<E> factory, EventQueue<E> mailbox) {
     this.factory = factory;
     this.mailbox = mailbox;
   }

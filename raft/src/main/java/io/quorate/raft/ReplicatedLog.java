@@ -29,6 +29,11 @@ public interface ReplicatedLog<R> {
   /** Returns the index of the last applied entry, including no-op and membership entries. */
   long appliedIndex();
 
+  /** Returns the number of proposals without a result in all groups of this store. It is a measure of the load. */
+  default int pendingProposalsOfStore() {
+    return 0;
+  }
+
   /**
    * Proposes an entry in the given term only. Entries from one thread are appended in the order of the calls.
    *

@@ -40,7 +40,7 @@ class LayersTest {
       .whereLayer("storage")
       .mayOnlyBeAccessedByLayers("host")
       .whereLayer("mailbox")
-      .mayOnlyBeAccessedByLayers("transport", "host");
+      .mayOnlyBeAccessedByLayers("storage", "transport", "host");
 
   @ArchTest
   static final ArchRule portKnowsNoEngine = noClasses()

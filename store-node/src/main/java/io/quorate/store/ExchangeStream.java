@@ -25,7 +25,6 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -44,13 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class ExchangeStream implements StreamObserver<RequestBatch> {
   private static final String TOO_LARGE = "etcdserver: request is too large";
   private static final int BUSY_RETRY_MILLIS = 20;
-  /**
-   * Number of requests to pass on before their regions start to process them. With a higher number the regions would be
-   * idle meanwhile.
-   */
-  private static final int TOGETHER = 64;
-  /** Maximum number of gets that the connection's thread passes on itself. */
-  private static final int FEW = 16;
+
   /** Maximum expected size of a range response: one page. */
   private static final long PAGE_BYTES = 1 << 20;
   /** Expected size of a key with its value, if a limit bounds their number. */
@@ -141,38 +134,13 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       misdirected = wrong.orElse(null);
     }
     Envelope from = envelope;
-    if (isLonePoint(batch)) {
-      LocalRunQueue.handle(() -> take(from, batch.getRequests(0)));
-    } else if (isFewGets(batch)) {
-      LocalRunQueue.togetherOnLoop(
-          () -> batch.getRequestsList().forEach(request -> take(from, request)));
-    } else {
-      takeAll(from, batch.getRequestsList());
-    }
+    LocalRunQueue.handle(() -> {
+      for (Request request : batch.getRequestsList()) {
+        take(from, request);
+      }
+    });
     readingPaused.set(true);
     readOn();
-  }
-
-  private void takeAll(Envelope from, List<Request> requests) {
-    for (int at = 0; at < requests.size(); at += TOGETHER) {
-      List<Request> next = requests.subList(at, Math.min(at + TOGETHER, requests.size()));
-      LocalRunQueue.together(() -> next.forEach(request -> take(from, request)));
-    }
-  }
-
-  /**
-   * Returns whether the region needs only its memory to pass the request on. The connection's thread may then do that
-   * itself.
-   */
-  private static boolean isLonePoint(RequestBatch batch) {
-    return batch.getRequestsCount() == 1
-        && (batch.getRequests(0).hasPut() || batch.getRequests(0).hasGet());
-  }
-
-  /** Returns whether the regions can pass all requests on sooner than another thread would wake up. */
-  private static boolean isFewGets(RequestBatch batch) {
-    return batch.getRequestsCount() <= FEW
-        && batch.getRequestsList().stream().allMatch(Request::hasGet);
   }
 
   /** Requests the client's next message, unless too many responses are waiting. */

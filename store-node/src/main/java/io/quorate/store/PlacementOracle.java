@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.client.placement.OracleClient;
+import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleException;
@@ -10,7 +11,6 @@ import io.quorate.region.oracle.RevisionBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Gives the store's regions access to PD's revision oracle. All their requests share one stream, and outdated responses
@@ -18,13 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Owner: {@link StoreNode}. Thread-safe. Futures complete on the placement client's loop.
  */
 final class PlacementOracle implements Oracle {
-  /** Maximum size of a batch that can be passed to the log without delaying the loop. */
-  private static final int FEW = 4;
 
   private final OracleClient client;
   private final OracleMemory memory;
-  /** Number of revision requests without a response. */
-  private final AtomicInteger asks = new AtomicInteger();
 
   /**
    * @param highestRevision highest revision in the store's own data
@@ -33,6 +29,7 @@ final class PlacementOracle implements Oracle {
     this.client = client;
     this.memory = new OracleMemory(highestRevision);
     client.observe(highestRevision);
+    client.batchWith(BatchEnd::run, LocalRunQueue::handle);
   }
 
   @Override
@@ -44,22 +41,15 @@ final class PlacementOracle implements Oracle {
   public CompletableFuture<RevisionBatch> next(int count, List<String> traces) {
     long seen = memory.newest().revision();
     CompletableFuture<RevisionBatch> result = new CompletableFuture<>();
-    asks.incrementAndGet();
+
     var unused = client.next(count, traces).whenComplete((block, failure) -> {
-      boolean lone = asks.getAndDecrement() == 1 && count <= FEW;
       if (block == null) {
         result.completeExceptionally(new OracleException(message(failure)));
         return;
       }
       RevisionBatch revisionBatch =
           new RevisionBatch(block.first(), block.last(), state(block.state()));
-      Optional<String> stale = memory.acceptNext(revisionBatch, seen);
-      if (lone) {
-        // No other request waits for this thread, so it may pass the write on to the log.
-        LocalRunQueue.handle(() -> settle(result, revisionBatch, stale));
-      } else {
-        settle(result, revisionBatch, stale);
-      }
+      settle(result, revisionBatch, memory.acceptNext(revisionBatch, seen));
     });
     return result;
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,9 @@ public final class OracleClient {
   private final AtomicInteger pending = new AtomicInteger();
   private final AtomicLong seen = new AtomicLong();
   private volatile OracleState newest = OracleState.NONE;
+  private final Runnable wake = this::wake;
+  private volatile Executor sends = Runnable::run;
+  private volatile Executor responses = Runnable::run;
 
   // The fields below are confined to the loop.
   private final ArrayDeque<OracleWaiter> nexts = new ArrayDeque<>();
@@ -60,6 +64,17 @@ public final class OracleClient {
         PlacementServiceGrpc.getOracleMethod(),
         OracleResponse::getError,
         new StreamHandler());
+  }
+
+  /**
+   * Lets a caller that works in batches keep them together.
+   *
+   * @param sends runs the task that sends new requests; may delay it until the calling thread has made all its requests
+   * @param responses runs the task that completes all futures of a response, immediately and on the calling thread
+   */
+  public void batchWith(Executor sends, Executor responses) {
+    this.sends = sends;
+    this.responses = responses;
   }
 
   /**
@@ -131,14 +146,19 @@ public final class OracleClient {
       return waiter;
     }
     arrivals.add(waiter);
+    sends.execute(wake);
+    return waiter;
+  }
+
+  private void wake() {
     if (woken.compareAndSet(false, true)) {
       try {
         loop.execute(this::flush);
       } catch (RejectedExecutionException loopHasEnded) {
-        waiter.fail(LeaderFinder.closedNow());
+        woken.set(false);
+        failAll(arrivals);
       }
     }
-    return waiter;
   }
 
   void close() {
@@ -150,7 +170,7 @@ public final class OracleClient {
     failAll(currents);
   }
 
-  private void failAll(ArrayDeque<OracleWaiter> waiters) {
+  private void failAll(Queue<OracleWaiter> waiters) {
     for (OracleWaiter waiter; (waiter = waiters.poll()) != null; ) {
       pending.decrementAndGet();
       waiter.fail(LeaderFinder.closedNow());
@@ -335,7 +355,7 @@ public final class OracleClient {
 
     @Override
     public void received(OracleResponse message) {
-      answered(message);
+      responses.execute(() -> answered(message));
     }
 
     @Override

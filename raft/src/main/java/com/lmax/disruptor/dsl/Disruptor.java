@@ -6,8 +6,10 @@ import com.lmax.disruptor.ExceptionHandler;
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.WaitStrategy;
 import io.quorate.raft.mailbox.BlockingMode;
+import io.quorate.raft.mailbox.EventQueue;
 import io.quorate.raft.mailbox.Mailbox;
 import io.quorate.raft.mailbox.MailboxThreads;
+import io.quorate.raft.mailbox.StageFactory;
 import io.quorate.raft.mailbox.StandIn;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -28,7 +30,7 @@ public final class Disruptor<T> implements StandIn {
   private final int capacity;
   private @Nullable EventHandler<? super T> handler;
   private @Nullable ExceptionHandler<? super T> failures;
-  private @Nullable Mailbox<T> mailbox;
+  private @Nullable EventQueue<T> mailbox;
 
   @SuppressWarnings("unused") // The parameters are defined by jraft.
   public Disruptor(
@@ -61,9 +63,22 @@ public final class Disruptor<T> implements StandIn {
       throw new IllegalStateException(
           "a ring starts once, with a handler and an exception handler");
     }
+    EventQueue<T> started = StageFactory.current()
+        .flatMap(stages -> stages.<T>create(
+            factory.newInstance().getClass(),
+            capacity,
+            events::onEvent,
+            failed::handleEventException))
+        .orElseGet(() -> plainMailbox(events, failed));
+    mailbox = started;
+    return new RingBuffer<>(factory, started);
+  }
+
+  private Mailbox<T> plainMailbox(
+      EventHandler<? super T> events, ExceptionHandler<? super T> failed) {
     MailboxThreads threads = MailboxThreads.shared();
     Executor executor = parks(factory.getClass()) ? threads.log() : threads.compute();
-    Mailbox<T> started = new Mailbox<>(
+    return new Mailbox<>(
         capacity,
         executor,
         events::onEvent,
@@ -71,8 +86,6 @@ public final class Disruptor<T> implements StandIn {
         wakesReplicators(factory.getClass())
             ? BlockingMode.NON_BLOCKING_WITH_TASKS
             : BlockingMode.MAY_BLOCK);
-    mailbox = started;
-    return new RingBuffer<>(factory, started);
   }
 
   /** Accepts no more events and waits until the queued ones are handled. */

@@ -95,8 +95,11 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     this.node = new GroupNode(name, peer);
     this.requests = new GroupRequests(this, node, host);
     this.unapplied = new UnappliedEntries(host.entries());
-    this.proposals =
-        new Proposals(host.config().maxPendingProposals(), host.entries(), host.metrics());
+    this.proposals = new Proposals(
+        host.config().maxPendingProposals(),
+        host.entries(),
+        host.pendingProposals(),
+        host.metrics());
     this.followers = new Followers(this, host);
     this.campaignTrigger = new CampaignTrigger(this, node, host.timers());
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
@@ -106,28 +109,32 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   void start() {
     storage.onDamage(this::damaged);
     storage.onFailedRead(followers::releaseLocks);
-    host.timers().whileStarting(() -> {
-      boolean up = node.init(GroupNode.options(
-          host.config(),
-          id.value(),
-          host.peers(),
-          host.transport(),
-          host.elections(),
-          new GroupNode.Stores(storage, meta, snapshots),
-          machine,
-          this::built));
-      if (!up) {
-        throw new IllegalStateException(
-            "group=" + id + " failed to start, see the previous log lines");
-      }
-    });
+    GroupStages stages = new GroupStages(host.loops(), storage, machine);
+    host.timers().whileStarting(() -> stages.whileStarting(this::initNode));
     ScheduledExecutorService scanner = JraftFields.readScanner(node);
     scanner.shutdownNow();
     JraftFields.Parts started = JraftFields.parts(node);
     parts = started;
+    stages.started(started);
     followers.begin(started.replicators());
     snapshots.serve(new Offers());
     ready = true;
+  }
+
+  private void initNode() {
+    boolean up = node.init(GroupNode.options(
+        host.config(),
+        id.value(),
+        host.peers(),
+        host.transport(),
+        host.elections(),
+        new GroupNode.Stores(storage, meta, snapshots),
+        machine,
+        this::built));
+    if (!up) {
+      throw new IllegalStateException(
+          "group=" + id + " failed to start, see the previous log lines");
+    }
   }
 
   /** Called when the stages exist and before anything is applied. */

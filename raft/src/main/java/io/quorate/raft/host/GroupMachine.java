@@ -4,9 +4,11 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
+import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.quorate.model.Bytes;
@@ -72,6 +74,9 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   private final long skipUpTo;
 
   private boolean broken;
+
+  /** The entries of the next {@link #onApply}, if they were prepared for a shared write. */
+  private @Nullable PreparedApply<R> prepared;
   /** Description of an unreadable log record. Written by the thread that found it. */
   private volatile @Nullable String damage;
 
@@ -89,6 +94,50 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     this.config = config;
     this.events = events;
     this.skipUpTo = machine.appliedIndex();
+  }
+
+  /** Returns whether the state machine can share its writes with other groups. */
+  boolean sharesWrites() {
+    return machine instanceof BatchingStateMachine;
+  }
+
+  /**
+   * Evaluates the entries that jraft delivers next, from {@code first} to {@code last} inclusive. Returns null unless
+   * {@link #onApply} would pass all of them to the state machine as one batch.
+   */
+  @Nullable
+  PreparedApply<R> prepare(LogManager entries, long first, long last) {
+    if (broken
+        || first <= skipUpTo
+        || first > last
+        || !(machine instanceof BatchingStateMachine<R> batching)) {
+      return null;
+    }
+    long begun = System.nanoTime();
+    List<LogEntry> batch = new ArrayList<>();
+    int bytes = 0;
+    for (long index = first; index <= last; index++) {
+      com.alipay.sofa.jraft.entity.LogEntry entry = entries.getEntry(index);
+      if (isFull(batch, bytes)
+          || entry == null
+          || entry.getType() != EntryType.ENTRY_TYPE_DATA
+          || !entry.getData().hasRemaining()) {
+        return null;
+      }
+      byte[] data = copy(entry.getData());
+      bytes += data.length;
+      batch.add(new LogEntry(index, entry.getId().getTerm(), Bytes.wrap(data)));
+    }
+    events.applying(first);
+    prepared = batching
+        .prepare(batch)
+        .map(done -> new PreparedApply<>(done, last, begun))
+        .orElse(null);
+    return prepared;
+  }
+
+  private boolean isFull(List<LogEntry> batch, int bytes) {
+    return batch.size() >= config.maxApplyEntries() || bytes >= config.maxApplyBytes();
   }
 
   @Override
@@ -116,7 +165,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
             Kind.INDETERMINATE, "entry " + entries.getIndex() + " was already applied"));
       }
       entries.next();
-      if (batch.size() >= config.maxApplyEntries() || bytes >= config.maxApplyBytes()) {
+      if (isFull(batch, bytes)) {
         apply(batch, proposals);
         batch = new ArrayList<>();
         proposals = new ArrayList<>();
@@ -130,9 +179,11 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
 
   private void apply(List<LogEntry> batch, List<@Nullable Proposal<R>> proposals) {
     List<R> answers;
-    long begun = System.nanoTime();
+    PreparedApply<R> shared = prepared;
+    prepared = null;
+    long begun = shared == null ? System.nanoTime() : shared.begunNanos();
     try {
-      answers = machine.apply(batch);
+      answers = shared != null && shared.isWritten() ? shared.finish(batch) : machine.apply(batch);
       if (answers.size() != batch.size()) {
         throw new IllegalStateException(
             answers.size() + " results for " + batch.size() + " entries");

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The parts that all groups of a host share. */
 final class HostParts {
@@ -17,12 +18,14 @@ final class HostParts {
   private final PeerIds peers;
   private final HostThreads threads;
   private final HostTimers timers;
+  private final HostLoops loops;
   private final StateSnapshotTransfer states;
   private final RangeSnapshotTransfer ranges;
   private final RaftTransport transport;
   private final Map<Long, Group> groups;
   private final RaftMetrics metrics;
   private final MemoryPool entries;
+  private final AtomicInteger pendingProposals = new AtomicInteger();
   private final LeadershipChecks checks = new LeadershipChecks();
   private final Set<Group> rounds = ConcurrentHashMap.newKeySet();
 
@@ -41,6 +44,7 @@ final class HostParts {
     this.peers = new PeerIds(config.clusterId());
     this.threads = threads;
     this.timers = timers;
+    this.loops = HostLoops.of(database, threads);
     this.states = states;
     this.ranges = ranges;
     this.transport = transport;
@@ -59,6 +63,10 @@ final class HostParts {
 
   PeerIds peers() {
     return peers;
+  }
+
+  HostLoops loops() {
+    return loops;
   }
 
   HostTimers timers() {
@@ -88,6 +96,10 @@ final class HostParts {
   /** Counts the log entries of all groups that are in memory because they are not applied yet. */
   MemoryPool entries() {
     return entries;
+  }
+
+  AtomicInteger pendingProposals() {
+    return pendingProposals;
   }
 
   Executor elections() {

@@ -1,5 +1,7 @@
 package io.quorate.raft.host;
 
+import io.quorate.raft.mailbox.MailboxConfig;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
@@ -8,23 +10,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The host's threads for blocking work: elections wait for the disk, and snapshot installations for
- * the network.
+ * The host's threads for blocking work: elections and the {@link HostLoops} wait for the disk, and snapshots for the
+ * network.
  */
 final class HostThreads implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HostThreads.class);
   private static final long IDLE_SECONDS = 10;
   private static final long CLOSE_SECONDS = 10;
 
+  /** Maximum number of threads of each of the {@link HostLoops}. */
+  static final int LOOP_THREADS = MailboxConfig.defaults().computeThreads();
+
   private final ExecutorService elections;
   private final ExecutorService installs;
   private final ExecutorService senders;
+  private final ExecutorService append;
+  private final ExecutorService apply;
 
   HostThreads(RaftConfig config) {
     this.elections = pool("raft-election-s" + config.storeId() + "-", config.electionThreads());
     this.installs = pool("raft-install-s" + config.storeId() + "-", config.installThreads());
     this.senders =
         pool("raft-snapshot-s" + config.storeId() + "-", config.snapshots().maxSending());
+    this.append = pool("raft-append-s" + config.storeId() + "-", LOOP_THREADS);
+    this.apply = pool("raft-apply-s" + config.storeId() + "-", LOOP_THREADS);
+  }
+
+  ExecutorService append() {
+    return append;
+  }
+
+  ExecutorService apply() {
+    return apply;
   }
 
   /** Threads for sending snapshots, which wait for the disk and the receiver. */
@@ -62,14 +79,14 @@ final class HostThreads implements AutoCloseable {
 
   @Override
   public void close() {
-    elections.shutdownNow();
-    installs.shutdownNow();
-    senders.shutdownNow();
+    List<ExecutorService> pools = List.of(elections, installs, senders, append, apply);
+    pools.forEach(ExecutorService::shutdownNow);
     try {
-      if (!elections.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
-          || !installs.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
-          || !senders.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("raft threads are still running: elapsed_s={}", CLOSE_SECONDS);
+      for (ExecutorService pool : pools) {
+        if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+          log.warn("raft threads are still running: elapsed_s={}", CLOSE_SECONDS);
+          return;
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -15,17 +15,24 @@ final class Proposals {
   private final int limit;
   private final MemoryPool entries;
   private final RaftMetrics metrics;
+  private final AtomicInteger inHost;
   private final AtomicInteger count = new AtomicInteger();
   private final Set<Proposal<?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean ended;
 
   /**
    * @param entries counts the log entries in memory of all groups
+   * @param inHost counts the pending proposals of all groups
    */
-  Proposals(int limit, MemoryPool entries, RaftMetrics metrics) {
+  Proposals(int limit, MemoryPool entries, AtomicInteger inHost, RaftMetrics metrics) {
+    this.inHost = inHost;
     this.limit = limit;
     this.entries = entries;
     this.metrics = metrics;
+  }
+
+  int pendingInHost() {
+    return inHost.get();
   }
 
   /** A place for one more, or nothing at a limit. */
@@ -35,6 +42,7 @@ final class Proposals {
       return Optional.empty();
     }
     Proposal<R> proposal = new Proposal<>(this, bytes, metrics);
+    inHost.incrementAndGet();
     open.add(proposal);
     return Optional.of(proposal);
   }
@@ -44,6 +52,7 @@ final class Proposals {
     boolean first = open.remove(proposal);
     if (first) {
       count.decrementAndGet();
+      inHost.decrementAndGet();
       entries.release(proposal.bytes());
     }
     return first;

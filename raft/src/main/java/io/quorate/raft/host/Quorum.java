@@ -46,7 +46,9 @@ record Quorum(List<List<ReplicaId>> sets) {
 
   /** Returns the voters of all sets without duplicates. */
   List<ReplicaId> voters() {
-    return sets.stream().flatMap(Collection::stream).distinct().toList();
+    return sets.size() == 1
+        ? sets.get(0)
+        : sets.stream().flatMap(Collection::stream).distinct().toList();
   }
 
   private static int count(List<ReplicaId> voters, Set<ReplicaId> among) {

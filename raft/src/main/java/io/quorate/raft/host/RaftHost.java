@@ -108,6 +108,7 @@ public final class RaftHost implements AutoCloseable {
     ranges.bind(metrics);
     this.parts =
         new HostParts(config, database, threads, timers, states, ranges, transport, groups, meters);
+    RaftMetrics.bindLoops(metrics, parts.loops());
   }
 
   /**
@@ -151,6 +152,7 @@ public final class RaftHost implements AutoCloseable {
     timers.every(config.transport().tick().toMillis(), transport::tick);
     timers.every(EXPIRE_EVERY_MILLIS, parts::expireRounds);
     timers.every(EXPIRE_EVERY_MILLIS, inbound::expireVotes);
+    timers.every(EXPIRE_EVERY_MILLIS, parts.loops()::tick);
     timers.every(CUT_EVERY_MILLIS, () -> JraftThreads.callbacks().execute(this::cutLogs));
   }
 

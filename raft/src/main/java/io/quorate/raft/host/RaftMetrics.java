@@ -51,12 +51,32 @@ final class RaftMetrics {
   }
 
   static void bindLeaderChecks(MeterRegistry registry, RaftTransport transport) {
-    BatchCounter checks = transport.leaderChecks();
-    FunctionCounter.builder("quorate.raft.leader.checks", checks, BatchCounter::batches)
-        .description("messages to other stores that confirm leadership for reads")
+    bind(
+        registry,
+        "quorate.raft.leader.checks",
+        "messages to other stores that confirm leadership for reads",
+        transport.leaderChecks());
+  }
+
+  static void bindLoops(MeterRegistry registry, HostLoops loops) {
+    bind(
+        registry,
+        "quorate.raft.append.rounds",
+        "shared writes of log entries",
+        loops.append().rounds());
+    bind(
+        registry,
+        "quorate.raft.apply.rounds",
+        "shared writes of applied entries",
+        loops.apply().rounds());
+  }
+
+  private static void bind(MeterRegistry registry, String name, String what, BatchCounter counter) {
+    FunctionCounter.builder(name, counter, BatchCounter::batches)
+        .description(what)
         .register(registry);
-    FunctionCounter.builder("quorate.raft.leader.checks.groups", checks, BatchCounter::items)
-        .description("groups in these messages")
+    FunctionCounter.builder(name + ".groups", counter, BatchCounter::items)
+        .description("groups in " + what)
         .register(registry);
   }
 

@@ -38,31 +38,45 @@ public final class BatchEnd {
 
   /** Runs a batch, and then the actions that it requested, unless it is a part of another batch. */
   public static void after(Runnable batch) {
+    BatchEnd here = begin();
+    try {
+      batch.run();
+    } finally {
+      here.end();
+    }
+  }
+
+  /** Begins a batch on this thread. The caller must {@link #end} it. */
+  static BatchEnd begin() {
     BatchEnd here = HERE.get();
     if (here == null) {
       here = new BatchEnd();
       HERE.set(here);
     }
     here.open++;
-    try {
-      batch.run();
-    } finally {
-      here.open--;
-      if (here.open == 0 && !here.running) {
-        here.runAll();
-      }
+    return here;
+  }
+
+  void end() {
+    open--;
+    if (open == 0) {
+      runAll();
     }
   }
 
   /** Runs what was requested so far: the batch takes long, or is about to wait. */
   static void runNow() {
     BatchEnd here = HERE.get();
-    if (here != null && !here.running) {
+    if (here != null) {
       here.runAll();
     }
   }
 
-  private void runAll() {
+  /** Runs the requested actions. Has no effect inside one of them. */
+  void runAll() {
+    if (running) {
+      return;
+    }
     running = true;
     try {
       while (!actions.isEmpty()) {

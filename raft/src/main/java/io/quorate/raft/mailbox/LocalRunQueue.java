@@ -1,156 +1,130 @@
 package io.quorate.raft.mailbox;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queues work that a thread runs itself, so that it need not wake another thread. The work consists of mailboxes that
- * received their first event, and of short tasks, from the last event of a short batch. A wake-up costs more than most
- * of this work. Each thread of a {@link MailboxPool} has one queue, and so has each connection's event loop that uses
- * {@link #handle}. Confined to its thread.
- *
- * <p>The work is not delayed for long. If the current mailbox has more events to handle, the queued work moves to its
- * own executors.
+ * Lets a thread run the non-blocking mailboxes that it wakes, since a thread switch costs more than most of their work.
+ * They run in the order of their wake-ups, so all groups of a message pass one stage before the next stage begins. What
+ * they send leaves together ({@link BatchEnd}). Work that remains after {@link #BUDGET_NANOS} moves to the pools.
+ * Confined to its thread.
  */
 public final class LocalRunQueue {
   private static final Logger log = LoggerFactory.getLogger(LocalRunQueue.class);
-  private static final ThreadLocal<@Nullable LocalRunQueue> HERE = new ThreadLocal<>();
+  private static final ThreadLocal<LocalRunQueue> HERE =
+      ThreadLocal.withInitial(LocalRunQueue::new);
+
+  /** Limits how long the other connections of an event loop wait, and spreads a high load over the threads. */
+  static final long BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   /**
-   * Longest batch after which the thread continues with queued work. A longer batch indicates load, which should be
-   * spread over threads.
+   * Work that does not block.
+   *
+   * @param executor runs the work if this thread has no time for it
    */
-  static final int SHORT_BATCH = 8;
+  record Task(Runnable work, Executor executor) {}
 
-  /** Maximum number of tasks that a thread runs itself after one event. */
-  static final int CHAIN = 8;
+  /** Contains each mailbox at most once. */
+  private final ArrayDeque<Task> tasks = new ArrayDeque<>();
 
-  /** Mailboxes that {@link #together} collects at most; more are woken at once. */
-  static final int TOGETHER = 64;
-
-  /** @param brief whether it neither waits nor runs long */
-  private record Task(Runnable work, Executor executor, boolean brief) {}
-
-  private final ArrayDeque<Task> tasks = new ArrayDeque<>(4);
   private boolean open;
   private boolean callbacks;
-  private boolean going;
-  /**
-   * Whether this thread is a connection's event loop. Others wait for it, so it runs only
-   * non-blocking work.
-   */
-  private boolean onLoop;
-
-  private int limit = CHAIN;
 
   private LocalRunQueue() {}
 
-  static LocalRunQueue ofThisThread() {
-    LocalRunQueue here = HERE.get();
-    if (here == null) {
-      here = new LocalRunQueue();
-      HERE.set(here);
-    }
-    return here;
-  }
-
   /**
-   * Handles a small message from a connection, and the work that it causes, on the connection's event loop. Not for
-   * messages that arrive in large numbers: their work should be spread over threads.
+   * Runs the arrival, and then the non-blocking mailboxes that it wakes, directly or through each other. Inside another
+   * call, the mailboxes are left to that call. The caller must hold no lock.
    */
   public static void handle(Runnable arrival) {
-    LocalRunQueue here = ofThisThread();
-    if (here.open || here.going) {
-      arrival.run();
-      return;
-    }
-    here.onLoop = true;
-    here.open(BlockingMode.NON_BLOCKING);
-    try {
-      arrival.run();
-    } finally {
-      here.close();
-      here.goOn();
-      here.onLoop = false;
-    }
+    handle(arrival, System::nanoTime, BUDGET_NANOS);
   }
 
-  /**
-   * Takes in what came over a connection together. Mailboxes that it wakes run once all of it is in, one after another on one
-   * thread unless they take long ({@link MailboxBatch}).
-   */
+  /** Like {@link #handle}, but the mailboxes run on their pools. */
   public static void together(Runnable arrivals) {
-    together(arrivals, /* runHere= */ false);
-  }
-
-  /** As {@link #together}, but runs the mailboxes on this thread of a pool, which saves a wake-up. */
-  public static void togetherHere(Runnable arrivals) {
-    together(arrivals, /* runHere= */ true);
+    handle(arrivals, System::nanoTime, 0);
   }
 
   /**
-   * As {@link #togetherHere}, on a connection's event loop: only what neither waits nor runs long follows there. For a small number of
-   * messages.
+   * @deprecated use {@link #handle}
    */
-  public static void togetherOnLoop(Runnable arrivals) {
-    LocalRunQueue here = ofThisThread();
-    boolean outer = here.onLoop;
-    here.onLoop = true;
-    try {
-      together(arrivals, /* runHere= */ true);
-    } finally {
-      here.onLoop = outer;
-    }
+  @Deprecated
+  @SuppressWarnings(
+      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
+  public static void togetherHere(Runnable arrivals) {
+    handle(arrivals);
   }
 
-  private static void together(Runnable arrivals, boolean runHere) {
-    LocalRunQueue here = ofThisThread();
-    if (here.open || here.going) {
-      arrivals.run();
+  /**
+   * @deprecated use {@link #handle}
+   */
+  @Deprecated
+  @SuppressWarnings(
+      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
+  public static void togetherOnLoop(Runnable arrivals) {
+    handle(arrivals);
+  }
+
+  static void handle(Runnable arrival, LongSupplier clock, long budgetNanos) {
+    LocalRunQueue here = HERE.get();
+    if (here.open) {
+      arrival.run();
       return;
     }
-    here.open(BlockingMode.NON_BLOCKING);
-    here.limit = TOGETHER;
+    here.open = true;
+    BatchEnd batch = BatchEnd.begin();
     try {
-      BatchEnd.after(arrivals);
+      arrival.run();
     } finally {
-      here.close();
-      here.limit = CHAIN;
-      here.giveAwayTogether(runHere);
+      here.finish(batch, clock, clock.getAsLong() + budgetNanos);
     }
   }
 
-  /**
-   * Runs mailboxes one after another. What one of them starts does not hold up the next: only what the last one starts follows on this
-   * thread.
-   */
-  static void inTurn(Runnable mailboxes) {
-    LocalRunQueue here = ofThisThread();
-    boolean within = here.going;
-    here.going = true;
+  private void finish(BatchEnd batch, LongSupplier clock, long deadline) {
     try {
-      BatchEnd.after(mailboxes);
+      callbacks = false;
+      do {
+        while (!tasks.isEmpty() && clock.getAsLong() - deadline < 0) {
+          run(tasks.remove());
+        }
+        moveToPools();
+        // These actions may wake more mailboxes.
+        batch.runAll();
+      } while (!tasks.isEmpty());
     } finally {
-      here.going = within;
+      open = false;
+      batch.end();
     }
-    here.goOn();
   }
 
-  /**
-   * Queues the drain of a mailbox after the current work of this thread. Returns false if that is
-   * not possible.
-   */
-  static boolean takes(Runnable drain, Executor executor, BlockingMode blockingMode) {
+  private void run(Task task) {
+    try {
+      task.work().run();
+    } catch (RuntimeException | Error failure) {
+      // Like a thread pool: the task ends and the thread continues.
+      log.error("mailbox task failed", failure);
+    }
+    callbacks = false;
+  }
+
+  /** Queues a task after the current work of this thread. Returns false outside of {@link #handle}. */
+  static boolean takes(Task task) {
     LocalRunQueue here = HERE.get();
-    return here != null
-        && here.open
-        && (!here.onLoop || blockingMode != BlockingMode.MAY_BLOCK)
-        && here.add(drain, executor, blockingMode != BlockingMode.MAY_BLOCK);
+    return here.open && here.tasks.add(task);
+  }
+
+  /** Lets {@link #takesCallback} accept tasks until the current task ends. */
+  static void acceptCallbacks() {
+    HERE.get().callbacks = true;
   }
 
   /**
@@ -161,86 +135,30 @@ public final class LocalRunQueue {
    */
   public static boolean takesCallback(Runnable task, Executor executor) {
     LocalRunQueue here = HERE.get();
-    return here != null && here.callbacks && here.add(task, executor, false);
+    return here.callbacks && here.tasks.add(new Task(task, executor));
   }
 
-  /** Moves the queued work to its executors, because this thread is about to wait for it. */
-  static void giveAwayHere() {
-    LocalRunQueue here = HERE.get();
-    if (here != null) {
-      here.giveAway();
-    }
+  /** Passes on all work that this thread has deferred, because it is about to wait. */
+  static void handOver() {
+    BatchEnd.runNow();
+    HERE.get().moveToPools();
   }
 
-  /** Starts to accept work: the last event of a short batch begins. */
-  void open(BlockingMode blockingMode) {
-    open = true;
-    callbacks = blockingMode == BlockingMode.NON_BLOCKING_WITH_TASKS;
-  }
-
-  boolean isOnLoop() {
-    return onLoop;
-  }
-
-  void close() {
-    open = false;
-    callbacks = false;
-  }
-
-  void giveAway() {
-    for (Task next = tasks.poll(); next != null; next = tasks.poll()) {
-      next.executor().execute(next.work());
-    }
-  }
-
-  private void giveAwayTogether(boolean runHere) {
-    Map<Executor, MailboxBatch> batches = new LinkedHashMap<>(2);
-    for (Task next = tasks.poll(); next != null; next = tasks.poll()) {
-      if (next.brief()) {
-        batches
-            .computeIfAbsent(next.executor(), pool -> new MailboxBatch(pool, System::nanoTime))
-            .add(next.work());
-      } else {
-        next.executor().execute(next.work());
-      }
-    }
-    if (runHere) {
-      batches.values().forEach(MailboxBatch::run);
-    } else {
-      batches.forEach(Executor::execute);
-    }
-  }
-
-  /** Does what follows, and what follows that. Of no effect within itself. */
-  void goOn() {
-    if (going) {
+  /** Gives each pool its tasks as one batch, which wakes one thread. */
+  private void moveToPools() {
+    if (tasks.isEmpty()) {
       return;
     }
-    going = true;
-    try {
-      int done = 0;
-      for (Task next = tasks.poll(); next != null; next = tasks.poll()) {
-        if (done++ < CHAIN) {
-          run(next.work());
-        } else {
-          next.executor().execute(next.work());
-        }
+    Map<Executor, List<Task>> batches = new LinkedHashMap<>();
+    for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
+      batches.computeIfAbsent(task.executor(), pool -> new ArrayList<>()).add(task);
+    }
+    batches.forEach((pool, batch) -> {
+      try {
+        pool.execute(() -> handle(() -> HERE.get().tasks.addAll(batch)));
+      } catch (RejectedExecutionException closed) {
+        log.debug("mailbox tasks rejected, their pool is closed: tasks={}", batch.size());
       }
-    } finally {
-      going = false;
-    }
-  }
-
-  private static void run(Runnable work) {
-    try {
-      work.run();
-    } catch (RuntimeException | Error failure) {
-      // Like a thread pool: the task ends and the thread continues.
-      log.error("mailbox task failed", failure);
-    }
-  }
-
-  private boolean add(Runnable work, Executor executor, boolean brief) {
-    return tasks.size() < limit && tasks.add(new Task(work, executor, brief));
+    });
   }
 }

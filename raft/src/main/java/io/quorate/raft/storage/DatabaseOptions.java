@@ -4,6 +4,8 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -61,7 +63,7 @@ final class DatabaseOptions {
     specs.put(RaftDatabase.LOG, family(null).setWriteBufferSize(config.logWriteBufferBytes()));
     specs.put(RaftDatabase.RAFT, family(null).setWriteBufferSize(4 * MB));
     for (FamilySpec caller : callerFamilies) {
-      ColumnFamilyOptions tuned = family(bloom);
+      ColumnFamilyOptions tuned = family(withInsertHint(caller.sequencePrefixBytes()), bloom);
       caller.tune().accept(tuned);
       if (specs.put(caller.name(), tuned) != null) {
         throw new IllegalArgumentException(
@@ -71,7 +73,23 @@ final class DatabaseOptions {
     return specs;
   }
 
+  /** RocksDB's Java API has no setter for this option. */
+  private static ColumnFamilyOptions withInsertHint(int prefixBytes) {
+    if (prefixBytes == 0) {
+      return new ColumnFamilyOptions();
+    }
+    Properties hint = new Properties();
+    hint.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + prefixBytes);
+    return Objects.requireNonNull(
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint),
+        "RocksDB refused the options " + hint);
+  }
+
   private ColumnFamilyOptions family(@Nullable BloomFilter filter) {
+    return family(new ColumnFamilyOptions(), filter);
+  }
+
+  private ColumnFamilyOptions family(ColumnFamilyOptions options, @Nullable BloomFilter filter) {
     BlockBasedTableConfig table = new BlockBasedTableConfig()
         .setBlockCache(cache)
         .setBlockSize(8 << 10)
@@ -81,7 +99,7 @@ final class DatabaseOptions {
     if (filter != null) {
       table.setFilterPolicy(filter);
     }
-    return keep(new ColumnFamilyOptions())
+    return keep(options)
         .setTableFormatConfig(table)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setWriteBufferSize(

@@ -7,6 +7,7 @@ import io.quorate.raft.segment.SegmentBatch;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +138,27 @@ final class EntryStore {
     if (!state.isEmpty() && !database.logWriter().tryAppend(state)) {
       return -1;
     }
+    SegmentBatch batch = encode(target, entries);
+    return store().append(batch) ? batch.length() : -1;
+  }
+
+  /**
+   * Encodes entries for a write that several groups share. Returns null if the database has no segments.
+   *
+   * @param onDurable receives the number of bytes written
+   */
+  @Nullable
+  PreparedAppend prepare(List<LogEntry> entries, IntConsumer onDurable) {
+    GroupEntries target = segments();
+    if (target == null) {
+      return null;
+    }
+    SegmentBatch batch = encode(target, entries);
+    return new PreparedAppend(store(), batch, () -> onDurable.accept(batch.length()));
+  }
+
+  private SegmentBatch encode(GroupEntries target, List<LogEntry> entries) {
+    long from = entries.get(0).getId().getIndex();
     SegmentBatch batch = SegmentBatch.entries(target, from, expectedBytes(entries));
     for (LogEntry entry : entries) {
       int length = LogRecord.length(entry);
@@ -144,7 +166,7 @@ final class EntryStore {
       byte[] key = RaftKeys.log(group, entry.getId().getIndex());
       LogRecord.write(entry, peers, key, batch.array(), at, length);
     }
-    return store().append(batch) ? batch.length() : -1;
+    return batch;
   }
 
   static int expectedBytes(List<LogEntry> entries) {

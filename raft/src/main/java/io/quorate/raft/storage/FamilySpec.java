@@ -9,8 +9,19 @@ import org.rocksdb.ColumnFamilyOptions;
  * @param name not {@code default}, {@code log} or {@code raft}
  * @param tune adjusts options that already contain the database's defaults (shared cache, bloom filter, LZ4); called on
  *     the opening thread
+ * @param sequencePrefixBytes length of a key prefix under which each new key is next to the previous one; 0 if there is
+ *     none. RocksDB then keeps the position for each prefix instead of searching its write buffer. For few prefixes only
  */
-public record FamilySpec(String name, Consumer<ColumnFamilyOptions> tune) {
+public record FamilySpec(String name, Consumer<ColumnFamilyOptions> tune, int sequencePrefixBytes) {
+  public FamilySpec(String name, Consumer<ColumnFamilyOptions> tune) {
+    this(name, tune, 0);
+  }
+
+  /** Returns a family with the default options and a {@link #sequencePrefixBytes}. */
+  public static FamilySpec sequential(String name, int prefixBytes) {
+    return new FamilySpec(name, options -> {}, prefixBytes);
+  }
+
   public static FamilySpec plain(String name) {
     return new FamilySpec(name, options -> {});
   }

@@ -39,11 +39,13 @@ final class GroupCommitLoop<T> {
 
   /** The records of one appender, and the thread to wake. */
   private static final class Ticket<T> {
-    final T records;
+    final List<T> records;
+    final long bytes;
     final Thread appender = Thread.currentThread();
     volatile Outcome outcome = Outcome.WAITING;
 
-    Ticket(T records) {
+    Ticket(List<T> records, long bytes) {
+      this.bytes = bytes;
       this.records = records;
     }
   }
@@ -111,7 +113,16 @@ final class GroupCommitLoop<T> {
    * calls. Returns false if the disk has failed or the writer is closed.
    */
   boolean append(T records) {
-    Ticket<T> ticket = new Ticket<>(records);
+    return appendAll(List.of(records));
+  }
+
+  /** Like {@link #append}, for several appends that go into the same write. */
+  boolean appendAll(List<T> appends) {
+    long bytes = 0;
+    for (T records : appends) {
+      bytes += size.applyAsInt(records);
+    }
+    Ticket<T> ticket = new Ticket<>(appends, bytes);
     if (claim()) {
       writeDirectly(ticket);
       return ticket.outcome == Outcome.DURABLE;
@@ -187,7 +198,7 @@ final class GroupCommitLoop<T> {
   }
 
   private boolean enqueue(Ticket<T> ticket) {
-    int bytes = size.applyAsInt(ticket.records);
+    long bytes = ticket.bytes;
     lock.lock();
     try {
       // A batch above the limit is accepted when the queue is empty.
@@ -239,9 +250,8 @@ final class GroupCommitLoop<T> {
       resting = false;
       long taken = 0;
       Ticket<T> next = queue.peek();
-      while (next != null
-          && (round.isEmpty() || taken + size.applyAsInt(next.records) <= batchBytes)) {
-        taken += size.applyAsInt(next.records);
+      while (next != null && (round.isEmpty() || taken + next.bytes <= batchBytes)) {
+        taken += next.bytes;
         round.add(queue.remove());
         next = queue.peek();
       }
@@ -257,12 +267,12 @@ final class GroupCommitLoop<T> {
     List<T> batch = new ArrayList<>(round.size());
     long bytes = 0;
     for (Ticket<T> ticket : round) {
-      batch.add(ticket.records);
-      bytes += size.applyAsInt(ticket.records);
+      batch.addAll(ticket.records);
+      bytes += ticket.bytes;
     }
     long begun = System.nanoTime();
     sink.write(batch);
-    totals = totals.plus(new Totals(round.size(), 1, bytes, System.nanoTime() - begun));
+    totals = totals.plus(new Totals(batch.size(), 1, bytes, System.nanoTime() - begun));
   }
 
   private void release(List<Ticket<T>> round, Outcome outcome) {

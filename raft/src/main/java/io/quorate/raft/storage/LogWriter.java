@@ -95,20 +95,7 @@ public final class LogWriter {
   }
 
   private void write(List<WriteBatchEncoder> batches) throws RocksDBException, IOException {
-    int length = WriteBatchEncoder.HEADER;
-    int records = 0;
-    for (WriteBatchEncoder batch : batches) {
-      length = Math.addExact(length, batch.length());
-      records += batch.records();
-    }
-    byte[] whole = new byte[length];
-    WriteBatchEncoder.header(whole, records);
-    int at = WriteBatchEncoder.HEADER;
-    for (WriteBatchEncoder batch : batches) {
-      batch.copyTo(whole, at);
-      at += batch.length();
-    }
-    try (WriteBatch batch = new WriteBatch(whole)) {
+    try (WriteBatch batch = new WriteBatch(WriteBatchEncoder.toBatch(batches))) {
       db.write(options, batch);
     }
     long written = db.getLatestSequenceNumber();

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -126,6 +127,11 @@ final class SegmentStore implements AutoCloseable {
   /** Appends the records and returns true when they are durable; false if the disk has failed. */
   boolean append(SegmentBatch batch) {
     return appends.append(batch);
+  }
+
+  /** Like {@link #append(SegmentBatch)}, for the records of several groups in one write. */
+  boolean append(List<SegmentBatch> batches) {
+    return appends.appendAll(batches);
   }
 
   /**

@@ -64,6 +64,9 @@ public final class SharedLogStorage implements LogStorage {
    */
   private boolean boundsSynced;
 
+  /** Number of entries at the end of the log that are durable before their call of {@link #appendEntries}. */
+  private int writtenAhead;
+
   /** The entry that {@link #reset} must provide at the first index until the first append. Never stored. */
   private volatile @Nullable LogEntry placeholder;
 
@@ -163,12 +166,39 @@ public final class SharedLogStorage implements LogStorage {
     return appendEntries(List.of(entry)) == 1;
   }
 
+  /**
+   * Prepares the write of the entries that {@link #appendEntries} receives next. If the write is made, that method
+   * returns immediately for them. Returns null if the entries need a write to the database.
+   *
+   * @param maxBytes larger appends are not prepared
+   */
+  public @Nullable PreparedAppend prepareAppend(List<LogEntry> next, int maxBytes) {
+    long size = 0;
+    for (LogEntry entry : next) {
+      if (LogRecord.isConfiguration(entry)) {
+        return null;
+      }
+      size += LogRecord.length(entry);
+    }
+    if (!boundsSynced || writtenAhead > 0 || size > maxBytes) {
+      return null;
+    }
+    checkFollows(next, nextIndex());
+    return entries.prepare(next, bytes -> {
+      added(next, bytes);
+      writtenAhead = next.size();
+    });
+  }
+
   @Override
   public int appendEntries(List<LogEntry> appended) {
     if (appended.isEmpty()) {
       return 0;
     }
-    checkFollows(appended);
+    if (writtenAhead > 0) {
+      return confirmWritten(appended);
+    }
+    checkFollows(appended, nextIndex());
     long from = appended.get(0).getId().getIndex();
     LogBounds bounds = bounded ? new LogBounds(first, start) : new LogBounds(from, entries.end());
     WriteBatchEncoder state = new WriteBatchEncoder(EntryStore.expectedBytes(appended));
@@ -188,6 +218,25 @@ public final class SharedLogStorage implements LogStorage {
       firstRecord = from;
     }
     began(bounds);
+    added(appended, bytes);
+    return appended.size();
+  }
+
+  private int confirmWritten(List<LogEntry> appended) {
+    checkFollows(appended, nextIndex() - writtenAhead);
+    if (appended.size() > writtenAhead) {
+      throw new IllegalStateException("group=" + group + " append of " + appended.size()
+          + " entries, but only " + writtenAhead + " were written");
+    }
+    writtenAhead -= appended.size();
+    return appended.size();
+  }
+
+  private long nextIndex() {
+    return last == 0 ? first : last + 1;
+  }
+
+  private void added(List<LogEntry> appended, int bytes) {
     for (LogEntry entry : appended) {
       if (LogRecord.isConfiguration(entry)) {
         configurations.added(entry);
@@ -195,9 +244,8 @@ public final class SharedLogStorage implements LogStorage {
       recent.add(entry);
     }
     placeholder = null;
-    last = from + appended.size() - 1;
+    last = appended.get(appended.size() - 1).getId().getIndex();
     appendedBytes.addAndGet(bytes);
-    return appended.size();
   }
 
   private void began(LogBounds bounds) {
@@ -322,9 +370,9 @@ public final class SharedLogStorage implements LogStorage {
     return batch;
   }
 
-  private void checkFollows(List<LogEntry> appended) {
+  private void checkFollows(List<LogEntry> appended, long expected) {
     long index = appended.get(0).getId().getIndex();
-    long expected = last == 0 ? first : last + 1;
+
     if (index != expected && (bounded || last != 0)) {
       throw new IllegalStateException(
           "group=" + group + " append at " + index + ", the log ends before " + expected);

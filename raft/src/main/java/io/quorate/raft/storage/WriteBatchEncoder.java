@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Encodes records in the format of RocksDB's write batch and write-ahead log (RocksDB, db/write_batch.cc). So appenders
@@ -64,7 +65,8 @@ public sealed class WriteBatchEncoder permits BatchBytes {
     return bytes;
   }
 
-  int length() {
+  /** Returns the size of the records in bytes. */
+  public int length() {
     return length;
   }
 
@@ -83,9 +85,24 @@ public sealed class WriteBatchEncoder permits BatchBytes {
 
   /** Returns a complete batch, for the constructor of {@link org.rocksdb.WriteBatch} that takes bytes. */
   public byte[] toBatch() {
-    byte[] batch = new byte[HEADER + length];
+    return toBatch(List.of(this));
+  }
+
+  /** Like {@link #toBatch()}, with the records of all parts in their order. */
+  public static byte[] toBatch(List<WriteBatchEncoder> parts) {
+    int length = HEADER;
+    int records = 0;
+    for (WriteBatchEncoder part : parts) {
+      length = Math.addExact(length, part.length);
+      records += part.records;
+    }
+    byte[] batch = new byte[length];
     header(batch, records);
-    copyTo(batch, HEADER);
+    int at = HEADER;
+    for (WriteBatchEncoder part : parts) {
+      part.copyTo(batch, at);
+      at += part.length;
+    }
     return batch;
   }
 

@@ -14,8 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Tracks the requests to one store that have no response yet. Thread-safe. It never completes a request itself. */
 final class Calls {
-  /** A pending request. The responses of one group are handled in order. */
-  record Call(long group, InvokeCallback callback, long deadlineNanos) {}
+  /**
+   * A pending request. The responses of one group are handled in order.
+   *
+   * @param caughtUp whether the request brings its receiver up to date, so that no older entries are read after a success
+   */
+  record Call(long group, InvokeCallback callback, long deadlineNanos, boolean caughtUp) {}
 
   private final int limit;
   private final Map<Long, Call> open = new ConcurrentHashMap<>();
@@ -27,12 +31,19 @@ final class Calls {
 
   /** Returns the id of a new call, or 0 if too many calls are pending. */
   long register(long group, InvokeCallback callback, long nowNanos, long timeoutMillis) {
+    return register(group, callback, nowNanos, timeoutMillis, /* caughtUp= */ false);
+  }
+
+  long register(
+      long group, InvokeCallback callback, long nowNanos, long timeoutMillis, boolean caughtUp) {
     if (open.size() >= limit) {
       return 0;
     }
     long number = numbers.incrementAndGet();
     open.put(
-        number, new Call(group, callback, nowNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis)));
+        number,
+        new Call(
+            group, callback, nowNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), caughtUp));
     return number;
   }
 

@@ -8,6 +8,7 @@ import io.quorate.proto.RaftHeartbeat;
 import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.TruncationBound;
+import io.quorate.raft.mailbox.BatchEnd;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ final class OutboundBuffer {
   private final MemoryPool all;
 
   private final Runnable drain = this::drain;
+  private final Runnable start = this::start;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final ArrayDeque<RaftMessage> messages = new ArrayDeque<>();
@@ -72,7 +74,6 @@ final class OutboundBuffer {
   /** Queues a message. Returns false if a limit is reached. */
   boolean offer(RaftMessage message) {
     int size = message.getPayload().size();
-    Executor wanted;
     lock.lock();
     try {
       if (messages.isEmpty()) {
@@ -85,11 +86,11 @@ final class OutboundBuffer {
       }
       messages.add(message);
       bytes += size;
-      wanted = urge();
+      urgent = true;
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
     return true;
   }
 
@@ -104,17 +105,16 @@ final class OutboundBuffer {
   }
 
   void offerPulseAnswers(List<RaftHeartbeatResponse> answers) {
-    Executor wanted = null;
     lock.lock();
     try {
       if (raftHeartbeatResponses.size() < config.queuedMessages()) {
         raftHeartbeatResponses.addAll(answers);
-        wanted = urge();
+        urgent = true;
       }
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
   }
 
   void offerBounds(List<TruncationBound> newest) {
@@ -128,45 +128,42 @@ final class OutboundBuffer {
 
   /** Queues an application message. Drops it if the limit is reached. */
   void offerWord(ByteString word) {
-    Executor wanted = null;
     lock.lock();
     try {
       if (words.size() < config.queuedMessages()) {
         words.add(word);
-        wanted = urge();
+        urgent = true;
       }
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
   }
 
   void offerConfirmAnswer(CheckLeaderResponse answer) {
-    Executor wanted = null;
     lock.lock();
     try {
       if (checkLeaderResponses.size() < config.queuedMessages()) {
         checkLeaderResponses.add(answer);
-        wanted = urge();
+        urgent = true;
       }
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
   }
 
   /** Sends heartbeats and truncation bounds that were not included in another frame. */
   void flushIdle() {
-    Executor wanted = null;
     lock.lock();
     try {
       if (!raftHeartbeats.isEmpty() || !bounds.isEmpty()) {
-        wanted = urge();
+        urgent = true;
       }
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
   }
 
   /**
@@ -174,14 +171,13 @@ final class OutboundBuffer {
    * ready.
    */
   void flush() {
-    Executor wanted = null;
     lock.lock();
     try {
-      wanted = urge();
+      urgent = true;
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
   }
 
   /**
@@ -190,16 +186,15 @@ final class OutboundBuffer {
    * @param loop event loop that sends; null for a shared thread
    */
   void attach(Stream open, @Nullable Executor loop) {
-    Executor wanted = null;
     lock.lock();
     try {
       stream = open;
       drainer = loop == null ? executor : loop;
-      wanted = urge();
+      urgent = true;
     } finally {
       lock.unlock();
     }
-    startOn(wanted);
+    BatchEnd.run(start);
   }
 
   /** Drops the stream and all queued messages. */
@@ -220,27 +215,24 @@ final class OutboundBuffer {
     }
   }
 
-  /**
-   * Requires the lock. Returns the executor on which the caller must start a drain after releasing the lock; null if
-   * none is needed.
-   */
-  private @Nullable Executor urge() {
-    urgent = true;
-    if (draining || stream == null || !stream.isReady()) {
-      return null;
-    }
-    draining = true;
-    return drainer;
-  }
-
-  private void startOn(@Nullable Executor wanted) {
-    if (wanted != null) {
-      try {
-        wanted.execute(drain);
-      } catch (RejectedExecutionException loopEnded) {
-        // The connection has ended, too. Its callback detaches it.
-        stopDraining();
+  /** Starts a drain if one is needed. Runs at the end of a batch, so that the batch's messages share a frame. */
+  private void start() {
+    Executor wanted;
+    lock.lock();
+    try {
+      if (!urgent || draining || stream == null || !stream.isReady()) {
+        return;
       }
+      draining = true;
+      wanted = drainer;
+    } finally {
+      lock.unlock();
+    }
+    try {
+      wanted.execute(drain);
+    } catch (RejectedExecutionException loopEnded) {
+      // The connection has ended, too. Its callback detaches it.
+      stopDraining();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.raft.transport;
 
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.ByteString;
@@ -16,6 +17,7 @@ import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.TruncationBound;
 import io.quorate.raft.mailbox.BatchEnd;
+import io.quorate.raft.mailbox.BlockingMode;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import io.quorate.raft.mailbox.Mailbox;
 import java.util.ArrayList;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends this store's requests to one other store: calls, heartbeats and ReadIndex requests. Thread-safe. Responses are
- * handled on shared threads, in order for each group.
+ * handled in order for each group: on the connection's event loop if they cannot block, otherwise on shared threads.
  */
 public final class PeerLink {
   private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
@@ -73,7 +75,8 @@ public final class PeerLink {
           executor,
           (task, sequence, last) -> task.run(),
           (failure, sequence, task) ->
-              log.error("response handling failed: from_store={}", store, failure)));
+              log.error("response handling failed: from_store={}", store, failure),
+          BlockingMode.NON_BLOCKING));
     }
   }
 
@@ -92,7 +95,9 @@ public final class PeerLink {
       fail(callback, "store " + store + " is not reachable");
       return;
     }
-    long number = calls.register(group, callback, System.nanoTime(), timeoutMillis);
+    boolean caughtUp = request instanceof AppendEntriesRequest append
+        && append.getPrevLogIndex() + append.getEntriesCount() >= append.getCommittedIndex();
+    long number = calls.register(group, callback, System.nanoTime(), timeoutMillis, caughtUp);
     RaftMessage message = RaftMessage.newBuilder()
         .setCallId(number)
         .setType(type)
@@ -167,7 +172,7 @@ public final class PeerLink {
   /** Fails expired calls, and closes a stream that has pending calls but receives nothing. */
   void expire(long nowNanos) {
     for (Calls.Call call : calls.removeExpired(nowNanos)) {
-      lane(call.group()).put(() -> call.callback().complete(null, Calls.timedOut()));
+      fail(call, Calls.timedOut());
     }
     if (calls.isEmpty()) {
       lastFrameNanos = nowNanos;
@@ -190,19 +195,31 @@ public final class PeerLink {
     executor.execute(() -> callback.complete(null, Calls.failed(why)));
   }
 
-  private static void complete(Calls.Call call, RaftMessage message) {
+  private void fail(Calls.Call call, Exception cause) {
+    lane(call.group()).putBlocking(() -> call.callback().complete(null, cause));
+  }
+
+  private void complete(Calls.Call call, RaftMessage message) {
     if (!message.getFailure().isEmpty()) {
-      call.callback().complete(null, Calls.failed(message.getFailure()));
+      fail(call, Calls.failed(message.getFailure()));
       return;
     }
     Message answer;
     try {
       answer = MessageTypes.parse(message.getType(), message.getPayload());
     } catch (InvalidProtocolBufferException e) {
-      call.callback().complete(null, Calls.failed("response cannot be decoded: " + e.getMessage()));
+      fail(call, Calls.failed("response cannot be decoded: " + e.getMessage()));
       return;
     }
-    call.callback().complete(answer, null);
+    Runnable completion = () -> call.callback().complete(answer, null);
+    if (call.caughtUp()
+        && answer instanceof AppendEntriesResponse response
+        && response.getSuccess()) {
+      lane(call.group()).put(completion);
+    } else {
+      // The replicator may read old entries, start a snapshot or persist a new term.
+      lane(call.group()).putBlocking(completion);
+    }
   }
 
   private void pulseAnswered(RaftHeartbeatResponse answer) {
@@ -232,7 +249,7 @@ public final class PeerLink {
     lastFrameNanos = System.nanoTime();
     for (RaftMessage message : frame.getMessagesList()) {
       Optional<Calls.Call> call = calls.remove(message.getCallId());
-      call.ifPresent(open -> lane(open.group()).put(() -> complete(open, message)));
+      call.ifPresent(open -> complete(open, message));
     }
     List<RaftHeartbeatResponse> answers = frame.getHeartbeatResponsesList();
     if (!answers.isEmpty()) {
@@ -240,8 +257,7 @@ public final class PeerLink {
     }
     if (frame.hasCheckLeaderResponse()) {
       // The reads of all groups go on together, and what arrived meanwhile shares the next message.
-      executor.execute(
-          () -> LocalRunQueue.togetherHere(() -> confirmed(frame.getCheckLeaderResponse())));
+      confirmed(frame.getCheckLeaderResponse());
     }
   }
 
@@ -254,7 +270,7 @@ public final class PeerLink {
   private void lost(String why) {
     confirms.lost();
     for (Calls.Call call : calls.removeAll()) {
-      lane(call.group()).put(() -> call.callback().complete(null, Calls.failed(why)));
+      fail(call, Calls.failed(why));
     }
   }
 
@@ -262,7 +278,7 @@ public final class PeerLink {
   private final class Events implements PeerStream.Listener {
     @Override
     public void frame(RaftFrame frame) {
-      take(frame);
+      LocalRunQueue.handle(() -> take(frame));
     }
 
     @Override

@@ -33,12 +33,6 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
   private static final Logger log = LoggerFactory.getLogger(RaftTransportService.class);
   private static final int READY_BYTES = 1 << 20;
 
-  /**
-   * Messages up to this size are handled on the connection's event loop if they arrive alone. An entry with a few
-   * writes is that small.
-   */
-  private static final int SMALL_BYTES = 2048;
-
   private final StoreIdentity self;
   private final TransportConfig config;
   private final PeerAddresses others;
@@ -110,13 +104,12 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         greet(frame);
         return;
       }
-      if (frame.getMessagesCount() == 1
-          && frame.getMessages(0).getPayload().size() <= SMALL_BYTES) {
-        LocalRunQueue.handle(() -> inbound.request(from, frame.getMessages(0), this));
-      } else {
-        for (RaftMessage message : frame.getMessagesList()) {
-          inbound.request(from, message, this);
-        }
+      if (frame.getMessagesCount() > 0) {
+        LocalRunQueue.handle(() -> {
+          for (RaftMessage message : frame.getMessagesList()) {
+            inbound.request(from, message, this);
+          }
+        });
       }
       if (frame.getHeartbeatsCount() > 0) {
         inbound.pulses(from, frame.getHeartbeatsList(), this);

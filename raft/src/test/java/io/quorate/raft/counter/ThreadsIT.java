@@ -59,6 +59,7 @@ class ThreadsIT {
           .removeIf(name -> name.startsWith("raft-compute-")
               || name.startsWith("raft-log-#")
               || name.startsWith("raft-callback-")
+              || name.startsWith("raft-append-")
               || name.startsWith("raft-election-")
               || name.startsWith("raft-install-"));
       return threads;

@@ -10,12 +10,27 @@ import io.quorate.memory.MemoryPool;
 import io.quorate.raft.LogException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ProposalsTest {
   private final RaftMetrics metrics = new RaftMetrics(new SimpleMeterRegistry(), Map.of());
   private final MemoryPool entries = new MemoryPool("entries", 10, Duration.ZERO);
-  private final Proposals proposals = new Proposals(2, entries, metrics);
+  private final AtomicInteger inHost = new AtomicInteger();
+  private final Proposals proposals = new Proposals(2, entries, inHost, metrics);
+
+  @Test
+  void theHostCountsThePendingProposalsOfAllGroups() {
+    Proposals other = new Proposals(1, entries, inHost, metrics);
+    Proposal<String> own = proposals.<String>begin(1).orElseThrow();
+    assertThat(other.begin(1)).isPresent();
+    assertThat(other.begin(1)).isEmpty();
+    assertThat(proposals.pendingInHost()).isEqualTo(2);
+    own.applied("once");
+    own.applied("again");
+    other.end("stopped");
+    assertThat(proposals.pendingInHost()).isZero();
+  }
 
   @Test
   void aStopAnswersWhatTheNodeStillOwes() {
@@ -55,7 +70,7 @@ final class ProposalsTest {
 
   @Test
   void bytesOfOpenProposalsAreLimitedForAllGroups() {
-    Proposals others = new Proposals(2, entries, metrics);
+    Proposals others = new Proposals(2, entries, inHost, metrics);
     Proposal<String> large = others.<String>begin(8).orElseThrow();
     assertThat(proposals.begin(3)).isEmpty();
     assertThat(proposals.begin(2)).isPresent();

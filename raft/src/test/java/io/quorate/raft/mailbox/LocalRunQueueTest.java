@@ -1,6 +1,7 @@
 package io.quorate.raft.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -63,69 +65,75 @@ class LocalRunQueueTest {
     }
   }
 
-  @Test
-  void whatALastEventStartsFollowsItOnTheSameThreadAlsoOfAnotherPool() {
-    List<Thread> threads = Collections.synchronizedList(new ArrayList<>());
-    Mailbox<String> last = mailbox(first, event -> {
-      threads.add(Thread.currentThread());
-      note(event);
-      done.countDown();
-    });
-    Mailbox<String> next = mailbox(second, event -> {
-      threads.add(Thread.currentThread());
-      last.put("last");
-      note(event);
-    });
-    mailbox(first, event -> {
-          threads.add(Thread.currentThread());
-          next.put("next");
-          note(event);
-        })
-        .put("begin");
-    assertThat(await(done)).isTrue();
-    assertThat(seen).containsExactly("begin on first", "next on first", "last on first");
-    assertThat(threads).containsOnly(threads.get(0));
+  private Mailbox<String> nonBlocking(Consumer<String> handler) {
+    return mailbox(first, handler, BlockingMode.NON_BLOCKING);
   }
 
   @Test
-  void whatAStageThatMayWaitWakesIsWokenOnceItIsThrough() {
-    CountDownLatch full = new CountDownLatch(1);
-    CountDownLatch busy = new CountDownLatch(2);
-    for (int i = 0; i < 2; i++) {
-      second.execute(() -> {
-        busy.countDown();
-        await(full);
-      });
-    }
-    assertThat(await(busy)).isTrue();
-    Mailbox<String> next = mailbox(second, event -> done.countDown());
-    List<Long> waiting = new ArrayList<>();
-    // Runs on the test's thread, which belongs to no pool.
-    Mailbox<String> disk = new Mailbox<>(
-        64,
-        Runnable::run,
-        (event, sequence, endOfBatch) -> {
-          next.put("next");
-          waiting.add(second.waiting());
+  void allGroupsPassAStageBeforeTheNextAndShareOneFlush() {
+    Runnable flush = () -> seen.add("flush");
+    LocalRunQueue.handle(
+        () -> {
+          for (String group : List.of("a", "b")) {
+            Mailbox<String> send = nonBlocking(event -> {
+              seen.add("send " + event);
+              BatchEnd.run(flush);
+            });
+            nonBlocking(event -> {
+                  seen.add("admit " + event);
+                  send.put(event);
+                })
+                .put(group);
+          }
         },
-        (failure, sequence, event) -> {
-          throw new AssertionError(failure);
-        });
-    disk.put("written");
-    waiting.add(second.waiting());
-    full.countDown();
-    assertThat(await(done)).isTrue();
-    assertThat(waiting.get(1)).isEqualTo(waiting.get(0) + 1);
+        () -> 0,
+        1);
+    assertThat(seen).containsExactly("admit a", "admit b", "send a", "send b", "flush");
+  }
+
+  @Test
+  void aMailboxThatIsWokenAtTheEndOfTheBatchRuns() {
+    LocalRunQueue.handle(() -> BatchEnd.run(() -> nonBlocking(seen::add).put("late")), () -> 0, 1);
+    assertThat(seen).containsExactly("late");
+  }
+
+  @Test
+  void aFailedArrivalLeavesNoMailboxBehind() {
+    Runnable arrival = () -> {
+      nonBlocking(seen::add).put("before");
+      throw new IllegalStateException("expected by the test");
+    };
+    assertThatThrownBy(() -> LocalRunQueue.handle(arrival, () -> 0, 1))
+        .hasMessage("expected by the test");
+    assertThat(seen).containsExactly("before");
+  }
+
+  @Test
+  void aBlockingEventMovesItsBatchToThePoolInOrder() {
+    Mailbox<String> region = nonBlocking(this::note);
+    LocalRunQueue.handle(
+        () -> {
+          region.put("a");
+          region.putBlocking("b");
+          region.put("c");
+        },
+        () -> 0,
+        1);
+    region.close();
+    assertThat(seen).containsExactly("a on first", "b on first", "c on first");
   }
 
   @Test
   void whoIsWokenByThingsThatCameTogetherBeginsOnceAllAreIn() {
     List<Integer> waiting = new ArrayList<>();
     CountDownLatch all = new CountDownLatch(3);
-    Mailbox<String> region = mailbox(second, event -> {
-      note(event);
-      all.countDown();
-    });
+    Mailbox<String> region = mailbox(
+        second,
+        event -> {
+          note(event);
+          all.countDown();
+        },
+        BlockingMode.NON_BLOCKING);
     LocalRunQueue.together(() -> {
       for (String event : List.of("a", "b", "c")) {
         region.put(event);
@@ -151,11 +159,14 @@ class LocalRunQueueTest {
           }
         },
         BlockingMode.NON_BLOCKING);
-    LocalRunQueue.togetherOnLoop(() -> {
-      region.put("a");
-      region.put("b");
-      seen.add("all in");
-    });
+    LocalRunQueue.handle(
+        () -> {
+          region.put("a");
+          region.put("b");
+          seen.add("all in");
+        },
+        () -> 0,
+        1);
     assertThat(await(done)).isTrue();
     assertThat(seen).containsExactly("all in", "a", "b", "slow on second");
   }
@@ -204,8 +215,8 @@ class LocalRunQueueTest {
 
   @Test
   void whoWaitsForAMailboxDoesNotWaitForItself() {
-    Mailbox<String> next = mailbox(first, this::note);
-    mailbox(first, event -> {
+    Mailbox<String> next = nonBlocking(this::note);
+    nonBlocking(event -> {
           next.put("next");
           next.close();
           note(event);
@@ -232,7 +243,7 @@ class LocalRunQueueTest {
                 note("task");
                 done.countDown();
               };
-              note(event + " " + LocalRunQueue.takesCallback(task, second));
+              note(event + " " + LocalRunQueue.takesCallback(task, first));
             },
             BlockingMode.NON_BLOCKING_WITH_TASKS)
         .put("taken");
@@ -270,10 +281,13 @@ class LocalRunQueueTest {
           seen.add(event);
         },
         BlockingMode.NON_BLOCKING);
-    LocalRunQueue.handle(() -> {
-      brisk.put("brisk");
-      seen.add("arrival");
-    });
+    LocalRunQueue.handle(
+        () -> {
+          brisk.put("brisk");
+          seen.add("arrival");
+        },
+        () -> 0,
+        1);
     assertThat(await(done)).isTrue();
     assertThat(seen).containsExactlyInAnyOrder("arrival", "brisk", "slow on second");
     assertThat(seen.indexOf("arrival")).isLessThan(seen.indexOf("brisk"));
@@ -282,13 +296,16 @@ class LocalRunQueueTest {
   @Test
   void aLoopGivesAwayAMailboxThatIsBusy() {
     Thread loop = Thread.currentThread();
+    int budget = 8;
+    AtomicLong clock = new AtomicLong();
     List<Mailbox<Integer>> self = new ArrayList<>();
     self.add(new Mailbox<>(
         64,
         first,
         (event, sequence, endOfBatch) -> {
-          if (event < 2 * Mailbox.LOOP_SLICE) {
-            assertThat(Thread.currentThread() == loop).isEqualTo(event < Mailbox.LOOP_SLICE);
+          clock.incrementAndGet();
+          if (event < 2 * budget) {
+            assertThat(Thread.currentThread() == loop).isEqualTo(event < budget);
             self.get(0).put(event + 1);
           } else {
             done.countDown();
@@ -299,7 +316,7 @@ class LocalRunQueueTest {
           done.countDown();
         },
         BlockingMode.NON_BLOCKING));
-    LocalRunQueue.handle(() -> self.get(0).put(0));
+    LocalRunQueue.handle(() -> self.get(0).put(0), clock::get, budget);
     assertThat(await(done)).isTrue();
     assertThat(seen).isEmpty();
   }

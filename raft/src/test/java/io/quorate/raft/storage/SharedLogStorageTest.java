@@ -62,6 +62,54 @@ class SharedLogStorageTest {
     assertThat(LogFixture.log(database, 7).getLastLogIndex()).isEqualTo(104);
   }
 
+  private static PreparedAppend prepare(SharedLogStorage log, List<LogEntry> entries) {
+    return Objects.requireNonNull(log.prepareAppend(entries, 1 << 20));
+  }
+
+  @Test
+  void preparedAppendsShareOneSyncAndSurviveAKillBeforeTheirConfirmation(@TempDir Path killed)
+      throws Exception {
+    database.useSegments();
+    SharedLogStorage one = LogFixture.log(database, 7);
+    SharedLogStorage two = LogFixture.log(database, 8);
+    one.appendEntries(entries(1, 1, 1));
+    two.appendEntries(entries(1, 1, 1));
+    long syncs = database.logWriter().stats().syncs();
+
+    PreparedAppend.writeAll(
+        List.of(prepare(one, entries(2, 5, 1)), prepare(two, entries(2, 3, 1))));
+    LogFixture.copy(database, killed);
+
+    assertThat(one.appendEntries(entries(2, 2, 1))).isEqualTo(1);
+    assertThat(one.appendEntries(entries(3, 5, 1))).isEqualTo(3);
+    assertThatThrownBy(() -> two.appendEntries(entries(2, 4, 1)))
+        .hasMessageContaining("only 2 were written");
+    assertThat(database.logWriter().stats().syncs()).isEqualTo(syncs + 1);
+    one.appendEntries(entries(6, 6, 1));
+    assertThat(database.logWriter().stats().syncs()).isEqualTo(syncs + 2);
+    try (RaftDatabase restarted = LogFixture.open(killed)) {
+      assertThat(LogFixture.log(restarted, 7).getLastLogIndex()).isEqualTo(5);
+      assertThat(LogFixture.log(restarted, 8).getLastLogIndex()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void appendsThatNeedTheDatabaseAreNotPrepared() {
+    SharedLogStorage log = LogFixture.log(database, 7);
+    log.appendEntries(entries(1, 1, 1));
+    assertThat(log.prepareAppend(entries(2, 2, 1), 1 << 20)).as("no segments").isNull();
+    database.useSegments();
+    assertThat(LogFixture.log(database, 8).prepareAppend(entries(1, 1, 1), 1 << 20))
+        .as("bounds not durable")
+        .isNull();
+    assertThat(log.prepareAppend(List.of(LogFixture.configuration(2, 1, 3, false)), 1 << 20))
+        .as("configuration")
+        .isNull();
+    assertThat(log.prepareAppend(entries(2, 2, 1), 1)).as("too large").isNull();
+    assertThat(prepare(log, entries(2, 2, 1)).isWritten()).isFalse();
+    assertThat(log.getLastLogIndex()).isEqualTo(1);
+  }
+
   @Test
   void theFrontMayBeCutBeyondTheEnd() {
     SharedLogStorage log = LogFixture.log(database, 7);

@@ -8,7 +8,7 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
-import io.quorate.raft.StateMachine;
+import io.quorate.raft.host.BatchingStateMachine;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
@@ -34,7 +34,7 @@ import org.rocksdb.WriteBatch;
  * The state machine of one replica's log. Passes entries to the region's state machine, or waits for a snapshot while
  * the replica is empty. Runs on the log's apply thread, except for the methods about snapshots.
  */
-final class ReplicaStateMachine implements StateMachine<EntryResult>, RangeSnapshots {
+final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, RangeSnapshots {
   /** Callbacks, called on the apply thread; {@link #damaged} also on reader threads. Must be short. */
   interface LifecycleListener {
     /** Called when a snapshot has filled an empty replica. */
@@ -114,6 +114,11 @@ final class ReplicaStateMachine implements StateMachine<EntryResult>, RangeSnaps
               + entries.get(0).index());
     }
     return machine.apply(entries);
+  }
+
+  @Override
+  public Optional<Prepared<EntryResult>> prepare(List<LogEntry> entries) {
+    return inner().flatMap(machine -> machine.prepare(entries));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
+import io.quorate.proto.PutRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Command;
@@ -75,6 +76,15 @@ final class AdmissionController {
     this.paths = paths;
     this.load = load;
     this.selfReplica = selfReplica;
+  }
+
+  /** Returns whether {@link #admit} may read keys or leases from disk for the request. Thread-safe. */
+  static boolean mayReadDisk(Request request) {
+    if (request.hasPut()) {
+      PutRequest put = request.getPut();
+      return put.getLease() != 0 || put.getIgnoreValue() || put.getIgnoreLease();
+    }
+    return !request.hasGet() && !request.hasRange();
   }
 
   void admit(RegionRequest request, Consumer<Response> sink) {

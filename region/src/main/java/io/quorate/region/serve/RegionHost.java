@@ -91,6 +91,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         new RegionErrorFactory(store::shape, this::leader),
         services.clock(),
         this::post,
+        mailbox::put,
         this::onFailed);
 
     this.load = new LoadSample(machine.descriptor().id().value());
@@ -106,7 +107,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
             inFlight,
             raft,
             services.resolved(),
-            mailbox::offer));
+            mailbox::offerBlocking));
     this.admission = paths.admission();
     this.changes = new PeerChanges(raft, store, services.moves());
     this.splits = new SplitProposer(raft, store);
@@ -124,13 +125,17 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /**
-   * Handles a request and passes exactly one response to the sink. The sink runs on a region or reader thread and must
-   * be short. A refusal, or a {@code region_error} other than Indeterminate, guarantees that nothing was or will be
+   * Handles a request and passes exactly one response to the sink. The sink may run on an event loop and must not
+   * block. A refusal, or a {@code region_error} other than Indeterminate, guarantees that nothing was or will be
    * written.
    */
   public void handle(RegionRequest request, Consumer<Response> sink) {
     Consumer<Response> answer = pending.sink(request.message(), sink);
-    if (!mailbox.offer(() -> admission.admit(request, answer))) {
+    Runnable admit = () -> admission.admit(request, answer);
+    boolean queued = AdmissionController.mayReadDisk(request.message())
+        ? mailbox.offerBlocking(admit)
+        : mailbox.offer(admit);
+    if (!queued) {
       Call.reject(
           request, answer, context.errors().busy("the region's request queue is full or closed"));
     }
@@ -421,7 +426,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   // ------------------------------------------------------------------ on the mailbox
 
   void post(Runnable task) {
-    mailbox.put(task);
+    mailbox.putBlocking(task);
   }
 
   private void run(Runnable task, boolean endOfBatch) {

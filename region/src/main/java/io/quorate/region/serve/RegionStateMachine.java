@@ -5,7 +5,7 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.Membership;
-import io.quorate.raft.StateMachine;
+import io.quorate.raft.host.BatchingStateMachine;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.EntryResult;
@@ -30,6 +30,7 @@ import io.quorate.region.watch.WatchHub;
 import io.quorate.region.watch.WatchLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Applies the committed entries of one region. Each entry sees the effects of earlier ones. A batch is one write to
  * storage, followed by its watch events. Runs on the log's apply thread; the counters are thread-safe.
  */
-public final class RegionStateMachine implements StateMachine<EntryResult> {
+public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
   private final RegionStore store;
   private final ApplyHook hook;
   private final SplitListener splitListener;
@@ -203,16 +204,36 @@ public final class RegionStateMachine implements StateMachine<EntryResult> {
       return;
     }
     try (ApplySession session = store.begin()) {
-      for (LogEntry entry : entries) {
-        results.add(new EntryResult(entry.index(), session.applyEntry(entry)));
-      }
-      long last = entries.get(entries.size() - 1).index();
-      session.commit(() -> publish(last, session.mutations(), session.events()));
-      if (session.changesLocks()) {
-        watchers.unlocked();
-      }
+      results.addAll(evaluate(session, entries));
+      session.commit(() -> publish(session, entries));
       tell(session);
     }
+  }
+
+  @Override
+  public Optional<Prepared<EntryResult>> prepare(List<LogEntry> entries) {
+    for (LogEntry entry : entries) {
+      if (ControlCodec.isControl(entry.data().unsafeArray())) {
+        return Optional.empty();
+      }
+    }
+    sums.check();
+    try (ApplySession session = store.begin()) {
+      List<EntryResult> results = evaluate(session, entries);
+      return Optional.of(new Prepared<>(session.prepareCommit(), () -> {
+        session.finishCommit(() -> publish(session, entries));
+        tell(session);
+        return results;
+      }));
+    }
+  }
+
+  private static List<EntryResult> evaluate(ApplySession session, List<LogEntry> entries) {
+    List<EntryResult> results = new ArrayList<>(entries.size());
+    for (LogEntry entry : entries) {
+      results.add(new EntryResult(entry.index(), session.applyEntry(entry)));
+    }
+    return results;
   }
 
   /** Applies an entry that must be alone in its batch: all entries before it are written and visible. */
@@ -325,6 +346,9 @@ public final class RegionStateMachine implements StateMachine<EntryResult> {
   }
 
   private void tell(ApplySession session) {
+    if (session.changesLocks()) {
+      watchers.unlocked();
+    }
     RegionHost told;
     synchronized (this) {
       told = host;
@@ -341,7 +365,10 @@ public final class RegionStateMachine implements StateMachine<EntryResult> {
     }
   }
 
-  private void publish(long index, List<Mutation> mutations, List<Mutation> events) {
+  private void publish(ApplySession session, List<LogEntry> entries) {
+    long index = entries.get(entries.size() - 1).index();
+    List<Mutation> mutations = session.mutations();
+    List<Mutation> events = session.events();
     long bytes = 0;
     long born = 0;
     for (Mutation mutation : mutations) {

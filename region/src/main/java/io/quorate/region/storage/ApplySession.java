@@ -6,6 +6,7 @@ import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
+import io.quorate.raft.storage.SharedWrite;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.DedupeView;
@@ -34,11 +35,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.WriteBatch;
 
 /**
  * Applies a batch of committed entries in one write. Each entry sees the effects of earlier ones. Apply thread only.
- * Must be closed. Without {@link #commit()} it has no effect.
+ * Must be closed. Without {@link #commit()}, or the write of {@link #prepareCommit}, it has no effect.
  */
 public final class ApplySession implements RegionView, AutoCloseable {
   /** Maximum size in bytes that is reserved for a write in advance. */
@@ -169,8 +169,20 @@ public final class ApplySession implements RegionView, AutoCloseable {
    *     versions
    */
   public void commit(Runnable shown) {
-    region.whileAlive(this::write);
-    committed = true;
+    seal().writeAlone(store);
+    finishCommit(shown);
+  }
+
+  /**
+   * Returns the write that {@link #commit()} would make. If the caller makes it, it must call {@link #finishCommit}. The
+   * session may be closed before both.
+   */
+  public SharedWrite prepareCommit() {
+    return seal();
+  }
+
+  /** Completes a commit after its write, see {@link #commit(Runnable)}. */
+  public void finishCommit(Runnable shown) {
     shown.run();
     before.locks().apply(locks.changes());
   }
@@ -185,13 +197,13 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return locks.changes();
   }
 
-  private void write() {
+  private ApplyWrite seal() {
+    committed = true;
     RegionMeta.Position position = new RegionMeta.Position(index, term, lastStamp);
-    byte[] records = records(position);
-    region.sequence().begin();
-    try (WriteBatch batch = new WriteBatch(records)) {
-      store.write(batch);
-    }
+    return new ApplyWrite(region, records(position), () -> updateMemory(position));
+  }
+
+  private void updateMemory(RegionMeta.Position position) {
     if (events.size() == mutations.size()) {
       region.counts().applied(mutations, lastStamp);
     } else {
@@ -203,11 +215,10 @@ public final class ApplySession implements RegionView, AutoCloseable {
     }
     names.written(lastStamp);
     region.moveTo(before.at(position));
-    region.sequence().end();
   }
 
   /** Encodes the whole write as bytes, so that one native call is enough. */
-  private byte[] records(RegionMeta.Position position) {
+  private WriteBatchEncoder records(RegionMeta.Position position) {
     RegionId id = before.descriptor().id();
     WriteBatchEncoder batch = new WriteBatchEncoder((int) Math.min(256 + bytes, MAX_GUESS));
     for (Mutation mutation : mutations) {
@@ -236,7 +247,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     }
     batch.put(
         store.metaId(), RegionMeta.key(RegionMeta.APPLIED, id), RegionMeta.position(position));
-    return batch.toBatch();
+    return batch;
   }
 
   private void write(WriteBatchEncoder batch, LeaseChange change) {

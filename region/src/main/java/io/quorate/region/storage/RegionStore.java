@@ -129,6 +129,11 @@ public final class RegionStore {
     return versions.newest(key).orAbsent();
   }
 
+  /** Returns the newest applied version of the key, which may be a tombstone; null if that needs a disk read. */
+  public @Nullable Version cached(Bytes key) {
+    return store.cache().get(key);
+  }
+
   /** Returns a refusal if a lock may hide a newer version of the key: its transaction may already be committed. */
   public Optional<Refusal> obstacle(Bytes key, List<TxnId> past) {
     State now = state;
@@ -165,11 +170,13 @@ public final class RegionStore {
    * mixture of old and new data, which {@link #isWholeSince} detects.
    */
   public void replace(Install install) throws IOException {
-    synchronized (replicaOwnership) {
-      if (replicaOwnership.isOver()) {
-        throw new IOException(descriptor() + " was merged into its left neighbour");
-      }
+    if (!replicaOwnership.acquire()) {
+      throw new IOException(descriptor() + " was merged into its left neighbour");
+    }
+    try {
       replaceAlone(install);
+    } finally {
+      replicaOwnership.release();
     }
   }
 
@@ -358,6 +365,10 @@ public final class RegionStore {
   /** Returns the lock that is held while the GC checkpoint, or the data that it describes, is changed. */
   Object cleaning() {
     return cleaning;
+  }
+
+  ReplicaOwnership ownership() {
+    return replicaOwnership;
   }
 
   ApplySequence sequence() {

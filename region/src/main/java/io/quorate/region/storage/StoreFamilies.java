@@ -24,10 +24,12 @@ public final class StoreFamilies {
         new FamilySpec(SharedStore.DATA, StoreFamilies::tuneData),
         FamilySpec.plain(SharedStore.LOCK),
         FamilySpec.plain(SharedStore.TXN),
-        FamilySpec.plain(SharedStore.CHANGES),
+        // Keys begin with the region.
+        FamilySpec.sequential(SharedStore.CHANGES, Long.BYTES),
         FamilySpec.plain(SharedStore.LEASE),
         FamilySpec.plain(SharedStore.DEDUPE),
-        FamilySpec.plain(SharedStore.META));
+        // Keys consist of the kind of record and the region.
+        FamilySpec.sequential(SharedStore.META, 1 + Long.BYTES));
   }
 
   /**

@@ -7,17 +7,21 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
 import io.quorate.model.RegionId;
+import io.quorate.raft.storage.SharedWrite;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.mvcc.VersionKey;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -87,6 +91,55 @@ final class RegionStoreTest {
     assertThatThrownBy(() -> store.store().open(new RegionId(8)))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("region 8 has no descriptor in this store");
+  }
+
+  private SharedWrite preparePut(String value) {
+    try (ApplySession session = region.begin()) {
+      LoggedCommand put =
+          new LoggedCommand(6, 1, IdempotencyKey.NONE, Put.of(KEY, Bytes.utf8(value)));
+      session.apply(3, 1, LogCommands.of(region.descriptor().epoch(), List.of(put)));
+      return session.prepareCommit();
+    }
+  }
+
+  @Test
+  void aSharedWriteTakesEffectOnlyIfItIsMade() {
+    assertThat(preparePut("dropped").records().length()).isPositive();
+    assertThat(region.appliedIndex()).isEqualTo(2);
+
+    SharedWrite write = preparePut("shared");
+    assertThat(write.tryBegin()).isTrue();
+    try (WriteBatch batch = new WriteBatch(write.records().toBatch())) {
+      store.database().write(batch);
+    }
+    write.end(true);
+
+    assertThat(region.newest(KEY).value()).isEqualTo(Bytes.utf8("shared"));
+    assertThat(region.newest(KEY).version()).isEqualTo(2);
+    store.forget();
+    assertThat(store.store().open(new RegionId(7)).appliedIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void aReplicaStaysOutOfASharedWriteDuringAndAfterItsEnd() {
+    SharedWrite write = preparePut("late");
+    assertThat(region.end(() -> assertThat(CompletableFuture.supplyAsync(write::tryBegin))
+            .succeedsWithin(Duration.ofMinutes(1))
+            .isEqualTo(false)))
+        .isTrue();
+    assertThat(write.tryBegin()).isFalse();
+  }
+
+  @Test
+  void aRangeDeletionWorksInAFamilyWithInsertHints() throws RocksDBException {
+    ColumnFamilyHandle changes = store.database().family(SharedStore.CHANGES);
+    byte[] old = ChangeRecord.key(new RegionId(7), 5, 0);
+    byte[] next = ChangeRecord.key(new RegionId(7), 6, 0);
+    assertThat(store.database().db().get(changes, old)).isNotNull();
+    store.database().db().deleteRange(changes, old, next);
+    put(3, 6, "next");
+    assertThat(store.database().db().get(changes, old)).isNull();
+    assertThat(store.database().db().get(changes, next)).isNotNull();
   }
 
   @Test

@@ -17,6 +17,7 @@ public final class RegionContext {
   private final RegionErrorFactory errors;
   private final LongSupplier clock;
   private final Consumer<Runnable> mailbox;
+  private final Consumer<Runnable> nonBlockingMailbox;
   private final BiConsumer<String, @Nullable Throwable> onFailure;
   private long term;
   private volatile @Nullable String failure;
@@ -32,10 +33,22 @@ public final class RegionContext {
       LongSupplier clock,
       Consumer<Runnable> mailbox,
       BiConsumer<String, @Nullable Throwable> onFailure) {
+    this(store, errors, clock, mailbox, mailbox, onFailure);
+  }
+
+  /** @param nonBlockingMailbox the same mailbox, for tasks that never block */
+  public RegionContext(
+      RegionStore store,
+      RegionErrorFactory errors,
+      LongSupplier clock,
+      Consumer<Runnable> mailbox,
+      Consumer<Runnable> nonBlockingMailbox,
+      BiConsumer<String, @Nullable Throwable> onFailure) {
     this.store = store;
     this.errors = errors;
     this.clock = clock;
     this.mailbox = mailbox;
+    this.nonBlockingMailbox = nonBlockingMailbox;
     this.onFailure = onFailure;
   }
 
@@ -56,9 +69,14 @@ public final class RegionContext {
     return clock.getAsLong();
   }
 
-  /** Runs the task on the region's mailbox. */
+  /** Runs the task on the region's mailbox. It may read from disk. */
   public void post(Runnable task) {
     mailbox.accept(task);
+  }
+
+  /** Like {@link #post}, for a short task that only uses memory. It may run on an event loop. */
+  public void postNonBlocking(Runnable task) {
+    nonBlockingMailbox.accept(task);
   }
 
   /** Returns the revision of the last applied command. */

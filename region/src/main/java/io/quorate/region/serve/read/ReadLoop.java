@@ -51,7 +51,16 @@ public final class ReadLoop {
   }
 
   /** Reads that share a confirmation. */
-  private record Round(List<Waiting> reads, Lane lane) {}
+  private record Round(List<Waiting> reads, Lane lane) {
+    boolean hasLeaderQueries() {
+      for (Waiting read : reads) {
+        if (read.call().isAboutLeases() || read.call().isAboutTxns()) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
 
   /** Reads of one kind: those that wait for the next round, and the number of rounds in progress. */
   private static final class Lane {
@@ -189,9 +198,15 @@ public final class ReadLoop {
         counter.count(round.reads().size());
         lane.underWay += round.reads().size();
         rounds.add(round);
-        var unused = confirm(round)
-            .whenComplete(
-                (confirmed, failure) -> context.post(() -> end(round, confirmed, failure)));
+        boolean mayReadDisk = round.hasLeaderQueries();
+        var unused = confirm(round).whenComplete((confirmed, failure) -> {
+          Runnable task = () -> end(round, confirmed, failure);
+          if (mayReadDisk) {
+            context.post(task);
+          } else {
+            context.postNonBlocking(task);
+          }
+        });
       }
     }
   }

@@ -23,7 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Executes the reads that the read path has released: single keys on the region's mailbox, ranges on the reader threads
- * of the store. A long range continues in slices on separate threads, so that it does not delay short ones.
+ * of the store. A long range continues in slices on separate threads, so that it does not delay short ones. The
+ * caller may be an event loop, so keys that are not cached are read in a later task of the mailbox.
  */
 public final class Reader {
   /** Number of keys in one slice. It takes one or two milliseconds. */
@@ -66,12 +67,21 @@ public final class Reader {
 
   /** Responds to a get with the newest applied version. */
   void get(Call call) {
+    get(call, /* fromDisk= */ false);
+  }
+
+  private void get(Call call, boolean fromDisk) {
     Bytes key = call.footprint().keys().get(0);
     long mark = store.readMark();
     // Check the locks before the version is read: when a lock is released, the writes of its
     // transaction are already visible.
     Optional<Refusal> locked = store.obstacle(key, call.pastTxns());
-    Version version = store.newest(key);
+    Version found = fromDisk ? store.newest(key) : store.cached(key);
+    if (found == null) {
+      context.post(() -> get(call, /* fromDisk= */ true));
+      return;
+    }
+    Version version = found.orAbsent();
     if (!wasWhole(call, mark, Long.MAX_VALUE, false)) {
       return;
     }
@@ -104,7 +114,7 @@ public final class Reader {
     if (call.isRange()) {
       read(call, revision);
     } else if (call.footprint().isPoints()) {
-      look(call, revision);
+      context.post(() -> look(call, revision));
     } else {
       // A command cannot be evaluated in slices.
       var unused = onThread(scanThreads, call, () -> look(call, revision));
@@ -112,11 +122,20 @@ public final class Reader {
   }
 
   private void read(Call call, long revision) {
-    if (call.footprint().isPoints()) {
+    if (isCached(call.query(), revision)) {
       range(call, revision);
+    } else if (call.footprint().isPoints()) {
+      context.post(() -> range(call, revision));
     } else {
       var unused = onThread(readerThreads, call, () -> range(call, revision));
     }
+  }
+
+  /** Returns whether the cache has the result now. A concurrent write of the key may still cause one lookup. */
+  private boolean isCached(RangeQuery query, long current) {
+    Version newest = query.range().isSingle() ? store.cached(query.range().start()) : null;
+    return newest != null
+        && newest.modRevision() <= (query.revision() > 0 ? query.revision() : current);
   }
 
   /** Runs the read on one of the threads. If they reject it, fails the call and returns false. */
@@ -210,7 +229,7 @@ public final class Reader {
         store.tryReadOnly(call.command(), revision, oracle.newestKnown().compacted());
     if (outcome.isEmpty()) {
       context.post(() -> writes.add(call));
-    } else if (wasWhole(call, mark, floor, false)) {
+    } else if (wasWhole(call, mark, Math.min(floor, revision), false)) {
       responder.answer(call, outcome.get(), revision);
     }
   }

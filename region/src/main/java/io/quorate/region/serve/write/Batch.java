@@ -69,6 +69,15 @@ final class Batch {
     return calls.isEmpty();
   }
 
+  boolean hasOutcomeHandler() {
+    for (Call call : calls) {
+      if (call.outcomeHandler() != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean isStamped() {
     return revisionBatch != null;
   }

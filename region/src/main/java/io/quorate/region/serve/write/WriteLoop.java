@@ -41,6 +41,9 @@ public final class WriteLoop implements WriteQueue {
   /** Number of commands in flight at which later ones wait and share an entry. */
   private static final int FEW_COMMANDS = 8;
 
+  /** Number of pending proposals of the store at which each region waits for its entry in flight. */
+  private static final int FEW_PROPOSALS = 4;
+
   private final RegionContext context;
   private final RegionHostConfig config;
   private final Oracle oracle;
@@ -134,12 +137,15 @@ public final class WriteLoop implements WriteQueue {
 
   /**
    * Returns whether the queued commands start a new entry now instead of waiting for the entries in flight: if few
-   * commands are in flight, or the queue fills an entry. An entry costs the replicas, the oracle and the disks about
-   * the same, whatever its size. With many writers, few large entries are faster; with few writers, many small parallel
-   * ones are.
+   * writes are in flight in the region and in the store, or the queue fills an entry. An entry costs the replicas, the
+   * oracle and the disks about the same, whatever its size. With many writers, few large entries are faster; with few
+   * writers, many small parallel ones are.
    */
   private boolean isWorthAnEntry() {
-    return inFlight.activeCommands() < FEW_COMMANDS || fillsAnEntry();
+    return inFlight.active() == 0
+        || (inFlight.activeCommands() < FEW_COMMANDS
+            && raft.pendingProposalsOfStore() < FEW_PROPOSALS)
+        || fillsAnEntry();
   }
 
   private boolean fillsAnEntry() {
@@ -153,7 +159,8 @@ public final class WriteLoop implements WriteQueue {
     }
     if (!alarmed) {
       alarmed = true;
-      alarm.after(groupCommitPolicy.until() - now, () -> context.post(() -> alarmed = false));
+      alarm.after(
+          groupCommitPolicy.until() - now, () -> context.postNonBlocking(() -> alarmed = false));
     }
     return true;
   }
@@ -198,7 +205,7 @@ public final class WriteLoop implements WriteQueue {
     var unused = oracle
         .next(Math.max(1, calls.size()), Call.traces(calls))
         .whenComplete((revisionBatch, failure) ->
-            context.post(() -> onStamps(batch, revisionBatch, failure)));
+            context.postNonBlocking(() -> onStamps(batch, revisionBatch, failure)));
   }
 
   private void onStamps(
@@ -258,9 +265,18 @@ public final class WriteLoop implements WriteQueue {
     long now = context.now();
     batch.enter(Batch.Stage.PROPOSED, now);
     calls.forEach(call -> call.reached(StageTimes.Stage.REVISION, now));
+    boolean handled = batch.hasOutcomeHandler();
     var unused = raft.propose(
             LogCodec.encode(LogCommands.of(context.descriptor().epoch(), commands)), term)
-        .whenComplete((result, failure) -> context.post(() -> onProposed(batch, result, failure)));
+        .whenComplete((result, failure) -> {
+          Runnable task = () -> onProposed(batch, result, failure);
+          // Outcome handlers may read leases from disk.
+          if (handled) {
+            context.post(task);
+          } else {
+            context.postNonBlocking(task);
+          }
+        });
   }
 
   private void onProposed(Batch batch, @Nullable EntryResult result, @Nullable Throwable failure) {

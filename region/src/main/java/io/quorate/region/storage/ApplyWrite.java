@@ -1,0 +1,64 @@
+package io.quorate.region.storage;
+
+import io.quorate.raft.storage.SharedWrite;
+import io.quorate.raft.storage.WriteBatchEncoder;
+import org.rocksdb.WriteBatch;
+
+/**
+ * Writes the effects of applied entries, alone or together with other regions. The replica keeps the ownership of its
+ * range from before the write until its state in memory is updated. Not thread-safe.
+ */
+final class ApplyWrite implements SharedWrite {
+  private final RegionStore region;
+  private final WriteBatchEncoder records;
+  private final Runnable updateMemory;
+
+  ApplyWrite(RegionStore region, WriteBatchEncoder records, Runnable updateMemory) {
+    this.region = region;
+    this.records = records;
+    this.updateMemory = updateMemory;
+  }
+
+  /** Makes a write of its own, unless the replica was merged or destroyed. */
+  void writeAlone(SharedStore store) {
+    if (!begin(region.ownership().acquire())) {
+      return;
+    }
+    boolean written = false;
+    try (WriteBatch batch = new WriteBatch(records.toBatch())) {
+      store.write(batch);
+      written = true;
+    } finally {
+      end(written);
+    }
+  }
+
+  @Override
+  public WriteBatchEncoder records() {
+    return records;
+  }
+
+  @Override
+  public boolean tryBegin() {
+    return begin(region.ownership().tryAcquire());
+  }
+
+  private boolean begin(boolean owned) {
+    if (owned) {
+      region.sequence().begin();
+    }
+    return owned;
+  }
+
+  @Override
+  public void end(boolean written) {
+    try {
+      if (written) {
+        updateMemory.run();
+      }
+      region.sequence().end();
+    } finally {
+      region.ownership().release();
+    }
+  }
+}
