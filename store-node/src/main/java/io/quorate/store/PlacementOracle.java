@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>Owner: {@link StoreNode}. Thread-safe. Futures complete on the placement client's loop.
  */
 final class PlacementOracle implements Oracle {
-
   private final OracleClient client;
   private final OracleMemory memory;
 
@@ -41,7 +40,6 @@ final class PlacementOracle implements Oracle {
   public CompletableFuture<RevisionBatch> next(int count, List<String> traces) {
     long seen = memory.newest().revision();
     CompletableFuture<RevisionBatch> result = new CompletableFuture<>();
-
     var unused = client.next(count, traces).whenComplete((block, failure) -> {
       if (block == null) {
         result.completeExceptionally(new OracleException(message(failure)));

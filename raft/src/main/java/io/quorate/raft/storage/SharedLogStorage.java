@@ -372,7 +372,6 @@ public final class SharedLogStorage implements LogStorage {
 
   private void checkFollows(List<LogEntry> appended, long expected) {
     long index = appended.get(0).getId().getIndex();
-
     if (index != expected && (bounded || last != 0)) {
       throw new IllegalStateException(
           "group=" + group + " append at " + index + ", the log ends before " + expected);
