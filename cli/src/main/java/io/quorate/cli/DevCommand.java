@@ -6,6 +6,7 @@ import io.quorate.embedded.PortPlan;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.RequestMemory;
 import io.quorate.raft.storage.RaftDatabaseConfig;
+import io.quorate.store.StoreConfig;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -81,7 +82,8 @@ final class DevCommand implements Callable<Integer> {
     int shares = Math.max(1, stores); // the builder refuses a number below 1
     MemoryBudget budget =
         MemoryBudget.ofLocalCluster(memory.total(MemoryBudget.Role.LOCAL_CLUSTER), shares);
-    RaftDatabaseConfig database = ProcessMemory.database(budget, shares);
+    RaftDatabaseConfig database = ProcessMemory.database(budget, shares)
+        .withWalBypassAfterBytes(StoreConfig.WAL_BYPASS_AFTER_BYTES);
     long heap = ProcessMemory.heapBytes();
     long cacheBytes = MemoryBudget.newestVersionBytes(heap) / shares;
     long requestBytes =

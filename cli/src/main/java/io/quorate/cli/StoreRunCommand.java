@@ -98,6 +98,14 @@ final class StoreRunCommand implements Callable<Integer> {
   private @Nullable Long cacheBytes;
 
   @Option(
+      names = "--wal-bypass-after",
+      paramLabel = "SIZE",
+      converter = Quantities.Size.class,
+      description =
+          "Applied data that still use RocksDB's write-ahead log after a start, split, merge or move. Later data are recovered from the Raft log. Default: 16MiB.")
+  private long walBypassAfter = StoreConfig.WAL_BYPASS_AFTER_BYTES;
+
+  @Option(
       names = "--max-request-bytes",
       paramLabel = "SIZE",
       defaultValue = "1536KiB",
@@ -180,7 +188,8 @@ final class StoreRunCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
-    StoreConfig parsed = config().withDatabase(ProcessMemory.database(budget, 1));
+    StoreConfig parsed = config()
+        .withDatabase(ProcessMemory.database(budget, 1).withWalBypassAfterBytes(walBypassAfter));
     return new ProcessLoop(spec.commandLine())
         .run(
             "store",

@@ -65,6 +65,9 @@ public record StoreConfig(
   /** Default of etcd's {@code --watch-progress-notify-interval}. */
   public static final Duration WATCH_PROGRESS = Duration.ofMinutes(10);
 
+  /** Default of {@link RaftDatabaseConfig#walBypassAfterBytes} in a store: the size of one memtable. */
+  public static final long WAL_BYPASS_AFTER_BYTES = 16L << 20;
+
   private static final Duration WATCH_PROGRESS_MIN = Duration.ofMillis(100);
 
   public StoreConfig {
@@ -118,7 +121,7 @@ public record StoreConfig(
         moves,
         key,
         WATCH_PROGRESS,
-        RaftDatabaseConfig.defaults(),
+        RaftDatabaseConfig.defaults().withWalBypassAfterBytes(WAL_BYPASS_AFTER_BYTES),
         KeepAlive.defaults(),
         SpaceConfig.defaults(),
         RequestLogConfig.defaults());

@@ -122,8 +122,8 @@ final class GroupSnapshots implements SnapshotStorage {
   }
 
   /**
-   * Saves the metadata and, if there is one, the state. They are durable when the method returns. Returns false if this
-   * fails.
+   * Saves the metadata and, if there is one, the state. Those of a small state machine are durable when the method
+   * returns. Returns false if this fails.
    */
   boolean save(SnapshotMeta meta, byte @Nullable [] state) {
     return save(SnapshotMetas.toRecord(meta, peers), state);
@@ -132,7 +132,9 @@ final class GroupSnapshots implements SnapshotStorage {
   private boolean save(SnapshotMetadata snapshot, byte @Nullable [] state) {
     lock.lock();
     try {
-      if (state == null) {
+      if (!small) {
+        records.saveReplayable(group, snapshot);
+      } else if (state == null) {
         records.save(group, snapshot);
       } else {
         states.save(group, snapshot, state);

@@ -25,7 +25,7 @@ record HostLoops(StageLoop<PreparedAppend> append, StageLoop<PreparedApply<?>> a
         new StageLoop<>(
             limits,
             threads.apply(),
-            round -> PreparedApply.writeAll(round, database::write),
+            round -> PreparedApply.writeAll(round, database::writeReplayable),
             System::nanoTime));
   }
 

@@ -45,6 +45,19 @@ public final class DatabaseMetrics {
     number(registry, database, "flushes.running", "rocksdb.num-running-flushes");
     number(registry, database, "background.errors", "rocksdb.background-errors");
     number(registry, database, "write.stopped", "rocksdb.is-write-stopped");
+    FunctionCounter.builder(
+            "quorate.rocksdb.wal.bypassed", database.bypass(), WalBypass::unloggedBytes)
+        .baseUnit(BaseUnits.BYTES)
+        .description("writes that bypassed the write-ahead log")
+        .register(registry);
+    FunctionCounter.builder(
+            "quorate.rocksdb.wal.bypass.suspensions", database.bypass(), WalBypass::suspensions)
+        .description("writes that had to wait for a flush of unlogged data")
+        .register(registry);
+    bindLog(registry, database);
+  }
+
+  private static void bindLog(MeterRegistry registry, RaftDatabase database) {
     LogWriter writer = database.logWriter();
     FunctionCounter.builder(
             "quorate.raft.log.appends", writer, log -> log.stats().appends())

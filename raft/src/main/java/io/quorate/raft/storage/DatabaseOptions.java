@@ -121,10 +121,11 @@ final class DatabaseOptions {
         .setMaxBackgroundJobs(config.backgroundJobs())
         .setMaxOpenFiles(config.openFiles())
         .setWriteBufferManager(writeBuffers)
-        // Apply writes need no system call: they stay in the log's buffer until the next append is
-        // synced. If the process is killed, they are lost together with the applied index, and are
-        // applied again. RocksDB writes the buffer before it flushes memtables of several families.
+        // Logged writes need no system call: they stay in the log's buffer until the next sync.
+        // RocksDB writes the buffer before it flushes memtables of several families.
         .setManualWalFlush(true)
+        // Without the log, only this keeps data and applied index together.
+        .setAtomicFlush(config.walBypassAfterBytes() != RaftDatabaseConfig.NO_WAL_BYPASS)
         .setMaxTotalWalSize(walBytes)
         // Write the data of flushes and compactions to disk continuously. Otherwise it would
         // accumulate and delay the log's syncs.

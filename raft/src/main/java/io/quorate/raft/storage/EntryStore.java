@@ -119,7 +119,8 @@ final class EntryStore {
   /**
    * Appends entries without gaps.
    *
-   * @param state other state of the group, which becomes durable not later than the entries
+   * @param state other state of the group, which becomes durable not later than the entries; it must not depend on
+   *     replayable writes
    * @return number of bytes written, or -1 if the disk has failed
    */
   int append(WriteBatchEncoder state, List<LogEntry> entries) {
@@ -129,13 +130,13 @@ final class EntryStore {
       for (LogEntry entry : entries) {
         rows.put(state, entry, peers);
       }
-      if (!database.logWriter().tryAppend(state)) {
+      if (!database.logWriter().tryAppendIndependent(state)) {
         return -1;
       }
       lastRow = from + entries.size() - 1;
       return state.length();
     }
-    if (!state.isEmpty() && !database.logWriter().tryAppend(state)) {
+    if (!state.isEmpty() && !database.logWriter().tryAppendIndependent(state)) {
       return -1;
     }
     SegmentBatch batch = encode(target, entries);
@@ -233,7 +234,9 @@ final class EntryStore {
     entries.structure().lock();
     try {
       long position = end();
-      if (!deleteRows(next.at(position), from, entries.lastMoved())) {
+      WriteBatchEncoder batch = next.at(position);
+      rows.delete(batch, from, entries.lastMoved());
+      if (!database.logWriter().tryAppend(batch)) {
         return false;
       }
       entries.discardBefore(position);
@@ -245,7 +248,7 @@ final class EntryStore {
 
   private boolean deleteRows(WriteBatchEncoder batch, long from, long to) {
     rows.delete(batch, from, to);
-    return database.logWriter().tryAppend(batch);
+    return database.logWriter().tryAppendIndependent(batch);
   }
 
   /**

@@ -17,6 +17,16 @@ record LogBounds(long first, long start) {
     return database.get(database.raftFamily(), key).map(value -> decode(key, value));
   }
 
+  /** Returns whether the log begins here or later even if a crash loses all unflushed replayable writes. */
+  boolean isRecoverable(RaftDatabase database, GroupId group) {
+    byte[] key = RaftKeys.raft(group, RaftKeys.BOUNDS);
+    return database
+        .getRecoverable(database.raftFamily(), key)
+        .map(value -> decode(key, value))
+        .filter(stored -> stored.start == start && stored.first >= first)
+        .isPresent();
+  }
+
   private static LogBounds decode(byte[] key, byte[] value) {
     ByteBuffer in = RecordFrame.open(key, value);
     return new LogBounds(in.getLong(), in.hasRemaining() ? in.getLong() : 0);

@@ -25,31 +25,45 @@ public final class LogWriter {
    */
   public record Stats(long appends, long syncs, long bytes, long nanos) {}
 
+  /**
+   * The database of the writer.
+   *
+   * @param suspendBypass makes replayable writes durable; throws {@link IllegalStateException} if it cannot
+   * @param onFailure receives the reason when a write has failed
+   * @param segments returns the totals of the appends to the segmented log
+   */
+  record Owner(
+      Runnable suspendBypass,
+      Consumer<String> onFailure,
+      Supplier<GroupCommitLoop.Totals> segments) {}
+
   private final RocksDB db;
+  private final WalBypass bypass;
   private final SyncedSequenceFile note;
   private final WriteOptions options = new WriteOptions();
   private final boolean sync;
   private final GroupCommitLoop<WriteBatchEncoder> commits;
-  private final Supplier<GroupCommitLoop.Totals> segments;
+  private final Owner owner;
 
-  /**
-   * Starts the writer.
-   *
-   * @param segments returns the totals of the appends to the segmented log
-   */
+  /** Starts the writer. */
   LogWriter(
       RocksDB db,
+      WalBypass bypass,
       SyncedSequenceFile note,
       RaftDatabaseConfig config,
       String name,
-      Consumer<String> onFailure,
-      Supplier<GroupCommitLoop.Totals> segments) {
+      Owner owner) {
     this.db = db;
+    this.bypass = bypass;
     this.note = note;
     this.sync = config.syncLog();
-    this.segments = segments;
+    this.owner = owner;
     this.commits = new GroupCommitLoop<>(
-        "raft-log-writer-" + name, config, WriteBatchEncoder::length, this::write, onFailure);
+        "raft-log-writer-" + name,
+        config,
+        WriteBatchEncoder::length,
+        this::write,
+        owner.onFailure());
   }
 
   /**
@@ -63,12 +77,22 @@ public final class LogWriter {
   }
 
   /**
-   * Appends the records and returns when they are durable. Batches of one thread are written in the order of the calls.
+   * Appends the records and returns when they and all earlier writes are durable. Batches of one thread are written in
+   * the order of the calls.
    *
    * @throws IllegalStateException if the disk has failed or the database is closed
    */
   public void append(WriteBatchEncoder batch) {
-    if (!tryAppend(batch)) {
+    owner.suspendBypass().run();
+    appendIndependent(batch);
+  }
+
+  /**
+   * Like {@link #append}, for records that stay correct if a crash loses earlier {@linkplain
+   * RaftDatabase#writeReplayable replayable writes}. Never waits for a flush.
+   */
+  void appendIndependent(WriteBatchEncoder batch) {
+    if (!tryAppendIndependent(batch)) {
       String failure = commits.failure();
       throw new IllegalStateException(failure == null ? "the database is closed" : failure);
     }
@@ -76,11 +100,26 @@ public final class LogWriter {
 
   /** Like {@link #append}, but returns false if the disk has failed or the database is closed. */
   boolean tryAppend(WriteBatchEncoder batch) {
+    return trySuspendBypass() && tryAppendIndependent(batch);
+  }
+
+  /** Makes earlier replayable writes durable not later than the next append. Returns false like {@link #tryAppend}. */
+  boolean trySuspendBypass() {
+    try {
+      owner.suspendBypass().run();
+      return true;
+    } catch (IllegalStateException failedOrClosed) {
+      return false;
+    }
+  }
+
+  /** Like {@link #appendIndependent}, but returns false if the disk has failed or the database is closed. */
+  boolean tryAppendIndependent(WriteBatchEncoder batch) {
     return batch.isEmpty() ? commits.failure() == null : commits.append(batch);
   }
 
   public Stats stats() {
-    GroupCommitLoop.Totals all = commits.totals().plus(segments.get());
+    GroupCommitLoop.Totals all = commits.totals().plus(owner.segments().get());
     return new Stats(all.appends(), all.writes(), all.bytes(), all.nanos());
   }
 
@@ -95,10 +134,12 @@ public final class LogWriter {
   }
 
   private void write(List<WriteBatchEncoder> batches) throws RocksDBException, IOException {
+    long written;
     try (WriteBatch batch = new WriteBatch(WriteBatchEncoder.toBatch(batches))) {
+      long before = db.getLatestSequenceNumber();
       db.write(options, batch);
+      written = bypass.recoverableSequence(before + batch.count());
     }
-    long written = db.getLatestSequenceNumber();
     // Write and sync separately. A synced write would hold RocksDB's write queue, and all apply
     // writes in it, until the disk has finished.
     db.flushWal(sync);

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -36,8 +35,9 @@ import org.slf4j.LoggerFactory;
  * application, one write-ahead log, one cache, and one writer for the Raft log. Thread-safe. The owner must close it
  * after everything that uses it.
  *
- * <p>All families use the same write-ahead log, so writes become durable in their order. After a crash the database has
- * the state of a single moment, and contains every acknowledged append. A write error is final.
+ * <p>Writes become durable in their order, by the write-ahead log or by a flush of all families. After a crash the
+ * application's families have the state of a single moment, and every acknowledged append and vote is present. A write
+ * error is final.
  */
 public final class RaftDatabase implements AutoCloseable {
   static final String LOG = "log";
@@ -45,32 +45,12 @@ public final class RaftDatabase implements AutoCloseable {
   static final String DEFAULT = "default";
   private static final Logger log = LoggerFactory.getLogger(RaftDatabase.class);
 
-  private static final String TABLES = "rocksdb.total-sst-files-size";
-  private static final String LIVE_TABLES = "rocksdb.live-sst-files-size";
-
-  private static final List<String> TOTALS = List.of(
-      "rocksdb.cur-size-all-mem-tables",
-      "rocksdb.estimate-table-readers-mem",
-      TABLES,
-      LIVE_TABLES,
-      "rocksdb.estimate-pending-compaction-bytes",
-      "rocksdb.num-running-compactions",
-      "rocksdb.num-running-flushes",
-      "rocksdb.estimate-num-keys",
-      "rocksdb.background-errors");
-
-  private static final List<String> SHARED = List.of(
-      "rocksdb.block-cache-capacity",
-      "rocksdb.block-cache-usage",
-      "rocksdb.block-cache-pinned-usage",
-      "rocksdb.actual-delayed-write-rate",
-      "rocksdb.is-write-stopped");
-
   private final Path directory;
   private final RocksDB db;
   private final Map<String, ColumnFamilyHandle> families;
   private final Deque<AutoCloseable> opened;
   private final WriteOptions unsynced = new WriteOptions();
+  private final WalBypass bypass;
   private final LogWriter writer;
   private final SyncedSequenceFile note;
   private final RaftDatabaseConfig config;
@@ -102,7 +82,16 @@ public final class RaftDatabase implements AutoCloseable {
     this.note = note;
     this.config = config;
     this.name = name;
-    this.writer = new LogWriter(db, note, config, name, this::fail, this::segmentTotals);
+    this.bypass = new WalBypass(db, families.values(), config.walBypassAfterBytes());
+    opened.push(bypass);
+    this.writer = new LogWriter(
+        db,
+        bypass,
+        note,
+        config,
+        name,
+        new LogWriter.Owner(
+            () -> run("flush failed", bypass::suspend), this::fail, this::segmentTotals));
   }
 
   /**
@@ -135,7 +124,7 @@ public final class RaftDatabase implements AutoCloseable {
       RocksDB db = RocksDB.open(dbOptions, directory.toString(), descriptors, handles);
       opened.push(db);
       handles.forEach(opened::push);
-      refuseLoss(directory, db, synced);
+      OpenFailures.refuseLoss(directory, db, synced);
       SyncedSequenceFile note = SyncedSequenceFile.open(directory, synced);
       opened.push(note);
       Map<String, ColumnFamilyHandle> families = new LinkedHashMap<>();
@@ -153,7 +142,7 @@ public final class RaftDatabase implements AutoCloseable {
       }
       return database;
     } catch (RocksDBException e) {
-      throw new IllegalStateException(explain(directory, e), e);
+      throw new IllegalStateException(OpenFailures.explain(directory, e), e);
     } catch (IOException e) {
       throw new UncheckedIOException(
           "data directory " + directory + " cannot be created: " + e.getMessage(), e);
@@ -174,10 +163,7 @@ public final class RaftDatabase implements AutoCloseable {
       // The files first: if they cannot be created now, a later call tries again.
       SegmentStore store = SegmentStore.open(this, config, name, this::fail);
       try {
-        call("marking the database failed", () -> {
-          KnownFamilies.markSegmented(db, opened);
-          return true;
-        });
+        run("marking the database failed", () -> KnownFamilies.markSegmented(db, opened));
         segments = store;
       } finally {
         if (segments == null) {
@@ -253,27 +239,72 @@ public final class RaftDatabase implements AutoCloseable {
     return writer;
   }
 
+  WalBypass bypass() {
+    return bypass;
+  }
+
   /**
    * Writes a batch atomically through the write-ahead log, without a sync. Even a crash of this process alone can lose
-   * the write until the next append of any group or the next {@link #sync}.
+   * the write until the next {@link #sync}. May wait for a flush of earlier {@linkplain #writeReplayable replayable
+   * writes}.
    *
    * @throws IllegalStateException if the disk has failed
    */
   public void write(WriteBatch batch) {
-    call("write failed", () -> {
-      db.write(unsynced, batch);
-      return true;
-    });
+    run("flush failed", bypass::suspend);
+    writeIndependent(batch);
+  }
+
+  /**
+   * Like {@link #write}, for a batch that is written again if a crash loses it, such as the effects of log entries with
+   * their applied index. It bypasses the write-ahead log if {@link RaftDatabaseConfig#walBypassAfterBytes} allows it.
+   */
+  public void writeReplayable(WriteBatch batch) {
+    if (!tryWriteUnlogged(batch)) {
+      writeIndependent(batch);
+    }
+  }
+
+  /**
+   * Writes replayable Raft state. It is durable on return, or with the next flush if it bypasses the write-ahead log.
+   *
+   * @throws IllegalStateException if the disk has failed
+   */
+  void saveReplayable(WriteBatchEncoder records) {
+    try (WriteBatch batch = new WriteBatch(records.toBatch())) {
+      if (!tryWriteUnlogged(batch)) {
+        writer.appendIndependent(records);
+      }
+    }
+  }
+
+  private boolean tryWriteUnlogged(WriteBatch batch) {
+    return segments != null && call("write failed", () -> bypass.tryWrite(batch));
+  }
+
+  /** Like {@link #write}, for a batch that may become durable before earlier replayable writes. */
+  void writeIndependent(WriteBatch batch) {
+    run("write failed", () -> db.write(unsynced, batch));
   }
 
   /** Makes all earlier writes durable. */
   public void sync() {
-    call("sync failed", () -> {
-      long written = db.getLatestSequenceNumber();
+    run("flush failed", bypass::suspend);
+    syncWal();
+  }
+
+  /** Makes all earlier writes durable, except replayable ones. */
+  void syncWal() {
+    run("sync failed", () -> {
+      long written = bypass.recoverableSequence(0);
       db.flushWal(true);
       note(written);
-      return true;
     });
+  }
+
+  /** Writes the memtables of all families to files. Blocks on disk I/O. */
+  public void flush() {
+    run("flush failed", bypass::flush);
   }
 
   /**
@@ -308,6 +339,11 @@ public final class RaftDatabase implements AutoCloseable {
     return call("read failed", () -> Optional.ofNullable(db.get(family, key)));
   }
 
+  /** Returns a value of the key that does not come from an unflushed replayable write. It may be outdated. */
+  Optional<byte[]> getRecoverable(ColumnFamilyHandle family, byte[] key) {
+    return call("read failed", () -> Optional.ofNullable(bypass.getRecoverable(family, key)));
+  }
+
   /**
    * Sets the listener that receives the reason once after the disk has failed, immediately if it already has. It is
    * called on the thread that met the failure, for example the log writer's. The listener must pass the reason on and
@@ -328,12 +364,15 @@ public final class RaftDatabase implements AutoCloseable {
 
   /** Returns RocksDB's properties and the totals of the log writer. Performs no I/O. */
   public Map<String, Long> properties() {
-    return call("reading properties failed", this::readProperties);
+    return call(
+        "reading properties failed",
+        () -> DatabaseProperties.readAll(db, families, writer.stats()));
   }
 
   /** Returns the disk space that the database uses. Blocks on disk I/O. */
   public DiskUse diskUse() throws IOException {
-    DiskUse use = DiskUse.of(directory, (long) property(TABLES), (long) property(LIVE_TABLES));
+    DiskUse use = DiskUse.of(directory, (long) property(DatabaseProperties.TABLES), (long)
+        property(DatabaseProperties.LIVE_TABLES));
     SegmentStore store = segments;
     return store == null ? use : use.plus(store.log().diskBytes());
   }
@@ -348,32 +387,12 @@ public final class RaftDatabase implements AutoCloseable {
       if (closed.get() || failure.get() != null) {
         return Double.NaN;
       }
-      return TOTALS.contains(name) ? db.getAggregatedLongProperty(name) : db.getLongProperty(name);
+      return DatabaseProperties.read(db, name);
     } catch (RocksDBException e) {
       return Double.NaN;
     } finally {
       gate.readLock().unlock();
     }
-  }
-
-  private Map<String, Long> readProperties() throws RocksDBException {
-    Map<String, Long> values = new TreeMap<>();
-    for (String name : TOTALS) {
-      values.put(name, db.getAggregatedLongProperty(name));
-    }
-    for (String name : SHARED) {
-      values.put(name, db.getLongProperty(name));
-    }
-    for (Map.Entry<String, ColumnFamilyHandle> family : families.entrySet()) {
-      values.put(
-          family.getKey() + ".live-sst-files-size",
-          db.getLongProperty(family.getValue(), "rocksdb.live-sst-files-size"));
-    }
-    LogWriter.Stats stats = writer.stats();
-    values.put("log.appends", stats.appends());
-    values.put("log.syncs", stats.syncs());
-    values.put("log.bytes", stats.bytes());
-    return values;
   }
 
   /** Writes and syncs everything that was submitted, and closes the database. It must have no users left. */
@@ -393,6 +412,7 @@ public final class RaftDatabase implements AutoCloseable {
     gate.writeLock().lock();
     try {
       if (failure.get() == null) {
+        bypass.suspend();
         long written = db.getLatestSequenceNumber();
         db.flushWal(true);
         note.synced(written);
@@ -408,6 +428,17 @@ public final class RaftDatabase implements AutoCloseable {
 
   private interface NativeCall<T> {
     T run() throws RocksDBException;
+  }
+
+  private interface NativeAction {
+    void run() throws RocksDBException;
+  }
+
+  private void run(String failed, NativeAction action) {
+    call(failed, () -> {
+      action.run();
+      return true;
+    });
   }
 
   private <T> T call(String failed, NativeCall<T> call) {
@@ -443,29 +474,6 @@ public final class RaftDatabase implements AutoCloseable {
       log.error("{}", reason);
       onFailure.accept(reason);
     }
-  }
-
-  /**
-   * Rejects a database that has lost synced records. RocksDB truncates its write-ahead log at the first unreadable
-   * record.
-   */
-  private static void refuseLoss(Path directory, RocksDB db, long synced) {
-    long readable = db.getLatestSequenceNumber();
-    if (readable < synced) {
-      throw new IllegalStateException(
-          "the write-ahead log in " + directory
-              + " is corrupt: it is readable up to record " + readable + ", but was synced up to "
-              + synced
-              + ". Acknowledged writes in between are lost on this disk: do not use this directory again. Start with an empty directory as a new member, which copies the data from the others");
-    }
-  }
-
-  private static String explain(Path directory, RocksDBException cause) {
-    String message = String.valueOf(cause.getMessage());
-    if (message.contains("lock")) {
-      return "data directory " + directory + " is in use by another process";
-    }
-    return "database in " + directory + " cannot be opened: " + message;
   }
 
   private static void closeAll(Deque<AutoCloseable> opened) {

@@ -17,6 +17,9 @@ import java.util.function.Consumer;
  * @param commitQueueBytes maximum size of the queue for the next write; appenders wait beyond it
  * @param syncLog whether appends are synced; disable it only for tests and temporary clusters
  * @param openFiles maximum number of open table files; {@link #ALL_FILES}: no limit
+ * @param walBypassAfterBytes size of the {@linkplain RaftDatabase#writeReplayable replayable writes} that are still
+ *     logged after any other write. It limits how often other writes force a flush. With {@link #NO_WAL_BYPASS} all are
+ *     logged; otherwise the application must not write or flush through {@link RaftDatabase#db}
  */
 public record RaftDatabaseConfig(
     long blockCacheBytes,
@@ -27,8 +30,10 @@ public record RaftDatabaseConfig(
     int commitBatchBytes,
     long commitQueueBytes,
     boolean syncLog,
-    int openFiles) {
+    int openFiles,
+    long walBypassAfterBytes) {
   public static final int ALL_FILES = -1;
+  public static final long NO_WAL_BYPASS = Long.MAX_VALUE;
   private static final int OPEN_FILES_MIN = 64;
   private static final long MB = 1 << 20;
 
@@ -37,6 +42,7 @@ public record RaftDatabaseConfig(
         || writeBufferBytes < MB
         || logWriteBufferBytes < MB
         || walBytes < MB
+        || walBypassAfterBytes < 0
         || backgroundJobs < 1
         || commitBatchBytes < 1
         || commitQueueBytes < commitBatchBytes
@@ -46,8 +52,32 @@ public record RaftDatabaseConfig(
               + writeBufferBytes + ", log buffer " + logWriteBufferBytes + ", WAL " + walBytes
               + ", jobs " + backgroundJobs
               + ", commit batch " + commitBatchBytes + ", commit queue " + commitQueueBytes
-              + ", open files " + openFiles);
+              + ", open files " + openFiles + ", WAL bypass " + walBypassAfterBytes);
     }
+  }
+
+  /** Creates a configuration with which all writes use the write-ahead log. */
+  public RaftDatabaseConfig(
+      long blockCacheBytes,
+      long writeBufferBytes,
+      long logWriteBufferBytes,
+      long walBytes,
+      int backgroundJobs,
+      int commitBatchBytes,
+      long commitQueueBytes,
+      boolean syncLog,
+      int openFiles) {
+    this(
+        blockCacheBytes,
+        writeBufferBytes,
+        logWriteBufferBytes,
+        walBytes,
+        backgroundJobs,
+        commitBatchBytes,
+        commitQueueBytes,
+        syncLog,
+        openFiles,
+        NO_WAL_BYPASS);
   }
 
   /** Creates a configuration without a limit for open files. */
@@ -122,6 +152,10 @@ public record RaftDatabaseConfig(
     return with(draft -> draft.syncLog = sync);
   }
 
+  public RaftDatabaseConfig withWalBypassAfterBytes(long bytes) {
+    return with(draft -> draft.walBypassAfterBytes = bytes);
+  }
+
   private RaftDatabaseConfig with(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -139,6 +173,7 @@ public record RaftDatabaseConfig(
     private long commitQueueBytes = RaftDatabaseConfig.this.commitQueueBytes;
     private boolean syncLog = RaftDatabaseConfig.this.syncLog;
     private int openFiles = RaftDatabaseConfig.this.openFiles;
+    private long walBypassAfterBytes = RaftDatabaseConfig.this.walBypassAfterBytes;
 
     RaftDatabaseConfig finish() {
       return new RaftDatabaseConfig(
@@ -150,7 +185,8 @@ public record RaftDatabaseConfig(
           commitBatchBytes,
           commitQueueBytes,
           syncLog,
-          openFiles);
+          openFiles,
+          walBypassAfterBytes);
     }
   }
 }

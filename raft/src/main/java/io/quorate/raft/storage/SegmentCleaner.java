@@ -108,7 +108,7 @@ final class SegmentCleaner implements AutoCloseable {
       }
     }
     // The moved entries, and deletions that made others unnecessary.
-    database.sync();
+    database.syncWal();
     log.releaseOldest();
     released.release();
     return true;
@@ -142,7 +142,7 @@ final class SegmentCleaner implements AutoCloseable {
           record = log.read(entries, index);
         }
         try (WriteBatch write = new WriteBatch(batch.toBatch())) {
-          database.write(write);
+          database.writeIndependent(write);
         }
         entries.moved(index - 1);
       } finally {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of the shared log that belongs to one group. Only the group's log stage changes it; any thread may read it.
- * All changes are durable when the method returns.
+ * All changes except {@link #truncatePrefix} are durable when the method returns.
  *
  * <p>The first index is stored. Family {@code raft} contains copies of the configuration entries, so that a start does
  * not read the log. {@link EntryStore} contains the entries.
@@ -56,7 +56,7 @@ public final class SharedLogStorage implements LogStorage {
   private boolean bounded;
 
   /** Where the log begins in the segments ({@link LogBounds#start}). */
-  private long start;
+  private volatile long start;
 
   /**
    * Whether this process has made the stored bounds durable. They may come from an unsynced write, and entries in
@@ -203,6 +203,10 @@ public final class SharedLogStorage implements LogStorage {
     LogBounds bounds = bounded ? new LogBounds(first, start) : new LogBounds(from, entries.end());
     WriteBatchEncoder state = new WriteBatchEncoder(EntryStore.expectedBytes(appended));
     if (!boundsSynced) {
+      // The bounds may come from a replayable truncation by an earlier replica in this process.
+      if (!database.logWriter().trySuspendBypass()) {
+        return 0;
+      }
       bounds.put(state, database, group);
     }
     for (LogEntry entry : appended) {
@@ -258,6 +262,7 @@ public final class SharedLogStorage implements LogStorage {
   /**
    * Truncates the log. The records stay readable until {@link #deleteCutRecords}. jraft checks an index before it reads
    * the entry. So a slow reader may still request a truncated record, and jraft treats a missing record as corruption.
+   * A crash may undo the truncation together with the applied data that allowed it.
    */
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
@@ -268,7 +273,9 @@ public final class SharedLogStorage implements LogStorage {
     WriteBatchEncoder batch = new WriteBatchEncoder(256);
     bounds.put(batch, database, group);
     configurations.deleteBefore(batch, firstIndexKept);
-    if (!database.logWriter().tryAppend(batch)) {
+    // If the log continues after a gap, its next entries depend on the new bounds.
+    boolean replayable = boundsSynced && firstIndexKept <= last;
+    if (!(replayable ? trySaveReplayable(batch) : database.logWriter().tryAppend(batch))) {
       return false;
     }
     configurations.deletedBefore(firstIndexKept);
@@ -281,8 +288,17 @@ public final class SharedLogStorage implements LogStorage {
     return true;
   }
 
+  private boolean trySaveReplayable(WriteBatchEncoder batch) {
+    try {
+      database.saveReplayable(batch);
+      return true;
+    } catch (IllegalStateException failedOrClosed) {
+      return false;
+    }
+  }
+
   /**
-   * Deletes truncated records. Thread-safe.
+   * Deletes truncated records that no restart can need for a replay. Thread-safe.
    *
    * @param age minimum time since their truncation
    */
@@ -299,6 +315,7 @@ public final class SharedLogStorage implements LogStorage {
           deletedNanos = cutNanos;
         }
         deleted = System.nanoTime() - deletedNanos >= age.toNanos()
+            && new LogBounds(deletedBefore, start).isRecoverable(database, group)
             && entries.deleteFirst(firstRecord, deletedBefore - 1);
         if (deleted) {
           firstRecord = deletedBefore;

@@ -96,7 +96,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
     byte[] value = next.encode(key);
     database
         .logWriter()
-        .append(new WriteBatchEncoder(value.length + 64)
+        .appendIndependent(new WriteBatchEncoder(value.length + 64)
             .put(database.raftFamily().getID(), key, value));
     state = next;
   }

@@ -33,11 +33,20 @@ public final class SnapshotMetadataStore {
 
   /** Writes the metadata after all earlier writes. It is durable when the method returns. */
   public void save(GroupId group, SnapshotMetadata snapshot) {
+    database.logWriter().append(encode(group, snapshot));
+  }
+
+  /**
+   * Writes the metadata of a log truncation without waiting for a flush. A crash may lose it, and loses it in any case
+   * if it loses an earlier write.
+   */
+  public void saveReplayable(GroupId group, SnapshotMetadata snapshot) {
+    database.saveReplayable(encode(group, snapshot));
+  }
+
+  private WriteBatchEncoder encode(GroupId group, SnapshotMetadata snapshot) {
     byte[] key = RaftKeys.raft(group, RaftKeys.SNAPSHOT);
     byte[] value = snapshot.encode(key);
-    database
-        .logWriter()
-        .append(new WriteBatchEncoder(value.length + 64)
-            .put(database.raftFamily().getID(), key, value));
+    return new WriteBatchEncoder(value.length + 64).put(database.raftFamily().getID(), key, value);
   }
 }

@@ -35,19 +35,20 @@ final class LogFixture {
 
   /** Opens a database whose segments, if it has them, are as small as possible. Without syncs. */
   static RaftDatabase openWithSmallSegments(Path directory) {
+    return RaftDatabase.open(directory, List.of(), smallSegments());
+  }
+
+  static RaftDatabaseConfig smallSegments() {
     RaftDatabaseConfig plain = RaftDatabaseConfig.defaults();
-    return RaftDatabase.open(
-        directory,
-        List.of(),
-        new RaftDatabaseConfig(
-            plain.blockCacheBytes(),
-            plain.writeBufferBytes(),
-            plain.logWriteBufferBytes(),
-            1 << 20,
-            plain.backgroundJobs(),
-            plain.commitBatchBytes(),
-            plain.commitQueueBytes(),
-            /* syncLog= */ false));
+    return new RaftDatabaseConfig(
+        plain.blockCacheBytes(),
+        plain.writeBufferBytes(),
+        plain.logWriteBufferBytes(),
+        1 << 20,
+        plain.backgroundJobs(),
+        plain.commitBatchBytes(),
+        plain.commitQueueBytes(),
+        /* syncLog= */ false);
   }
 
   static LogEntry data(long index, long term, byte[] bytes) {

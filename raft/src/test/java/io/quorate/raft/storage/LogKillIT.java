@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.quorate.raft.GroupId;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -141,39 +140,16 @@ class LogKillIT {
 
   /** Returns for each group the state before and after its last change. */
   private List<List<Bounds>> runAndKill(int run) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            Writer.class.getName(),
-            directory.toString(),
-            Integer.toString(run))
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
-        .start();
+
     List<List<Bounds>> allowed = new ArrayList<>();
     for (int group = 0; group < GROUPS; group++) {
       allowed.add(List.of());
     }
-    try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
-      int wanted = 4_000 + new Random(run).nextInt(4_000);
-      String line = lines.readLine();
-      for (int read = 0; line != null; read++) {
-        if (read == wanted) {
-          // The handle does not close the stream.
-          process.toHandle().destroyForcibly();
-        }
-        String[] words = line.split(" ");
-        // The kill may interrupt the last line.
-        if (words.length == 8) {
-          allowed.set(
-              Integer.parseInt(words[0]) - 1,
-              List.of(Bounds.parse(words, 1), Bounds.parse(words, 4)));
-        }
-        line = lines.readLine();
-      }
+    int lines = 4_000 + new Random(run).nextInt(4_000);
+    for (String[] words : KilledWriter.run(Writer.class, directory, run, lines)) {
+      allowed.set(
+          Integer.parseInt(words[0]) - 1, List.of(Bounds.parse(words, 1), Bounds.parse(words, 4)));
     }
-    process.waitFor();
     return allowed;
   }
 }

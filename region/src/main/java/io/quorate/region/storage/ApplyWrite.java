@@ -26,7 +26,7 @@ final class ApplyWrite implements SharedWrite {
     }
     boolean written = false;
     try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-      store.write(batch);
+      store.writeReplayable(batch);
       written = true;
     } finally {
       end(written);

@@ -192,7 +192,7 @@ public final class GcPass {
 
     void write() {
       if (batch.count() > 0) {
-        store.write(batch);
+        store.writeReplayable(batch);
         written += batch.count();
         batch.clear();
       }

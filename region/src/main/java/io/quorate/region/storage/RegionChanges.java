@@ -189,7 +189,7 @@ public final class RegionChanges {
           batch,
           before.descriptor().range(),
           IdempotencyKey.horizon(floor, position.lastStamp()));
-      store.write(batch);
+      store.writeReplayable(batch);
     } catch (RocksDBException e) {
       throw SharedStore.failed("raising the GC safe point of region " + id, e);
     }

@@ -281,7 +281,7 @@ public final class RegionStore {
       try (WriteBatch write = new WriteBatch()) {
         batch.accept(write);
         store.putMeta(write, RegionMeta.CLEANED, now.id(), to.encode());
-        store.write(write);
+        store.writeReplayable(write);
       }
       return true;
     }

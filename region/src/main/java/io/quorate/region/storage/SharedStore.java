@@ -40,6 +40,7 @@ public final class SharedStore implements AutoCloseable {
 
   private final RocksDB db;
   private final Consumer<WriteBatch> writer;
+  private final Consumer<WriteBatch> replayableWriter;
   private final Function<String, ColumnFamilyHandle> families;
   private final ColumnFamilyHandle data;
   private final ColumnFamilyHandle meta;
@@ -66,8 +67,18 @@ public final class SharedStore implements AutoCloseable {
       Function<String, ColumnFamilyHandle> family,
       Consumer<WriteBatch> writer,
       SharedStoreConfig config) {
+    this(db, family, writer, writer, config);
+  }
+
+  private SharedStore(
+      RocksDB db,
+      Function<String, ColumnFamilyHandle> family,
+      Consumer<WriteBatch> writer,
+      Consumer<WriteBatch> replayableWriter,
+      SharedStoreConfig config) {
     this.db = db;
     this.writer = writer;
+    this.replayableWriter = replayableWriter;
     this.families = family;
     this.data = family.apply(DATA);
     this.meta = family.apply(META);
@@ -82,7 +93,8 @@ public final class SharedStore implements AutoCloseable {
   }
 
   public static SharedStore on(RaftDatabase database, SharedStoreConfig config) {
-    return new SharedStore(database.db(), database::family, database::write, config);
+    return new SharedStore(
+        database.db(), database::family, database::write, database::writeReplayable, config);
   }
 
   /** Returns whether the regions may remember the key count of another block. */
@@ -401,6 +413,11 @@ public final class SharedStore implements AutoCloseable {
 
   void write(WriteBatch batch) {
     writer.accept(batch);
+  }
+
+  /** Writes what a replay of the region's log, or the next GC pass, writes again after a crash. */
+  void writeReplayable(WriteBatch batch) {
+    replayableWriter.accept(batch);
   }
 
   /** Creates the exception for a failure of the disk or the database. No region can continue after it. */

@@ -16,8 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -112,7 +110,8 @@ public final class SnapshotInstaller {
       take(place, ended);
       delete(place);
       place.ended.forEach(one -> store.forget(one.descriptor().range()));
-      flush(region);
+      database.flush();
+      after.accept(Step.FLUSHED);
       ingest(files);
       finish(described, replica, index, term, raftState);
     } catch (RocksDBException e) {
@@ -208,19 +207,6 @@ public final class SnapshotInstaller {
       store.write(batch);
     }
     after.accept(Step.DELETED);
-  }
-
-  private void flush(RegionId region) throws RocksDBException {
-    List<ColumnFamilyHandle> families = Stream.concat(
-            RegionColumnRanges.of(region, KeyRange.ALL).stream()
-                .map(RegionColumnRanges.FamilySlice::family),
-            Stream.of(SharedStore.LEASE))
-        .map(store::family)
-        .toList();
-    try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-      store.db().flush(options, families);
-    }
-    after.accept(Step.FLUSHED);
   }
 
   private void ingest(Path files) throws RocksDBException, IOException {

@@ -1,0 +1,33 @@
+package io.quorate.raft.storage;
+
+import java.nio.file.Path;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Detects and explains why a database cannot be opened. Stateless. */
+final class OpenFailures {
+  private OpenFailures() {}
+
+  /**
+   * Rejects a database that has lost synced records. RocksDB truncates its write-ahead log at the first unreadable
+   * record.
+   */
+  static void refuseLoss(Path directory, RocksDB db, long synced) {
+    long readable = db.getLatestSequenceNumber();
+    if (readable < synced) {
+      throw new IllegalStateException(
+          "the write-ahead log in " + directory
+              + " is corrupt: it is readable up to record " + readable + ", but was synced up to "
+              + synced
+              + ". Acknowledged writes in between are lost on this disk: do not use this directory again. Start with an empty directory as a new member, which copies the data from the others");
+    }
+  }
+
+  static String explain(Path directory, RocksDBException cause) {
+    String message = String.valueOf(cause.getMessage());
+    if (message.contains("lock")) {
+      return "data directory " + directory + " is in use by another process";
+    }
+    return "database in " + directory + " cannot be opened: " + message;
+  }
+}

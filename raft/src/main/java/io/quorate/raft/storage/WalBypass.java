@@ -1,0 +1,147 @@
+package io.quorate.raft.storage;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Keeps replayable writes out of RocksDB's write-ahead log. Thread-safe.
+ *
+ * <p>Such writes become durable with the next flush, which is atomic over all families. A logged write can become
+ * durable before them. If it may depend on them, its writer must call {@link #suspend} first.
+ */
+final class WalBypass implements AutoCloseable {
+  private final RocksDB db;
+  private final List<ColumnFamilyHandle> families;
+  private final long afterBytes;
+  private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+
+  /** Unlogged writes hold the read lock. The write lock is needed to end the bypass. */
+  private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+
+  /** Lets concurrent callers of {@link #suspend} share the flushes. */
+  private final ReentrantLock suspending = new ReentrantLock();
+
+  private final AtomicLong bytesSinceSuspension = new AtomicLong();
+  private final AtomicLong unloggedBytes = new AtomicLong();
+  private final AtomicLong suspensions = new AtomicLong();
+  private volatile boolean active;
+
+  /**
+   * Creates a suspended bypass.
+   *
+   * @param families all families that are written
+   * @param afterBytes see {@link RaftDatabaseConfig#walBypassAfterBytes}
+   */
+  WalBypass(RocksDB db, Collection<ColumnFamilyHandle> families, long afterBytes) {
+    this.db = db;
+    this.families = List.copyOf(families);
+    this.afterBytes = afterBytes;
+  }
+
+  /**
+   * Writes a replayable batch without the log. Returns false if the bypass is suspended: all earlier writes are then
+   * flushed or logged, and the caller must log the batch.
+   */
+  boolean tryWrite(WriteBatch batch) throws RocksDBException {
+    long bytes = batch.getDataSize();
+    lock.readLock().lock();
+    try {
+      if (!active) {
+        if (bytesSinceSuspension.addAndGet(bytes) <= afterBytes) {
+          return false;
+        }
+        active = true;
+      }
+      db.write(unlogged, batch);
+      unloggedBytes.addAndGet(bytes);
+      return true;
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
+  /**
+   * Makes all earlier unlogged writes durable, and has the next writes logged, so that a series of calls flushes only
+   * once. Blocks on disk I/O if the bypass is active.
+   */
+  void suspend() throws RocksDBException {
+    suspending.lock();
+    try {
+      bytesSinceSuspension.set(0);
+      if (active) {
+        // Writes continue during the first flush. They wait only for the second, which is small.
+        flush();
+        flushAndEnd();
+      }
+    } finally {
+      suspending.unlock();
+    }
+  }
+
+  private void flushAndEnd() throws RocksDBException {
+    lock.writeLock().lock();
+    try {
+      flush();
+      active = false;
+      suspensions.incrementAndGet();
+    } finally {
+      lock.writeLock().unlock();
+    }
+  }
+
+  /** Flushes all families. A flush of only some would make parts of unlogged batches durable. */
+  void flush() throws RocksDBException {
+    try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+      db.flush(options, families);
+    }
+  }
+
+  /** Returns the newest value of the key if all writes are logged or flushed, otherwise the newest flushed one. */
+  byte @Nullable [] getRecoverable(ColumnFamilyHandle family, byte[] key) throws RocksDBException {
+    byte[] newest = db.get(family, key);
+    if (!active) {
+      return newest;
+    }
+    try (ReadOptions flushed = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+      return db.get(family, flushed, key);
+    }
+  }
+
+  /**
+   * Returns a sequence number that a restart reaches if the log is synced after this call.
+   *
+   * @param logged a sequence number that is not above that of a logged write
+   */
+  long recoverableSequence(long logged) {
+    // In this order: the bypass is active before its first write takes a number.
+    long latest = db.getLatestSequenceNumber();
+    return active ? logged : latest;
+  }
+
+  /** Returns the size of all unlogged writes since the start. */
+  long unloggedBytes() {
+    return unloggedBytes.get();
+  }
+
+  /** Returns how often an active bypass was suspended. */
+  long suspensions() {
+    return suspensions.get();
+  }
+
+  @Override
+  public void close() {
+    unlogged.close();
+  }
+}

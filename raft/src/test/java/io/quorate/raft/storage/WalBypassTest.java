@@ -1,0 +1,124 @@
+package io.quorate.raft.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Crashes a database after unlogged writes. {@link ReplayedGroup} checks the consistency of each image. */
+@Timeout(60)
+class WalBypassTest {
+  @TempDir
+  Path directory;
+
+  private RaftDatabase database;
+  private ReplayedGroup group;
+
+  /** The first two entries use the write-ahead log, and the other eight bypass it. */
+  @BeforeEach
+  void applyTenEntries() {
+    database = ReplayedGroup.openDatabase(directory.resolve("live"), 5_000);
+    group = new ReplayedGroup(database, 1);
+    apply(10);
+  }
+
+  @AfterEach
+  void close() {
+    database.close();
+  }
+
+  @Test
+  void voteIsDurableWithoutUnloggedData() throws Exception {
+    group.vote();
+
+    afterCrash(found -> {
+      assertThat(found.term()).isEqualTo(1);
+      assertThat(found.lastIndex()).isEqualTo(10);
+      assertThat(found.applied()).isEqualTo(2);
+    });
+  }
+
+  @Test
+  void syncMakesUnloggedDataDurable() throws Exception {
+    database.sync();
+
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(10));
+  }
+
+  @Test
+  void loggedWriteDoesNotOvertakeUnloggedData() throws Exception {
+    group.mark();
+    group.vote();
+
+    afterCrash(found -> assertThat(found.marked()).isEqualTo(10));
+  }
+
+  @Test
+  void seriesOfLoggedWritesSuspendsOnce() {
+    for (int i = 0; i < 10; i++) {
+      group.mark();
+      apply(2);
+    }
+    assertThat(database.bypass().suspensions()).isEqualTo(1);
+
+    long before = database.bypass().unloggedBytes();
+    apply(1);
+    assertThat(database.bypass().unloggedBytes()).isGreaterThan(before);
+  }
+
+  @Test
+  void truncatedEntriesStayUntilTheirDataAreFlushed() throws Exception {
+    group.truncate();
+    group.vote();
+    assertThat(group.keepsEntry(3)).isTrue();
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(2));
+
+    database.flush();
+    group.truncate();
+    assertThat(group.keepsEntry(3)).isFalse();
+    assertThat(database.bypass().suspensions()).isZero();
+  }
+
+  @Test
+  void restartedReplicaDoesNotLogAnUnflushedTruncation() throws Exception {
+    group.truncate();
+    group.reopenLog();
+    apply(1);
+
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(10));
+  }
+
+  @Test
+  void fullMemtableFlushesAllFamilies() throws Exception {
+    apply(1_000);
+
+    afterCrash(found -> assertThat(found.applied()).isGreaterThan(100));
+  }
+
+  @Test
+  void closedDatabaseOpensWholeWithoutTheBypass() {
+    database.close();
+    database = ReplayedGroup.openDatabase(database.directory(), RaftDatabaseConfig.NO_WAL_BYPASS);
+
+    assertThat(new ReplayedGroup(database, 1).applied()).isEqualTo(10);
+  }
+
+  private void apply(int entries) {
+    for (int i = 0; i < entries; i++) {
+      group.appendAndApply();
+    }
+  }
+
+  private void afterCrash(Consumer<ReplayedGroup> check) throws Exception {
+    Path image = directory.resolve("image");
+    LogFixture.copy(database, image);
+    try (RaftDatabase restarted = ReplayedGroup.openDatabase(image, 0)) {
+      check.accept(new ReplayedGroup(restarted, 1));
+    }
+  }
+}
