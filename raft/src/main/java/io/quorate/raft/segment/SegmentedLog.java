@@ -36,6 +36,12 @@ public final class SegmentedLog implements AutoCloseable {
   private static final int READ_AHEAD = 4 << 10;
 
   /**
+   * Zeros that extend each write to the end of a page. For a partial write to a reused file the kernel reads the page
+   * from disk first, unless it is still cached.
+   */
+  private static final byte[] PAGE = new byte[4 << 10];
+
+  /**
    * Sizes of the log.
    *
    * @param segmentBytes size of a segment; only a larger block makes it larger
@@ -205,8 +211,12 @@ public final class SegmentedLog implements AutoCloseable {
       startSegment();
       offset = 0;
     }
-    ByteBuffer block = buffer(bytes);
-    block.putLong(bytes - Long.BYTES, 0).position(SegmentFormat.BLOCK_HEADER);
+    int padding = Math.floorMod(-(offset + bytes), PAGE.length);
+    ByteBuffer block = buffer(bytes + padding);
+    block
+        .putLong(bytes - Long.BYTES, 0)
+        .put(bytes, PAGE, 0, padding)
+        .position(SegmentFormat.BLOCK_HEADER);
     for (SegmentBatch batch : batches) {
       block.put(batch.array(), 0, batch.length());
     }
