@@ -2,6 +2,7 @@ package io.quorate.region.mvcc;
 
 import io.quorate.model.Bytes;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * Reads what {@link ByteWriter} wrote. Invalid data causes an {@link IllegalStateException} that names the record. Not
@@ -9,7 +10,7 @@ import java.util.Arrays;
  */
 public final class ByteReader {
   private final byte[] buffer;
-  private final String what;
+  private final Supplier<String> what;
   private int at;
   private int end;
 
@@ -19,13 +20,18 @@ public final class ByteReader {
    * @param what name of the record in error messages
    */
   public ByteReader(byte[] buffer, String what) {
+    this(buffer, () -> what);
+  }
+
+  /** Starts at the first byte of a record whose name is expensive to build. */
+  ByteReader(byte[] buffer, Supplier<String> what) {
     this.buffer = buffer;
     this.what = what;
     this.end = buffer.length;
   }
 
   public IllegalStateException damaged(String why) {
-    return new IllegalStateException("corrupt " + what + ": " + why);
+    return new IllegalStateException("corrupt " + what.get() + ": " + why);
   }
 
   private void need(int bytes) {

@@ -63,7 +63,7 @@ public final class VersionRecord {
    * @throws IllegalStateException if the record is corrupt
    */
   public static Version decode(byte[] key, byte[] record, boolean value) {
-    ByteReader in = new ByteReader(record, "version record of key " + VersionKey.key(key));
+    ByteReader in = new ByteReader(record, () -> "version record of key " + VersionKey.key(key));
     int format = in.takeByte();
     if (format != FORMAT) {
       throw in.damaged("format " + format + " is not supported by this version; run a newer one");
