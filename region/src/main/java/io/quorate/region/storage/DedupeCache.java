@@ -2,7 +2,6 @@ package io.quorate.region.storage;
 
 import io.quorate.region.command.DedupeResult;
 import io.quorate.region.command.IdempotencyKey;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,10 @@ final class DedupeCache {
 
   private record Key(long client, long sequence) {}
 
-  private final Map<Key, DedupeResult> known = new LinkedHashMap<>();
+  /** Keys that were added since the last write, in their order. */
+  private Map<Key, DedupeResult> pending = new LinkedHashMap<>();
+
+  private final DedupeRing stored = new DedupeRing(LIMIT);
   private long since;
   private long stamp = -1;
   private long version = -1;
@@ -32,7 +34,8 @@ final class DedupeCache {
    */
   void open(long lastStamp, long epochVersion) {
     if (stamp != lastStamp || version != epochVersion) {
-      known.clear();
+      pending.clear();
+      stored.clear();
       since = lastStamp;
       stamp = lastStamp;
       version = epochVersion;
@@ -45,12 +48,13 @@ final class DedupeCache {
   }
 
   Optional<DedupeResult> find(IdempotencyKey name) {
-    return Optional.ofNullable(known.get(new Key(name.client(), name.sequence())));
+    DedupeResult added = pending.get(new Key(name.client(), name.sequence()));
+    return added != null ? Optional.of(added) : stored.find(name.client(), name.sequence());
   }
 
   /** Adds a key. Keys must be added in the order of their revisions. */
   void note(IdempotencyKey name, DedupeResult write) {
-    known.put(new Key(name.client(), name.sequence()), write);
+    pending.put(new Key(name.client(), name.sequence()), write);
     // The cache is invalid until the write is on disk.
     stamp = -1;
   }
@@ -58,10 +62,9 @@ final class DedupeCache {
   /** Called after all added keys were written to disk. */
   void written(long lastStamp) {
     stamp = lastStamp;
-    Iterator<DedupeResult> oldest = known.values().iterator();
-    while (known.size() > LIMIT) {
-      since = oldest.next().revision();
-      oldest.remove();
-    }
+    pending.forEach((key, result) ->
+        stored.add(key.client(), key.sequence(), result).ifPresent(evicted -> since = evicted));
+    // A cleared map would keep the table of its largest batch.
+    pending = new LinkedHashMap<>();
   }
 }
