@@ -59,7 +59,7 @@ final class GroupStages extends StageFactory {
       }
       entries.addAll(appended);
     }
-    return storage.prepareAppend(entries, HostLoops.ROUND_BYTES);
+    return storage.prepareAppend(entries, loops.append().limits().roundBytes());
   }
 
   private @Nullable PreparedApply<?> prepareApply(List<?> events) {

@@ -44,7 +44,7 @@ final class HostParts {
     this.peers = new PeerIds(config.clusterId());
     this.threads = threads;
     this.timers = timers;
-    this.loops = HostLoops.of(database, threads);
+    this.loops = HostLoops.of(config.loops(), database, threads);
     this.states = states;
     this.ranges = ranges;
     this.transport = transport;

@@ -1,6 +1,5 @@
 package io.quorate.raft.host;
 
-import io.quorate.raft.mailbox.MailboxConfig;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
@@ -18,9 +17,6 @@ final class HostThreads implements AutoCloseable {
   private static final long IDLE_SECONDS = 10;
   private static final long CLOSE_SECONDS = 10;
 
-  /** Maximum number of threads of each of the {@link HostLoops}. */
-  static final int LOOP_THREADS = MailboxConfig.defaults().computeThreads();
-
   private final ExecutorService elections;
   private final ExecutorService installs;
   private final ExecutorService senders;
@@ -32,8 +28,8 @@ final class HostThreads implements AutoCloseable {
     this.installs = pool("raft-install-s" + config.storeId() + "-", config.installThreads());
     this.senders =
         pool("raft-snapshot-s" + config.storeId() + "-", config.snapshots().maxSending());
-    this.append = pool("raft-append-s" + config.storeId() + "-", LOOP_THREADS);
-    this.apply = pool("raft-apply-s" + config.storeId() + "-", LOOP_THREADS);
+    this.append = pool("raft-append-s" + config.storeId() + "-", config.loops().threads());
+    this.apply = pool("raft-apply-s" + config.storeId() + "-", config.loops().threads());
   }
 
   ExecutorService append() {

@@ -1,6 +1,7 @@
 package io.quorate.raft.host;
 
 import io.quorate.memory.MemoryBudget;
+import io.quorate.raft.mailbox.StageLoop;
 import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.raft.transport.TransportConfig;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  *     virtual threads
  * @param transport bounds of the transport
  * @param snapshots bounds of range snapshots
+ * @param loops limits of the append loop and of the apply loop
  */
 public record RaftConfig(
     long clusterId,
@@ -56,7 +58,8 @@ public record RaftConfig(
     int installThreads,
     int logThreads,
     TransportConfig transport,
-    SnapshotConfig snapshots) {
+    SnapshotConfig snapshots,
+    StageLoop.Limits loops) {
   /** Maximum size of a message without its entries. */
   private static final int MESSAGE_OVERHEAD = 1 << 20;
 
@@ -92,9 +95,58 @@ public record RaftConfig(
     if (Math.min(maxPendingProposals, maxPendingReads) < 1
         || Math.min(maxApplyEntries, maxApplyBytes) < 1
         || Math.min(electionThreads, installThreads) < 1
+        || Math.min(loops.threads(), loops.roundBytes()) < 1
         || logThreads < 1) {
       throw new IllegalArgumentException("limits and thread counts must be positive");
     }
+  }
+
+  /** Uses the default limits of the loops. */
+  public RaftConfig(
+      long clusterId,
+      long storeId,
+      long incarnation,
+      Duration electionTimeout,
+      Duration maxElectionDelay,
+      Duration heartbeat,
+      int maxEntryBytes,
+      long maxLogBytesInMemory,
+      long snapshotLogBytes,
+      long maxLogBytes,
+      int maxPendingProposals,
+      int maxPendingReads,
+      int maxApplyEntries,
+      int maxApplyBytes,
+      int maxStateBytes,
+      Duration barrierTimeout,
+      int electionThreads,
+      int installThreads,
+      int logThreads,
+      TransportConfig transport,
+      SnapshotConfig snapshots) {
+    this(
+        clusterId,
+        storeId,
+        incarnation,
+        electionTimeout,
+        maxElectionDelay,
+        heartbeat,
+        maxEntryBytes,
+        maxLogBytesInMemory,
+        snapshotLogBytes,
+        maxLogBytes,
+        maxPendingProposals,
+        maxPendingReads,
+        maxApplyEntries,
+        maxApplyBytes,
+        maxStateBytes,
+        barrierTimeout,
+        electionThreads,
+        installThreads,
+        logThreads,
+        transport,
+        snapshots,
+        StageLoop.Limits.defaults());
   }
 
   public static RaftConfig defaults(long clusterId, long storeId, long incarnation) {
@@ -184,6 +236,10 @@ public record RaftConfig(
     return with(builder -> builder.snapshots = config);
   }
 
+  public RaftConfig withLoops(StageLoop.Limits limits) {
+    return with(builder -> builder.loops = limits);
+  }
+
   private RaftConfig with(Consumer<Builder> change) {
     Builder builder = new Builder();
     change.accept(builder);
@@ -207,6 +263,7 @@ public record RaftConfig(
     private int logThreads = RaftConfig.this.logThreads;
     private TransportConfig transport = RaftConfig.this.transport;
     private SnapshotConfig snapshots = RaftConfig.this.snapshots;
+    private StageLoop.Limits loops = RaftConfig.this.loops;
 
     RaftConfig finish() {
       return new RaftConfig(
@@ -230,7 +287,8 @@ public record RaftConfig(
           installThreads,
           logThreads,
           transport,
-          snapshots);
+          snapshots,
+          loops);
     }
   }
 }

@@ -44,7 +44,15 @@ public final class StageLoop<W extends StageLoop.Write> {
    * @param roundBytes size at which a round accepts no more groups
    * @param maxWait wait of a group after which another thread joins
    */
-  public record Limits(int threads, int roundBytes, Duration maxWait) {}
+  public record Limits(int threads, int roundBytes, Duration maxWait) {
+    /**
+     * Returns the defaults. At 1 MiB the fixed cost of a write no longer matters. 5 ms are longer than a usual round, and
+     * far shorter than any timeout.
+     */
+    public static Limits defaults() {
+      return new Limits(MailboxConfig.defaults().computeThreads(), 1 << 20, Duration.ofMillis(5));
+    }
+  }
 
   /** @param finish runs the group's handler */
   record Prepared<W>(W write, Runnable finish) {}
@@ -85,6 +93,10 @@ public final class StageLoop<W extends StageLoop.Write> {
     this.threads = threads;
     this.writer = writer;
     this.clock = clock;
+  }
+
+  public Limits limits() {
+    return limits;
   }
 
   /** Returns the numbers of rounds and of the groups in them. */
