@@ -58,7 +58,8 @@ public final class YcsbCommand implements Callable<Integer> {
   @Option(
       names = "--operations",
       defaultValue = "100000",
-      description = "Number of operations in the run phase (default ${DEFAULT-VALUE}).")
+      description =
+          "Number of operations in the run phase. 0: until --seconds have passed (default ${DEFAULT-VALUE}).")
   long operations;
 
   @Option(

@@ -16,7 +16,7 @@ import java.util.Properties;
  *
  * @param workload one of the workloads A to F
  * @param records number of records to load and to access
- * @param operations number of operations in the run phase
+ * @param operations number of operations in the run phase, or 0 for no limit
  * @param seconds maximum duration of the run phase, or 0 for no limit
  * @param threads number of closed-loop clients
  * @param rate target operations per second, or 0 for no limit
