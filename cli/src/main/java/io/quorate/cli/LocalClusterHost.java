@@ -45,7 +45,7 @@ public final class LocalClusterHost implements Processes {
    *
    * @param settings settings of a new cluster's processes, see {@link ClusterLayout}
    */
-  static LocalClusterHost at(
+  public static LocalClusterHost at(
       Path directory,
       int stores,
       int pds,

@@ -70,8 +70,13 @@ class MergeIT {
 
   @Test
   void clientsNoticeNothingOfMergesAndSplitsAndLittleOfKills() throws Exception {
-    LocalClusterHost cluster =
-        LocalClusterHost.at(directory, 3, 1, FreeBase.port(), List.of("k050", "k100", "k150"));
+    LocalClusterHost cluster = LocalClusterHost.at(
+        directory,
+        3,
+        1,
+        FreeBase.port(),
+        List.of("k050", "k100", "k150"),
+        Traffic.EARLY_WAL_BYPASS);
     cluster.start();
     try (QuorateClient client = QuorateClient.connect(cluster.pdAddresses())) {
       ExecutorService loops = Executors.newFixedThreadPool(WRITERS + 1);

@@ -32,7 +32,8 @@ class ProcessClusterIT {
 
   @BeforeAll
   void start() {
-    cluster = LocalClusterHost.at(directory, 3, 1, FreeBase.port(), KEYS.splitKeys());
+    cluster = LocalClusterHost.at(
+        directory, 3, 1, FreeBase.port(), KEYS.splitKeys(), Traffic.EARLY_WAL_BYPASS);
     cluster.start();
     soak = new SoakLoop(cluster, KEYS, PACE, 1);
   }

@@ -17,7 +17,7 @@ import org.rocksdb.WriteBatch;
  * hold after any crash. Not thread-safe.
  */
 final class ReplayedGroup {
-  private static final String DATA = "data";
+  static final String DATA = "data";
   private static final String META = "meta";
 
   /** Keys of family {@code meta} that are no indexes. */

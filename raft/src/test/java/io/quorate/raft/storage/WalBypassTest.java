@@ -1,14 +1,23 @@
 package io.quorate.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
+import org.rocksdb.SstFileWriter;
 
 /** Crashes a database after unlogged writes. {@link ReplayedGroup} checks the consistency of each image. */
 @Timeout(60)
@@ -98,6 +107,50 @@ class WalBypassTest {
     apply(1_000);
 
     afterCrash(found -> assertThat(found.applied()).isGreaterThan(100));
+  }
+
+  @Test
+  void compactionOfOneFamilyFlushesAll() throws Exception {
+    database.db().compactRange(database.family(ReplayedGroup.DATA));
+
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(10));
+  }
+
+  @Test
+  void ingestionIntoOneFamilyFlushesAll() throws Exception {
+    String file = directory.resolve("overlapping.sst").toString();
+    try (EnvOptions env = new EnvOptions();
+        Options options = new Options();
+        SstFileWriter writer = new SstFileWriter(env, options);
+        IngestExternalFileOptions ingestion = new IngestExternalFileOptions()) {
+      writer.open(file);
+      writer.put(new byte[] {0}, new byte[0]);
+      writer.put(new byte[] {1}, new byte[0]);
+      writer.finish();
+      database
+          .db()
+          .ingestExternalFile(database.family(ReplayedGroup.DATA), List.of(file), ingestion);
+    }
+
+    afterCrash(found -> assertThat(found.applied()).isEqualTo(10));
+  }
+
+  @Test
+  void lostVoteIsNoticedAfterUnloggedWrites() throws Exception {
+    group.vote();
+    Path image = directory.resolve("image");
+    LogFixture.copy(database, image);
+    try (Stream<Path> files = Files.list(image)) {
+      Path wal = files
+          .filter(file -> file.toString().endsWith(".log"))
+          .max(Path::compareTo)
+          .orElseThrow();
+      byte[] whole = Files.readAllBytes(wal);
+      Files.write(wal, Arrays.copyOf(whole, whole.length - 1));
+    }
+
+    assertThatThrownBy(() -> ReplayedGroup.openDatabase(image, 0).close())
+        .hasMessageContaining("is corrupt");
   }
 
   @Test
