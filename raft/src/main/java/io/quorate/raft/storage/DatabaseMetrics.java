@@ -52,7 +52,7 @@ public final class DatabaseMetrics {
         .register(registry);
     FunctionCounter.builder(
             "quorate.rocksdb.wal.bypass.suspensions", database.bypass(), WalBypass::suspensions)
-        .description("writes that had to wait for a flush of unlogged data")
+        .description("times that unlogged data had to be flushed for another write")
         .register(registry);
     bindLog(registry, database);
   }

@@ -69,7 +69,7 @@ final class SegmentStore implements AutoCloseable {
     Path directory = database.directory().resolve(DIRECTORY);
     try {
       Files.createDirectories(directory);
-      // Half of the limit for the database's own write-ahead log, which contains the applied data.
+      // Half of the limit for the database's own write-ahead log.
       long bytes =
           SpaceLimits.logBytes(config.walBytes() / 2, DiskSpace.of(directory).capacity());
       int segmentBytes = (int) Math.max(SEGMENT_MIN, Math.min(SEGMENT_MAX, bytes / SEGMENTS));
