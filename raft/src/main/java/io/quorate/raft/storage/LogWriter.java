@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * Writes records of the Raft state to the database and makes them durable, with one write and one sync for as many
@@ -40,7 +39,6 @@ public final class LogWriter {
   private final RocksDB db;
   private final WalBypass bypass;
   private final SyncedSequenceFile note;
-  private final WriteOptions options = new WriteOptions();
   private final boolean sync;
   private final GroupCommitLoop<WriteBatchEncoder> commits;
   private final Owner owner;
@@ -134,12 +132,10 @@ public final class LogWriter {
   }
 
   private void write(List<WriteBatchEncoder> batches) throws RocksDBException, IOException {
-    long written;
     try (WriteBatch batch = new WriteBatch(WriteBatchEncoder.toBatch(batches))) {
-      long before = db.getLatestSequenceNumber();
-      db.write(options, batch);
-      written = bypass.recoverableSequence(before + batch.count());
+      bypass.writeLogged(batch);
     }
+    long written = bypass.recoverableSequence();
     // Write and sync separately. A synced write would hold RocksDB's write queue, and all apply
     // writes in it, until the disk has finished.
     db.flushWal(sync);
@@ -151,6 +147,5 @@ public final class LogWriter {
   /** Writes everything that was submitted before and ends the thread. */
   void close() {
     commits.close();
-    options.close();
   }
 }

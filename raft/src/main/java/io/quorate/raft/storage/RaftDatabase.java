@@ -26,7 +26,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +48,6 @@ public final class RaftDatabase implements AutoCloseable {
   private final RocksDB db;
   private final Map<String, ColumnFamilyHandle> families;
   private final Deque<AutoCloseable> opened;
-  private final WriteOptions unsynced = new WriteOptions();
   private final WalBypass bypass;
   private final LogWriter writer;
   private final SyncedSequenceFile note;
@@ -279,12 +277,12 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   private boolean tryWriteUnlogged(WriteBatch batch) {
-    return segments != null && call("write failed", () -> bypass.tryWrite(batch));
+    return segments != null && call("write failed", () -> bypass.tryWriteUnlogged(batch));
   }
 
   /** Like {@link #write}, for a batch that may become durable before earlier replayable writes. */
   void writeIndependent(WriteBatch batch) {
-    run("write failed", () -> db.write(unsynced, batch));
+    run("write failed", () -> bypass.writeLogged(batch));
   }
 
   /** Makes all earlier writes durable. */
@@ -296,7 +294,7 @@ public final class RaftDatabase implements AutoCloseable {
   /** Makes all earlier writes durable, except replayable ones. */
   void syncWal() {
     run("sync failed", () -> {
-      long written = bypass.recoverableSequence(0);
+      long written = bypass.recoverableSequence();
       db.flushWal(true);
       note(written);
     });
@@ -371,8 +369,8 @@ public final class RaftDatabase implements AutoCloseable {
 
   /** Returns the disk space that the database uses. Blocks on disk I/O. */
   public DiskUse diskUse() throws IOException {
-    DiskUse use = DiskUse.of(directory, (long) property(DatabaseProperties.TABLES), (long)
-        property(DatabaseProperties.LIVE_TABLES));
+    long tables = (long) property(DatabaseProperties.TABLES);
+    DiskUse use = DiskUse.of(directory, tables, (long) property(DatabaseProperties.LIVE_TABLES));
     SegmentStore store = segments;
     return store == null ? use : use.plus(store.log().diskBytes());
   }
@@ -420,7 +418,6 @@ public final class RaftDatabase implements AutoCloseable {
     } catch (RocksDBException | IOException e) {
       log.error("database sync failed at close: cause={}", e.getMessage());
     } finally {
-      unsynced.close();
       closeAll(opened);
       gate.writeLock().unlock();
     }

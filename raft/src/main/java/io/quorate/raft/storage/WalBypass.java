@@ -25,6 +25,7 @@ final class WalBypass implements AutoCloseable {
   private final RocksDB db;
   private final List<ColumnFamilyHandle> families;
   private final long afterBytes;
+  private final WriteOptions logged = new WriteOptions();
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
   /** Unlogged writes hold the read lock. The write lock is needed to end the bypass. */
@@ -32,6 +33,9 @@ final class WalBypass implements AutoCloseable {
 
   /** Lets concurrent callers of {@link #suspend} share the flushes. */
   private final ReentrantLock suspending = new ReentrantLock();
+
+  /** Lower bound for the sequence number of the newest logged record. */
+  private final AtomicLong loggedSequence = new AtomicLong();
 
   private final AtomicLong bytesSinceSuspension = new AtomicLong();
   private final AtomicLong unloggedBytes = new AtomicLong();
@@ -50,11 +54,20 @@ final class WalBypass implements AutoCloseable {
     this.afterBytes = afterBytes;
   }
 
+  /** Writes a batch through the log, without a sync. */
+  void writeLogged(WriteBatch batch) throws RocksDBException {
+    long before = db.getLatestSequenceNumber();
+    db.write(logged, batch);
+    if (batch.count() > 0) {
+      loggedSequence.accumulateAndGet(before + batch.count(), Math::max);
+    }
+  }
+
   /**
    * Writes a replayable batch without the log. Returns false if the bypass is suspended: all earlier writes are then
    * flushed or logged, and the caller must log the batch.
    */
-  boolean tryWrite(WriteBatch batch) throws RocksDBException {
+  boolean tryWriteUnlogged(WriteBatch batch) throws RocksDBException {
     long bytes = batch.getDataSize();
     lock.readLock().lock();
     try {
@@ -119,15 +132,11 @@ final class WalBypass implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns a sequence number that a restart reaches if the log is synced after this call.
-   *
-   * @param logged a sequence number that is not above that of a logged write
-   */
-  long recoverableSequence(long logged) {
+  /** Returns a sequence number that a restart reaches if the log is synced after this call. */
+  long recoverableSequence() {
     // In this order: the bypass is active before its first write takes a number.
     long latest = db.getLatestSequenceNumber();
-    return active ? logged : latest;
+    return active ? loggedSequence.get() : latest;
   }
 
   /** Returns the size of all unlogged writes since the start. */
@@ -142,6 +151,7 @@ final class WalBypass implements AutoCloseable {
 
   @Override
   public void close() {
+    logged.close();
     unlogged.close();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.raft.GroupId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import org.rocksdb.EnvOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.SstFileWriter;
+import org.rocksdb.WriteBatch;
 
 /** Crashes a database after unlogged writes. {@link ReplayedGroup} checks the consistency of each image. */
 @Timeout(60)
@@ -138,6 +140,22 @@ class WalBypassTest {
   @Test
   void lostVoteIsNoticedAfterUnloggedWrites() throws Exception {
     group.vote();
+
+    assertLossOfLastLoggedRecordIsNoticed();
+  }
+
+  @Test
+  void lostMoveOfEntriesIsNoticedAfterUnloggedWrites() throws Exception {
+    try (WriteBatch batch = new WriteBatch()) {
+      batch.put(database.logFamily(), RaftKeys.log(new GroupId(2), 1), new byte[100]);
+      database.writeIndependent(batch);
+    }
+    database.syncWal();
+
+    assertLossOfLastLoggedRecordIsNoticed();
+  }
+
+  private void assertLossOfLastLoggedRecordIsNoticed() throws Exception {
     Path image = directory.resolve("image");
     LogFixture.copy(database, image);
     try (Stream<Path> files = Files.list(image)) {
