@@ -1,11 +1,16 @@
 package io.quorate.raft.storage;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Detects and explains why a database cannot be opened. Stateless. */
 final class OpenFailures {
+  /** RocksDB has no status code for a locked directory, only these messages. */
+  private static final List<String> LOCKED =
+      List.of("While lock file", "lock hold by current process");
+
   private OpenFailures() {}
 
   /**
@@ -25,7 +30,7 @@ final class OpenFailures {
 
   static String explain(Path directory, RocksDBException cause) {
     String message = String.valueOf(cause.getMessage());
-    if (message.contains("lock")) {
+    if (LOCKED.stream().anyMatch(message::startsWith)) {
       return "data directory " + directory + " is in use by another process";
     }
     return "database in " + directory + " cannot be opened: " + message;

@@ -9,6 +9,7 @@ import io.quorate.raft.ReplicaId;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -210,6 +211,46 @@ class RaftDatabaseIT {
           .isInstanceOf(IllegalStateException.class)
           .hasMessage("data directory " + directory + " is in use by another process");
     }
+  }
+
+  /** Reports why it cannot open the directory. */
+  static final class SecondProcess {
+    private SecondProcess() {}
+
+    public static void main(String[] args) {
+      try {
+        LogFixture.open(Path.of(args[0])).close();
+      } catch (IllegalStateException refused) {
+        System.out.println(refused.getMessage() + " .");
+      }
+    }
+  }
+
+  @Test
+  void aSecondProcessIsRefusedWithTheSameLine() throws Exception {
+    try (RaftDatabase database = LogFixture.open(directory)) {
+      String[] words =
+          KilledWriter.run(SecondProcess.class, database.directory(), 0, 1).get(0);
+      assertThat(String.join(" ", words)).contains("is in use by another process");
+    }
+  }
+
+  @Test
+  void corruptionIsNotReportedAsADirectoryInUse() throws Exception {
+    // RocksDB's messages contain paths, and words like "block".
+    Path corrupt = directory.resolve("block-lock");
+    try (RaftDatabase database = LogFixture.open(corrupt)) {
+      database.db().put(utf8("key"), utf8("value"));
+      database.flush();
+    }
+    try (DirectoryStream<Path> tables = Files.newDirectoryStream(corrupt, "*.sst")) {
+      for (Path table : tables) {
+        Files.write(table, new byte[(int) Files.size(table)]);
+      }
+    }
+    assertThatThrownBy(() -> LogFixture.open(corrupt))
+        .hasMessageContaining("cannot be opened")
+        .hasMessageContaining(".sst");
   }
 
   @Test
