@@ -93,7 +93,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         host.config().barrierTimeout().toNanos());
     this.quorums = new QuorumCache(host.peers());
     this.node = new GroupNode(name, peer);
-    this.requests = new GroupRequests(this, node, host);
+    this.requests = new GroupRequests(this, node, meta, host);
     this.unapplied = new UnappliedEntries(host.entries());
     this.proposals = new Proposals(
         host.config().maxPendingProposals(),

@@ -22,6 +22,7 @@ import io.quorate.raft.ReplicaId;
 import io.quorate.raft.mailbox.BlockingMode;
 import io.quorate.raft.mailbox.Mailbox;
 import io.quorate.raft.mailbox.MailboxThreads;
+import io.quorate.raft.storage.SharedMetaStorage;
 import io.quorate.raft.transport.Inbound.Answers;
 import io.quorate.raft.transport.MessageTypes;
 import java.util.Map;
@@ -39,46 +40,39 @@ final class GroupRequests {
   /** Maximum number of queued requests for one group. A leader has at most 256 pending appends. */
   private static final int QUEUE = 1024;
 
-  private record Append(RaftMessage message, Answers answers) {}
+  private record Append(long callId, AppendEntriesRequest request, int bytes, Answers answers) {}
 
   private final Group group;
   private final NodeImpl node;
+  private final SharedMetaStorage meta;
   private final HostParts host;
   private final Mailbox<Append> appends;
   private final RepeatedFailureLog failures;
   private final Map<Long, String> leaders = new ConcurrentHashMap<>();
 
-  GroupRequests(Group group, NodeImpl node, HostParts host) {
+  GroupRequests(Group group, NodeImpl node, SharedMetaStorage meta, HostParts host) {
     this.group = group;
     this.node = node;
+    this.meta = meta;
     this.host = host;
     this.failures = new RepeatedFailureLog("request failed: group=" + group.id(), log::warn);
     this.appends = new Mailbox<>(
         QUEUE,
         MailboxThreads.shared().compute(),
         (append, sequence, last) -> handle(append),
-        (failure, sequence, append) ->
-            refuse(append.message().getCallId(), append.answers(), failure),
+        (failure, sequence, append) -> refuse(append.callId(), append.answers(), failure),
         BlockingMode.NON_BLOCKING);
   }
 
   /** Handles a request of jraft. Never blocks. */
   void accept(RaftMessage message, Answers answers) {
     long callId = message.getCallId();
-    if (MessageTypes.isAppend(message.getType())) {
-      int bytes = message.getPayload().size();
-      boolean applying = group.committedIndex() > group.appliedIndex();
-      if (!group.unapplied().tryReserve(bytes, applying)) {
-        answers.refuse(callId, "the memory for log entries is in use");
-      } else if (!appends.offer(new Append(message, answers))) {
-        group.unapplied().refused(bytes);
-        answers.refuse(callId, "group=" + group.id() + " is busy");
-      }
-      return;
-    }
+
     guarded(callId, answers, () -> {
       Message request = parse(message);
-      if (request instanceof InstallSnapshotRequest install) {
+      if (request instanceof AppendEntriesRequest append) {
+        enqueue(new Append(callId, append, message.getPayload().size(), answers));
+      } else if (request instanceof InstallSnapshotRequest install) {
         host.installs()
             .execute(() -> guarded(callId, answers, () -> install(callId, install, answers)));
       } else {
@@ -86,6 +80,22 @@ final class GroupRequests {
             .execute(() -> guarded(callId, answers, () -> elect(callId, request, answers)));
       }
     });
+  }
+
+  private void enqueue(Append append) {
+    boolean applying = group.committedIndex() > group.appliedIndex();
+    if (!group.unapplied().tryReserve(append.bytes(), applying)) {
+      append.answers().refuse(append.callId(), "the memory for log entries is in use");
+      return;
+    }
+    // The node saves terms and votes under its lock. The stream's thread must not wait for that.
+    boolean queued = meta.isSettledIn(append.request().getTerm())
+        ? appends.offer(append)
+        : appends.offerBlocking(append);
+    if (!queued) {
+      group.unapplied().refused(append.bytes());
+      append.answers().refuse(append.callId(), "group=" + group.id() + " is busy");
+    }
   }
 
   private static Message parse(RaftMessage message) {
@@ -97,11 +107,11 @@ final class GroupRequests {
   }
 
   private void handle(Append append) {
-    long callId = append.message().getCallId();
-    int bytes = append.message().getPayload().size();
+    long callId = append.callId();
+    int bytes = append.bytes();
     boolean appended = false;
     try {
-      AppendEntriesRequest request = (AppendEntriesRequest) parse(append.message());
+      AppendEntriesRequest request = append.request();
       Message answer = node.handleAppendEntriesRequest(
           request,
           new RpcRequestClosure(

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Term and vote of one group in family {@code raft}. The group's node calls it under its lock; {@link #promisedTerm} is
- * thread-safe. Changes are durable when the method returns. A disk error throws {@link IllegalStateException}, so that
+ * Term and vote of one group in family {@code raft}. The group's node calls it under its lock; {@link #promisedTerm} and
+ * {@link #isSettledIn} are thread-safe. Changes are durable when the method returns. A disk error throws {@link IllegalStateException}, so that
  * this replica never sends a vote that it could forget.
  */
 public final class SharedMetaStorage implements RaftMetaStorage {
@@ -19,6 +19,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
   private final byte[] key;
   private final AtomicLong promised = new AtomicLong();
   private volatile HardState state = HardState.unvoted(0);
+  private volatile boolean saving;
 
   public SharedMetaStorage(RaftDatabase database, GroupId group, PeerIds peers) {
     this.database = database;
@@ -50,6 +51,11 @@ public final class SharedMetaStorage implements RaftMetaStorage {
    */
   public long promisedTerm() {
     return promised.get();
+  }
+
+  /** Returns whether this term is the saved one, and no change waits for the disk. */
+  public boolean isSettledIn(long term) {
+    return !saving && state.term() == term;
   }
 
   @Override
@@ -94,11 +100,16 @@ public final class SharedMetaStorage implements RaftMetaStorage {
     }
     promise(next.term());
     byte[] value = next.encode(key);
-    database
-        .logWriter()
-        .appendIndependent(new WriteBatchEncoder(value.length + 64)
-            .put(database.raftFamily().getID(), key, value));
-    state = next;
+    saving = true;
+    try {
+      database
+          .logWriter()
+          .appendIndependent(new WriteBatchEncoder(value.length + 64)
+              .put(database.raftFamily().getID(), key, value));
+      state = next;
+    } finally {
+      saving = false;
+    }
   }
 
   private void promise(long term) {
