@@ -11,7 +11,17 @@ import org.jspecify.annotations.Nullable;
  * for each write would live long enough to fill the old generation. Not thread-safe.
  */
 final class DedupeRing {
+  private static final int BUCKET_BITS = 8;
+  private static final int NONE = -1;
+
   private final int capacity;
+
+  /** For each hash bucket the slot of its newest result. */
+  private final int[] newest = new int[1 << BUCKET_BITS];
+
+  /** For each slot the next older one in its bucket. */
+  private int[] older = {};
+
   private long[] sequences = {};
   private long[] clients = {};
   private long[] revisions = {};
@@ -24,15 +34,16 @@ final class DedupeRing {
 
   DedupeRing(int capacity) {
     this.capacity = capacity;
+    clear();
   }
 
   /** Returns the newest result for the key. */
   Optional<DedupeResult> find(long client, long sequence) {
-    int slot = search(client, sequence, 0, next);
-    if (slot < 0) {
-      slot = search(client, sequence, next, size);
+    int slot = newest[bucket(client, sequence)];
+    while (slot != NONE && (sequences[slot] != sequence || clients[slot] != client)) {
+      slot = older[slot];
     }
-    if (slot < 0) {
+    if (slot == NONE) {
       return Optional.empty();
     }
     DedupeResult result = results[slot];
@@ -40,13 +51,9 @@ final class DedupeRing {
         result != null ? result : new DedupeResult(revisions[slot], true, Optional.empty()));
   }
 
-  private int search(long client, long sequence, int from, int to) {
-    for (int slot = to - 1; slot >= from; slot--) {
-      if (sequences[slot] == sequence && clients[slot] == client) {
-        return slot;
-      }
-    }
-    return -1;
+  /** Fibonacci hashing: a region may receive only every n-th sequence number of a client. */
+  private static int bucket(long client, long sequence) {
+    return (int) (((client + sequence) * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - BUCKET_BITS));
   }
 
   /** Adds a result. Returns the revision of the oldest one if it was evicted. */
@@ -54,8 +61,10 @@ final class DedupeRing {
     if (next == sequences.length) {
       grow();
     }
-    OptionalLong evicted =
-        size == capacity ? OptionalLong.of(revisions[next]) : OptionalLong.empty();
+    OptionalLong evicted = size == capacity ? OptionalLong.of(evictOldest()) : OptionalLong.empty();
+    int bucket = bucket(client, sequence);
+    older[next] = newest[bucket];
+    newest[bucket] = next;
     sequences[next] = sequence;
     clients[next] = client;
     revisions[next] = result.revision();
@@ -65,8 +74,24 @@ final class DedupeRing {
     return evicted;
   }
 
+  /** Removes the oldest result from its bucket, where it is the last, and returns its revision. */
+  private long evictOldest() {
+    int bucket = bucket(clients[next], sequences[next]);
+    int slot = newest[bucket];
+    if (slot == next) {
+      newest[bucket] = NONE;
+    } else {
+      while (older[slot] != next) {
+        slot = older[slot];
+      }
+      older[slot] = NONE;
+    }
+    return revisions[next];
+  }
+
   private void grow() {
     int length = Math.min(capacity, 2 * sequences.length + 1);
+    older = Arrays.copyOf(older, length);
     sequences = Arrays.copyOf(sequences, length);
     clients = Arrays.copyOf(clients, length);
     revisions = Arrays.copyOf(revisions, length);
@@ -74,6 +99,7 @@ final class DedupeRing {
   }
 
   void clear() {
+    Arrays.fill(newest, NONE);
     size = 0;
     next = 0;
   }

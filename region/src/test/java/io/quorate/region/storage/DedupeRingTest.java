@@ -16,13 +16,13 @@ class DedupeRingTest {
   private record Write(long client, long sequence, DedupeResult result) {}
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 7, 64})
+  @ValueSource(ints = {1, 2, 7, 64, DedupeCache.LIMIT})
   void behavesLikeABoundedQueue(int capacity) {
     Random random = new Random(capacity);
     DedupeRing ring = new DedupeRing(capacity);
     Deque<Write> newestFirst = new ArrayDeque<>();
     for (long revision = 1; revision <= 5_000; revision++) {
-      if (random.nextInt(300) == 0) {
+      if (random.nextInt(300 + 5 * capacity) == 0) {
         ring.clear();
         newestFirst.clear();
       }
