@@ -70,13 +70,9 @@ class MergeIT {
 
   @Test
   void clientsNoticeNothingOfMergesAndSplitsAndLittleOfKills() throws Exception {
+    int basePort = FreeBase.port();
     LocalClusterHost cluster = LocalClusterHost.at(
-        directory,
-        3,
-        1,
-        FreeBase.port(),
-        List.of("k050", "k100", "k150"),
-        Traffic.EARLY_WAL_BYPASS);
+        directory, 3, 1, basePort, List.of("k050", "k100", "k150"), Traffic.EARLY_WAL_BYPASS);
     cluster.start();
     try (QuorateClient client = QuorateClient.connect(cluster.pdAddresses())) {
       ExecutorService loops = Executors.newFixedThreadPool(WRITERS + 1);
@@ -96,7 +92,9 @@ class MergeIT {
       replicasAreEqual(client);
 
       for (int kill = 0; kill < KILLS; kill++) {
-        String victim = cluster.stores().get(kill % 3);
+        int store = kill % 3 + 1;
+        String victim = cluster.stores().get(store - 1);
+        Awaitility.await().atMost(PATIENCE).until(() -> Traffic.bypassedBytes(basePort, store) > 0);
         order(client);
         cluster.kill(List.of(victim));
         for (int i = 0; i < 5; i++) {

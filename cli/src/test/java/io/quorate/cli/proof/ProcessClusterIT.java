@@ -7,6 +7,7 @@ import io.quorate.soak.Fault;
 import io.quorate.soak.LoadKeys;
 import io.quorate.soak.RoundReport;
 import io.quorate.soak.SoakLoop;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,13 +28,14 @@ class ProcessClusterIT {
   @TempDir
   static Path directory;
 
+  private final int basePort = FreeBase.port();
   private LocalClusterHost cluster;
   private SoakLoop soak;
 
   @BeforeAll
   void start() {
-    cluster = LocalClusterHost.at(
-        directory, 3, 1, FreeBase.port(), KEYS.splitKeys(), Traffic.EARLY_WAL_BYPASS);
+    cluster =
+        LocalClusterHost.at(directory, 3, 1, basePort, KEYS.splitKeys(), Traffic.EARLY_WAL_BYPASS);
     cluster.start();
     soak = new SoakLoop(cluster, KEYS, PACE, 1);
   }
@@ -58,12 +60,16 @@ class ProcessClusterIT {
   }
 
   @Test
-  void leaderPausedPastItsElectionAnswersNoStaleReadWhenItWakes() {
+  void leaderPausedPastItsElectionAnswersNoStaleReadWhenItWakes() throws IOException {
     Fault[] faults = {Fault.PAUSE_STORE, Fault.PAUSE_STORE};
     RoundReport report = soak.round(3, List.of(faults));
     Traffic.judge(report, faults);
     assertThat(report.directReads())
         .as("reads answered by the store that was asked")
         .isGreaterThan(20);
+    // Checked in the round without kills, since a restart resets the counter.
+    assertThat(Traffic.bypassedBytes(basePort, 1))
+        .as("bytes that the load of a round keeps out of the write-ahead log")
+        .isPositive();
   }
 }

@@ -2,8 +2,13 @@ package io.quorate.cli.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.PortPlan;
 import io.quorate.soak.Fault;
 import io.quorate.soak.RoundReport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** Checks that a round had no violations, injected all faults, and had enough requests to be significant. */
@@ -15,6 +20,19 @@ final class Traffic {
   private static final long READS_MIN = 20;
 
   private Traffic() {}
+
+  /** Returns how many bytes have bypassed the write-ahead log since a store's start. Stores are numbered from 1. */
+  static double bypassedBytes(int basePort, int store) throws IOException {
+    URI metrics =
+        URI.create("http://127.0.0.1:" + new PortPlan(basePort).storeMetrics(store) + "/metrics");
+    try (InputStream page = metrics.toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("quorate_rocksdb_wal_bypassed_bytes_total"))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+          .sum();
+    }
+  }
 
   static void judge(RoundReport report, Fault... faults) {
     System.out.println(report.counts() + " " + report.strikes());
