@@ -37,6 +37,9 @@ public record YcsbRun(
   /** Interval of the progress lines. One second makes a second without operations visible. */
   private static final int STATUS_SECONDS = 1;
 
+  /** Above this rate, workload E ends before its time is over. */
+  private static final long SCANS_PER_SECOND_MAX = 100_000;
+
   /** YCSB phase: load the records, or run the workload on them. */
   public enum Phase {
     LOAD("-load"),
@@ -94,10 +97,23 @@ public record YcsbRun(
     }
   }
 
+  /**
+   * Returns the limit for YCSB, which runs no operation with 0. Workload E draws from all keys that so many operations
+   * could insert, until it finds one that exists. With a huge limit it would measure only this search.
+   */
+  private long operationCount() {
+    if (operations > 0) {
+      return operations;
+    }
+    return workload == YcsbWorkload.E && seconds > 0
+        ? Math.min(Integer.MAX_VALUE, seconds * SCANS_PER_SECOND_MAX)
+        : Integer.MAX_VALUE;
+  }
+
   private Properties properties(Phase phase, Path export, boolean json, YcsbBinding binding) {
     Properties all = workload.properties();
     all.setProperty("recordcount", Long.toString(records));
-    all.setProperty("operationcount", Long.toString(operations));
+    all.setProperty("operationcount", Long.toString(operationCount()));
     if (seconds > 0 && phase == Phase.RUN) {
       all.setProperty("maxexecutiontime", Long.toString(seconds));
     }
