@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Term and vote of one group in family {@code raft}. The group's node calls it under its lock; {@link #promisedTerm} and
- * {@link #isSettledIn} are thread-safe. Changes are durable when the method returns. A disk error throws {@link IllegalStateException}, so that
- * this replica never sends a vote that it could forget.
+ * Term and vote of one group in family {@code raft}. The group's node calls it under its lock; {@link #promisedTerm}
+ * and {@link #isSettledIn} are thread-safe. Changes are durable when the method returns. A disk error throws {@link
+ * IllegalStateException}, so that this replica never sends a vote that it could forget.
  */
 public final class SharedMetaStorage implements RaftMetaStorage {
   private final RaftDatabase database;
