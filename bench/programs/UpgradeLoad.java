@@ -5,6 +5,7 @@ import io.quorate.model.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,11 +45,20 @@ public final class UpgradeLoad {
   private static final class Gap {
     private long last = System.nanoTime();
     private long longest;
+    private Instant longestEnded = Instant.now();
 
     synchronized void success() {
       long now = System.nanoTime();
-      longest = Math.max(longest, now - last);
+      if (now - last > longest) {
+        longest = now - last;
+        longestEnded = Instant.now();
+      }
       last = now;
+    }
+
+    /** Locates the gap in the logs of the servers. */
+    synchronized Instant longestEnded() {
+      return longestEnded;
     }
 
     synchronized long longestMillis() {
@@ -89,12 +99,13 @@ public final class UpgradeLoad {
     failures.stream().limit(FAILURES_SHOWN).forEach(System.err::println);
     System.out.printf(
         Locale.ROOT,
-        "{\"client\":\"%s\",\"operations\":%d,\"failures\":%d,\"longest_gap_ms\":%d,\"longest_gap_of_writes_ms\":%d}%n",
+        "{\"client\":\"%s\",\"operations\":%d,\"failures\":%d,\"longest_gap_ms\":%d,\"longest_gap_of_writes_ms\":%d,\"longest_gap_ended\":\"%s\"}%n",
         name,
         operations.get(),
         failures.size(),
         anything.longestMillis(),
-        writes.longestMillis());
+        writes.longestMillis(),
+        anything.longestEnded());
     return failures.isEmpty() ? 0 : 1;
   }
 
