@@ -1,5 +1,6 @@
 package io.quorate.raft.transport;
 
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -90,7 +91,9 @@ final class PeerStream {
     } finally {
       lock.unlock();
     }
-    opened.start();
+    // The caller may be handling a request. In its gRPC context, this stream and the next attempt
+    // would be cancelled with the request: the other store would appear to be down.
+    Context.ROOT.run(opened::start);
     return true;
   }
 

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -75,6 +76,25 @@ class RaftTransportIT {
     await().atMost(PATIENCE).until(() -> second.terms.contains(2L));
     transportOfSecond().close();
     assertThat(failure(pending)).contains("store is stopping");
+  }
+
+  @Test
+  void streamOutlivesTheRequestThatOpenedIt() throws Exception {
+    RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
+    try (Context.CancellableContext request = Context.current().withCancellation()) {
+      assertThat(request.call(() -> call(transport, 1))).succeedsWithin(PATIENCE);
+    }
+    assertThat(call(transport, 2)).succeedsWithin(PATIENCE);
+    assertThat(first.unreachable).isEmpty();
+  }
+
+  @Test
+  void cancelledRequestDoesNotMakeAStoreUnreachable() throws Exception {
+    RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
+    Context.CancellableContext request = Context.current().withCancellation();
+    request.close();
+    assertThat(request.call(() -> call(transport, 1))).succeedsWithin(PATIENCE);
+    assertThat(first.unreachable).isEmpty();
   }
 
   @Test
