@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.Message;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.storage.SharedMetaStorage;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -19,12 +20,14 @@ final class CampaignTrigger {
 
   private final Group group;
   private final GroupNode node;
+  private final SharedMetaStorage meta;
   private final HostTimers timers;
-  private final AtomicBoolean succeeding = new AtomicBoolean();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  CampaignTrigger(Group group, GroupNode node, HostTimers timers) {
+  CampaignTrigger(Group group, GroupNode node, SharedMetaStorage meta, HostTimers timers) {
     this.group = group;
     this.node = node;
+    this.meta = meta;
     this.timers = timers;
   }
 
@@ -58,31 +61,29 @@ final class CampaignTrigger {
     }
     CampaignOrder.delayMillis(group.id(), group.membership().voters(), store, self, jitterMillis)
         .ifPresent(delay -> {
-          if (succeeding.compareAndSet(false, true)) {
-            timers.later(delay, () -> succeed(leader, group.promisedTerm(), delay));
+          if (scheduled.compareAndSet(false, true)) {
+            long term = group.promisedTerm();
+            timers.later(delay, () -> takeTurn(leader.get(), term, delay));
           }
         });
   }
 
-  /**
-   * Starts the election, unless another replica has already requested votes. That one gets some
-   * more time to win.
-   */
-  private void succeed(Optional<ReplicaId> lost, long termThen, long waited) {
-    succeeding.set(false);
-    if (!group.leadership().leader().equals(lost)) {
-      return;
-    }
+  /** Takes this replica's turn, see {@link CampaignOrder#step}. */
+  private void takeTurn(ReplicaId lost, long termThen, long waited) {
     long term = group.promisedTerm();
-    if (term > termThen && waited <= CampaignOrder.LAST_TURN_MILLIS) {
-      succeeding.set(true);
+    boolean voted = term > termThen && meta.mayHaveVoted();
+    CampaignOrder.Step step = CampaignOrder.step(lost, group.leadership().leader(), voted, waited);
+    if (step == CampaignOrder.Step.WAIT) {
       timers.later(
           CampaignOrder.EXTRA_MILLIS,
-          () -> succeed(lost, term, waited + CampaignOrder.EXTRA_MILLIS));
+          () -> takeTurn(lost, term, waited + CampaignOrder.EXTRA_MILLIS));
       return;
     }
-    log.info(
-        "starting an election, the leader's store is down: group={} leader={}", group.id(), lost);
-    campaign();
+    scheduled.set(false);
+    if (step == CampaignOrder.Step.CAMPAIGN) {
+      log.info(
+          "starting an election, the leader's store is down: group={} leader={}", group.id(), lost);
+      campaign();
+    }
   }
 }

@@ -58,6 +58,11 @@ public final class SharedMetaStorage implements RaftMetaStorage {
     return !saving && state.term() == term;
   }
 
+  /** Returns whether this replica has voted in its current term, or a change that may be a vote waits for the disk. */
+  public boolean mayHaveVoted() {
+    return saving || state.vote().isPresent();
+  }
+
   @Override
   public boolean setTerm(long term) {
     save(new HardState(term, state.vote()));

@@ -21,31 +21,57 @@ class LeaderLossIT {
 
   @Test
   void killedStoresGroupsAreLedByOthersAtOnce() {
-    try (CounterCluster cluster = new CounterCluster(
-        directory,
-        3,
-        config -> config.withTimeouts(ELECTION, Duration.ofSeconds(1), Duration.ofMillis(200)))) {
-      GROUPS.forEach(group -> cluster.create(group, EVERYWHERE));
-      await()
-          .atMost(ELECTION)
-          .pollInterval(Duration.ofMillis(200))
-          .until(
-              () -> GROUPS.stream().filter(group -> !ledByFirst(cluster, group)).count() == 0);
-      // The appended entries tell all replicas which leader they follow.
-      GROUPS.forEach(group -> cluster.add(group, "n", 1));
-      await()
-          .atMost(ELECTION)
-          .until(() -> List.of(2L, 3L).stream()
-              .allMatch(store -> GROUPS.stream()
-                  .allMatch(group ->
-                      cluster.store(store).log(group).leadership().leader().isPresent())));
+    try (CounterCluster cluster = start()) {
+      leadAllOnFirst(cluster);
       cluster.kill(1);
-      await()
-          .atMost(ELECTION.dividedBy(2))
-          .until(
-              () -> GROUPS.stream().allMatch(group -> cluster.leaderNow(group).isPresent()));
+      awaitLeaders(cluster);
       GROUPS.forEach(group -> assertThat(cluster.add(group, "n", 1)).isEqualTo(2));
     }
+  }
+
+  @Test
+  void aCandidateWithAShorterLogDoesNotDelayTheElection() {
+    try (CounterCluster cluster = start()) {
+      leadAllOnFirst(cluster);
+      // Store 3 misses an entry of each group. It is the first candidate in half of them.
+      cluster.partition().cutOff(3);
+      GROUPS.forEach(group -> cluster.add(group, "n", 1));
+      cluster.partition().cutOff(1);
+      cluster.partition().reconnect(3);
+      cluster.kill(1);
+      awaitLeaders(cluster);
+      GROUPS.forEach(group -> assertThat(cluster.add(group, "n", 1)).isEqualTo(3));
+    }
+  }
+
+  private CounterCluster start() {
+    return new CounterCluster(
+        directory,
+        3,
+        config -> config.withTimeouts(ELECTION, Duration.ofSeconds(1), Duration.ofMillis(200)));
+  }
+
+  private static void leadAllOnFirst(CounterCluster cluster) {
+    GROUPS.forEach(group -> cluster.create(group, EVERYWHERE));
+    await()
+        .atMost(ELECTION)
+        .pollInterval(Duration.ofMillis(200))
+        .until(
+            () -> GROUPS.stream().filter(group -> !ledByFirst(cluster, group)).count() == 0);
+    // The appended entries tell all replicas which leader they follow.
+    GROUPS.forEach(group -> cluster.add(group, "n", 1));
+    await()
+        .atMost(ELECTION)
+        .until(() -> List.of(2L, 3L).stream()
+            .allMatch(store -> GROUPS.stream()
+                .allMatch(group ->
+                    cluster.store(store).log(group).leadership().leader().isPresent())));
+  }
+
+  private static void awaitLeaders(CounterCluster cluster) {
+    await()
+        .atMost(ELECTION.dividedBy(2))
+        .until(() -> GROUPS.stream().allMatch(group -> cluster.leaderNow(group).isPresent()));
   }
 
   private static boolean ledByFirst(CounterCluster cluster, long group) {

@@ -19,6 +19,10 @@ final class Partition {
     cut.add(store);
   }
 
+  void reconnect(long store) {
+    cut.remove(store);
+  }
+
   void heal() {
     cut.clear();
   }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.host.CampaignOrder.Step;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CampaignOrderTest {
@@ -30,6 +32,24 @@ class CampaignOrderTest {
     assertThat(CampaignOrder.delayMillis(new GroupId(4), VOTERS, 1, new ReplicaId(4, 14), 0))
         .isEmpty();
     assertThat(CampaignOrder.delayMillis(new GroupId(4), VOTERS, 1, ONE, 0)).isEmpty();
+  }
+
+  @Test
+  void aReplicaCampaignsUnlessItHasVotedOrHasANewLeader() {
+    assertThat(step(Optional.of(ONE), /* voted= */ false, 250)).isEqualTo(Step.CAMPAIGN);
+    assertThat(step(Optional.empty(), /* voted= */ false, 250)).isEqualTo(Step.CAMPAIGN);
+    assertThat(step(Optional.empty(), /* voted= */ true, 250)).isEqualTo(Step.WAIT);
+    assertThat(step(Optional.of(TWO), /* voted= */ true, 250)).isEqualTo(Step.END);
+  }
+
+  @Test
+  void theWaitForOtherCandidatesEnds() {
+    assertThat(step(Optional.empty(), /* voted= */ true, CampaignOrder.LAST_TURN_MILLIS + 1))
+        .isEqualTo(Step.CAMPAIGN);
+  }
+
+  private static Step step(Optional<ReplicaId> leader, boolean voted, long waitedMillis) {
+    return CampaignOrder.step(ONE, leader, voted, waitedMillis);
   }
 
   private static long delay(long group, ReplicaId self) {
