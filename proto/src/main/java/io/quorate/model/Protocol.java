@@ -23,6 +23,9 @@ public final class Protocol {
   /** Feature level from which stores keep new log entries in files of their own, which older builds cannot read. */
   public static final int SEGMENTED_LOG = 4;
 
+  /** Maximum number of revisions in one request to PD's oracle. */
+  public static final int MAX_REVISIONS_PER_REQUEST = 100_000;
+
   /** etcd's default size limit of a request in bytes (embed/config.go, DefaultMaxRequestBytes). */
   public static final int MAX_REQUEST_BYTES = 1_572_864;
 

@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.model.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +19,11 @@ final class OracleBatch {
   OracleBatch(long known, long sentNanos) {
     this.known = known;
     this.sentNanos = sentNanos;
+  }
+
+  /** Returns whether PD accepts the request with the waiter's revisions added. The first waiter always fits. */
+  boolean hasRoomFor(OracleWaiter waiter) {
+    return nexts.isEmpty() || waiter.count <= Protocol.MAX_REVISIONS_PER_REQUEST - nextCount;
   }
 
   boolean isDone() {

@@ -196,7 +196,7 @@ public final class OracleClient {
       stream.start();
     }
     armWatchdog();
-    if ((!nexts.isEmpty() || !currents.isEmpty())
+    while ((!nexts.isEmpty() || !currents.isEmpty())
         && inFlight.size() < config.maxOracleBatches()
         && stream.isReady()) {
       sendBatch();
@@ -216,8 +216,7 @@ public final class OracleClient {
     }
     if (!nexts.isEmpty()) {
       batch.nextId = ++lastAskId;
-      while (!nexts.isEmpty()
-          && (long) batch.nextCount + nexts.element().count <= Integer.MAX_VALUE) {
+      while (!nexts.isEmpty() && batch.hasRoomFor(nexts.element())) {
         OracleWaiter waiter = nexts.remove();
         batch.nextCount += waiter.count;
         batch.nexts.add(waiter);

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +132,19 @@ class PlacementClientTest {
     assertThat(client.oracle().current().join().revision()).isEqualTo(last);
     assertThat(client.oracle().newestKnown().compacted()).isEqualTo(1);
     assertThat(first.oracleMessages()).isLessThan(1000);
+  }
+
+  @Test
+  void aBacklogIsRequestedInPartsThatTheOracleAccepts() {
+    first.silenceOracle(true);
+    List<CompletableFuture<RevisionBlock>> backlog =
+        IntStream.range(0, 1000).mapToObj(region -> client.oracle().next(512)).toList();
+    lead(second, 6);
+
+    assertThat(backlog.stream().map(block -> block.join().first()))
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(client.oracle().current().join().revision()).isGreaterThan(512_000);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.AllocateIdsRequest;
 import io.quorate.proto.AllocateIdsResponse;
@@ -220,7 +221,10 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
         }
         OracleResponse.Builder response =
             OracleResponse.newBuilder().setError(error()).setTerm(term).setCompacted(1);
-        if (leads()) {
+        if (request.getAsksList().stream()
+            .anyMatch(ask -> ask.getCount() > Protocol.MAX_REVISIONS_PER_REQUEST)) {
+          response.setError(PlacementError.newBuilder().setCode(PlacementError.Code.INVALID));
+        } else if (leads()) {
           for (RevisionRequest ask : request.getAsksList()) {
             response.addAnswers(RevisionResponse.newBuilder()
                 .setAskId(ask.getAskId())
