@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.ClientConfig;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -84,6 +86,29 @@ class NamedWritesIT {
       double repeats = meters.get("quorate.client.repeats").counter().count();
       LOG.info("{} puts, {} increments, {} repeats", puts.get(), increments.get(), repeats);
       assertThat(repeats).isPositive();
+    }
+  }
+
+  @Test
+  void retriesSurviveTheRevisionsThatANewPdLeaderSkips() {
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();
+        QuorateClient client = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
+            .withTimeouts(PATIENCE, Duration.ofMillis(200))
+            .withMetrics(meters))) {
+      client.blocking().put(SHARED, Bytes.EMPTY);
+      Counter repeats = meters.get("quorate.client.repeats").counter();
+      double before = repeats.count();
+      cluster.stopPd(1);
+      List<CompletableFuture<PutResult>> pending = IntStream.range(0, WRITERS)
+          .mapToObj(writer -> client.put(SHARED, Bytes.EMPTY))
+          .toList();
+      Awaitility.await().atMost(PATIENCE).until(() -> repeats.count() >= before + WRITERS);
+
+      cluster.startPd(1);
+
+      pending.forEach(put -> assertThat(put).succeedsWithin(PATIENCE.dividedBy(2)));
+      assertThat(client.blocking().get(SHARED).orElseThrow().version()).isEqualTo(1 + WRITERS);
     }
   }
 

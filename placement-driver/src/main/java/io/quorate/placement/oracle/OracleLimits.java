@@ -1,5 +1,7 @@
 package io.quorate.placement.oracle;
 
+import io.quorate.model.Protocol;
+
 /**
  * Limits of the revision oracle.
  *
@@ -16,7 +18,11 @@ public record OracleLimits(long windowSize, int countMax, int waitingAsksMax) {
     }
   }
 
+  /**
+   * Returns the defaults. A new leader skips the rest of the window, and an idempotency key expires after a million
+   * revisions. So the window is small enough for a write to be retried across four changes of leader.
+   */
   public static OracleLimits defaults() {
-    return new OracleLimits(1_000_000, 100_000, 100_000);
+    return new OracleLimits(200_000, Protocol.MAX_REVISIONS_PER_REQUEST, 100_000);
   }
 }

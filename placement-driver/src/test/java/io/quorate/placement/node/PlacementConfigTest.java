@@ -33,7 +33,7 @@ class PlacementConfigTest {
             1,
             Duration.ofSeconds(1),
             Duration.ofMillis(100),
-            new OracleLimits(1_000_000, 100_000, 100_000),
+            new OracleLimits(200_000, 100_000, 100_000),
             new RegistryLimits(
                 new LivenessLimits(Duration.ofSeconds(10), Duration.ofMinutes(30)),
                 1_000,
