@@ -2,6 +2,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,12 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Load for bench/upgrade. It is started from its source with the class path of an old or a new build, so that one program proves both
  * clients. Each thread writes keys of its own, reads back what was acknowledged, and commits transactions over all regions. It ends
- * when the stop file exists, prints a line of JSON, and exits with 1 if an operation failed or a write was lost.
+ * when the stop file exists, prints a line of JSON, and exits with 1 if an operation failed or a write was lost. It creates the file
+ * NAME.ready beside the stop file when it begins to measure gaps.
  *
  * <p>Arguments: addresses of the placement drivers, name of this client, stop file, region prefixes separated by commas.
  */
@@ -25,6 +28,7 @@ public final class UpgradeLoad {
   private static final int KEYS = 50;
   private static final int TRANSACTION_EVERY = 10;
   private static final int FAILURES_SHOWN = 20;
+  private static final int WARM_UP_STEPS = 50;
 
   /** The requests wait for the next leader; one that is still not answered by then has failed. */
   private static final Duration REQUEST = Duration.ofSeconds(10);
@@ -38,6 +42,7 @@ public final class UpgradeLoad {
   private final String[] regions;
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final AtomicLong operations = new AtomicLong();
+  private final CountDownLatch warm = new CountDownLatch(THREADS);
   private final Gap anything = new Gap();
   private final Gap writes = new Gap();
 
@@ -54,6 +59,10 @@ public final class UpgradeLoad {
         longestEnded = Instant.now();
       }
       last = now;
+    }
+
+    synchronized void restart() {
+      longest = 0;
     }
 
     /** Locates the gap in the logs of the servers. */
@@ -73,26 +82,25 @@ public final class UpgradeLoad {
     this.regions = arguments[3].split(",");
   }
 
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     ClientConfig config = ClientConfig.of(arguments[0]).withTimeouts(REQUEST, ATTEMPT);
     try (QuorateClient client = QuorateClient.open(config)) {
       System.exit(new UpgradeLoad(client, arguments).run());
     }
   }
 
-  private int run() throws InterruptedException {
-    // The first request finds the cluster; the gaps are measured from here.
-    client.blocking().put(Bytes.utf8(regions[0] + "/" + name + "/first"), Bytes.utf8("1"));
-    anything.success();
-    writes.success();
-    anything.longest = 0;
-    writes.longest = 0;
+  private int run() throws IOException, InterruptedException {
     List<Thread> threads = new ArrayList<>();
     for (int number = 0; number < THREADS; number++) {
       int thread = number;
       threads.add(new Thread(() -> load(thread)));
     }
     threads.forEach(Thread::start);
+    // A new JVM can need more than a second for its first transaction.
+    warm.await();
+    anything.restart();
+    writes.restart();
+    Files.createFile(stopFile.resolveSibling(name + ".ready"));
     for (Thread thread : threads) {
       thread.join();
     }
@@ -120,6 +128,9 @@ public final class UpgradeLoad {
       } else if (attempt(
           "put", () -> client.blocking().put(key(thread, key), text(value)), writes)) {
         acknowledged[key] = value;
+      }
+      if (step == WARM_UP_STEPS) {
+        warm.countDown();
       }
       sleep();
     }
