@@ -86,7 +86,13 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected boolean isGet() {
-    return operation.kind() == OpKind.GET;
+    return operation.kind() == OpKind.GET
+        || (operation instanceof RegionOperation.RangePart part && part.span().isSingle());
+  }
+
+  @Override
+  protected boolean isPut() {
+    return operation.kind() == OpKind.PUT;
   }
 
   RegionOperation<T> operation() {

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.client.store.ClientLoad;
 import io.quorate.client.store.StoreConnection;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
@@ -23,6 +24,7 @@ final class StoreConnections implements AutoCloseable {
   private final Executor callbacks;
   private final long clientId;
   private final Map<StoreId, StoreConnection> connections = new ConcurrentHashMap<>();
+  private final ClientLoad load = new ClientLoad();
   private volatile boolean closed;
 
   /**
@@ -72,7 +74,8 @@ final class StoreConnections implements AutoCloseable {
         channels.open(Endpoint.parse(store.clientAddress())),
         envelope,
         config.limits(),
-        callbacks);
+        callbacks,
+        load);
   }
 
   private static boolean isSame(StoreDescriptor left, StoreDescriptor right) {

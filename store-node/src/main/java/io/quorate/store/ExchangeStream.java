@@ -32,6 +32,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private final Duration wait;
   private final Runnable disconnect = ClientConnection.closer();
   private final ExchangeCounters counters;
+  private final BooleanSupplier storeIsBusy;
   private final Consumer<ExchangeStream> onEnd;
   private final Executor loop;
 
@@ -97,6 +99,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       QueuedBytes queuedBytes,
       RequestMemory memory,
       ExchangeCounters counters,
+      BooleanSupplier storeIsBusy,
       Consumer<ExchangeStream> onEnd) {
     this.call = call;
     this.check = check;
@@ -108,6 +111,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.ranges = memory.pool(Part.RANGES);
     this.wait = memory.patience();
     this.counters = counters;
+    this.storeIsBusy = storeIsBusy;
     this.onEnd = onEnd;
     this.loop = loopOfThisThread();
     call.disableAutoRequest();
@@ -314,7 +318,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       unwritten += answerBytes;
       if (!ended) {
         counters.sent().count(answers);
-        call.onNext(greet(batch).build());
+        call.onNext(greet(batch).setBusy(storeIsBusy.getAsBoolean()).build());
       }
     }
     releaseWritten();

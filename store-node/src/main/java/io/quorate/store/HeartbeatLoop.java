@@ -56,7 +56,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final AddressBook addresses;
   private final StoreSpace space;
   private final RecoveryOrders recovery;
-  private final IdleProcessors processors = new IdleProcessors();
+  private final IdleProcessors processors;
   private final CommitLatency latency;
   private final Consumer<HeartbeatResponse> onAnswer;
   private final Consumer<String> onDisbelief;
@@ -105,6 +105,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       StoreSpace space,
       RecoveryOrders recovery,
       CommitLatency latency,
+      IdleProcessors processors,
       Consumer<HeartbeatResponse> onAnswer,
       Consumer<String> onDisbelief) {
     this.config = config;
@@ -113,6 +114,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.addresses = addresses;
     this.space = space;
     this.recovery = recovery;
+    this.processors = processors;
     this.latency = latency;
     this.onAnswer = onAnswer;
     this.onDisbelief = onDisbelief;

@@ -10,9 +10,18 @@ final class IdleProcessors {
   /** The system's load is a mean since the last look: shorter times say little. */
   private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** Share of the processor time in use from which requests wait noticeably for a processor. */
+  private static final double BUSY_LOAD = 2.0 / 3;
+
   private final OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
   private OptionalDouble idle = OptionalDouble.empty();
   private long measuredNanos = System.nanoTime();
+  private volatile boolean busy;
+
+  /** Returns whether the last measurement found a shortage of processor time. Never blocks. */
+  boolean isBusy() {
+    return busy;
+  }
 
   /** Idle processors; empty until the first measurement, and where the system does not say. */
   synchronized OptionalDouble measure() {
@@ -20,10 +29,11 @@ final class IdleProcessors {
     if (now - measuredNanos >= MEASURE_NANOS
         && system instanceof com.sun.management.OperatingSystemMXBean load) {
       measuredNanos = now;
-      double busy = load.getCpuLoad();
-      idle = busy < 0
+      double used = load.getCpuLoad();
+      busy = used >= BUSY_LOAD;
+      idle = used < 0
           ? OptionalDouble.empty()
-          : OptionalDouble.of((1 - busy) * system.getAvailableProcessors());
+          : OptionalDouble.of((1 - used) * system.getAvailableProcessors());
     }
     return idle;
   }

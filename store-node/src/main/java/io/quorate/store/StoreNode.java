@@ -49,6 +49,7 @@ public final class StoreNode implements AutoCloseable {
   private final StoreConfig config;
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final LateHttp http = new LateHttp();
+  private final IdleProcessors processors = new IdleProcessors();
   /** Event loops of the client port, and of the store's own client. */
   private final IoThreads io;
 
@@ -154,7 +155,8 @@ public final class StoreNode implements AutoCloseable {
         EngineDispatch.of(engine, config.requestLog()),
         config.key().map(key -> new AuthView(placement, System::nanoTime)),
         DataAudit.of(config.requestLog()));
-    exchange = new StoreService(new EnvelopeCheck(identity), guard, config.limits(), memory);
+    exchange = new StoreService(
+        new EnvelopeCheck(identity), guard, config.limits(), memory, processors::isBusy);
     watches = new WatchService(new EnvelopeCheck(identity), guard, engine::connect);
     own = new InProcessStoreServer(config.key(), List.of(exchange, watches));
     opened.push(own);
@@ -284,6 +286,7 @@ public final class StoreNode implements AutoCloseable {
         space,
         recovery,
         new CommitLatency(metrics),
+        processors,
         answer -> {
           space.heard(answer.getFullStoresList());
           engine.history().target(answer.getFloor());

@@ -10,6 +10,7 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Serves the SDK's requests. One stream per client carries the requests to all regions.
@@ -21,14 +22,22 @@ final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   private final StoreLimits limits;
   private final QueuedBytes queuedBytes;
   private final RequestMemory memory;
+  private final BooleanSupplier busy;
   private final ExchangeCounters counters = new ExchangeCounters();
   private final Set<ExchangeStream> streams = ConcurrentHashMap.newKeySet();
 
   StoreService(EnvelopeCheck check, AccessGuard guard, StoreLimits limits) {
-    this(check, guard, limits, limits.memory());
+    this(check, guard, limits, limits.memory(), () -> false);
   }
 
-  StoreService(EnvelopeCheck check, AccessGuard guard, StoreLimits limits, RequestMemory memory) {
+  /** @param busy returns whether the store is short of processor time */
+  StoreService(
+      EnvelopeCheck check,
+      AccessGuard guard,
+      StoreLimits limits,
+      RequestMemory memory,
+      BooleanSupplier busy) {
+    this.busy = busy;
     this.check = check;
     this.guard = guard;
     this.limits = limits;
@@ -50,6 +59,7 @@ final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         queuedBytes,
         memory,
         counters,
+        busy,
         streams::remove);
     streams.add(made[0]);
     return made[0];

@@ -70,8 +70,13 @@ class StoreServiceTest {
   }
 
   private final SimRegions regions = new SimRegions();
-  private final StoreService service =
-      new StoreService(new EnvelopeCheck(SELF), new AccessGuard(regions, Optional.empty()), LIMITS);
+  private final AtomicBoolean busy = new AtomicBoolean();
+  private final StoreService service = new StoreService(
+      new EnvelopeCheck(SELF),
+      new AccessGuard(regions, Optional.empty()),
+      LIMITS,
+      LIMITS.memory(),
+      busy::get);
   private final Queue<ResponseBatch> batches = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean completed = new AtomicBoolean();
   private final IoThreads threads = new IoThreads(1, "test-port");
@@ -127,6 +132,16 @@ class StoreServiceTest {
         .containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L);
     assertThat(batches).hasSize(1);
     assertThat(batches.element().getEnvelope().getFromStore()).isEqualTo(2);
+  }
+
+  @Test
+  void eachMessageReportsWhetherTheStoreIsBusy() {
+    send(envelope(), 1, LongStream.of(1));
+    awaitAnswers(1);
+    busy.set(true);
+    send(envelope(), 1, LongStream.of(2));
+    awaitAnswers(2);
+    assertThat(batches).extracting(ResponseBatch::getBusy).containsExactly(false, true);
   }
 
   @Test

@@ -12,7 +12,6 @@ final class InFlight {
   private final int mask;
   private long lastId;
   private int size;
-  private int gets;
 
   /** Creates a map for at least {@code capacity} requests. */
   InFlight(int capacity) {
@@ -23,11 +22,6 @@ final class InFlight {
 
   int size() {
     return size;
-  }
-
-  /** Returns the number of requests for which {@link StoreCall#isGet} is true. */
-  int gets() {
-    return gets;
   }
 
   /** Assigns an id to a request and adds it. There must be a free slot. */
@@ -41,7 +35,6 @@ final class InFlight {
     slots[(int) lastId & mask] = call;
     call.requestId = lastId;
     size++;
-    gets += call.isGet() ? 1 : 0;
     return lastId;
   }
 
@@ -54,7 +47,6 @@ final class InFlight {
     }
     slots[(int) id & mask] = null;
     size--;
-    gets -= call.isGet() ? 1 : 0;
     return call;
   }
 

@@ -1,79 +1,121 @@
 package io.quorate.client.store;
 
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Decides whether gets for a busy store wait for others, so that they share a message. A message costs the client and
- * the stores as much as some ten gets. Pure: the time is an argument. Confined to the connection's loop.
+ * Decides whether gets and puts for a busy store wait for others, so that they share a message (decision 35). The time
+ * is an argument. Confined to the connection's loop.
  *
- * <p>Clients that send the next get after each response preserve the sizes of messages. Where the responses of one
- * message lead to gets for several stores, messages become ever smaller. So with many gets in flight a message must
- * carry as many as are in flight. Responses reduce this number, and therefore set the pace.
+ * <p>Clients that send the next request after each response preserve the sizes of messages. Where the responses of one
+ * message lead to requests for several stores, messages become ever smaller. So a message must carry as many requests
+ * as the client has in flight to all stores, or wait for the responses of its own store.
  */
 final class SendPolicy {
-  /** With fewer gets in flight none is delayed. */
+  /** With fewer requests of a kind, waiting or in flight, none is delayed. */
   static final int MANY = 8;
 
-  /** Longest delay, in case the gets in flight take unusually long. */
-  static final long LONGEST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  /** One request in flight delays fewer than this many others: it may wait for a lock or an election. */
+  static final int DELAYED_PER_REQUEST = 8;
 
-  private final RoundTrips roundTrips = new RoundTrips();
-  /** Since when the waiting gets are held back; 0 if they are not. */
-  private long heldSinceNanos;
-  /** Whether a request waits that is never held back. */
-  private boolean urgent;
+  /** The requests of one kind. */
+  private static final class Lane {
+    final AtomicInteger inFlightOfClient;
+    final long maxDelayNanos;
+    int waiting;
+    int inFlight;
+    long waitingSinceNanos;
+
+    Lane(AtomicInteger inFlightOfClient, Duration maxDelay) {
+      this.inFlightOfClient = inFlightOfClient;
+      this.maxDelayNanos = maxDelay.toNanos();
+    }
+
+    void addInFlight(int requests) {
+      inFlight += requests;
+      inFlightOfClient.addAndGet(requests);
+    }
+
+    /** Returns how long the waiting requests may still wait; {@link Long#MAX_VALUE} if there are none. */
+    long delayNanos(long nowNanos) {
+      if (waiting == 0) {
+        return Long.MAX_VALUE;
+      }
+      boolean waitsForMore = waiting + inFlight >= MANY
+          && waiting < DELAYED_PER_REQUEST * inFlight
+          && waiting < inFlightOfClient.get();
+      return waitsForMore ? Math.max(0, maxDelayNanos - (nowNanos - waitingSinceNanos)) : 0;
+    }
+  }
+
+  private final StoreLimits limits;
+  private final Lane gets;
+  private final Lane puts;
+  private final Lane others;
+  private long waitingBytes;
+  private int waiting;
+  private boolean busy;
+
+  SendPolicy(StoreLimits limits, ClientLoad client) {
+    this.limits = limits;
+    this.gets = new Lane(client.inFlight(RequestKind.GET), limits.maxGetDelay());
+    this.puts = new Lane(client.inFlight(RequestKind.PUT), limits.maxPutDelay());
+    this.others = new Lane(client.inFlight(RequestKind.OTHER), Duration.ZERO);
+  }
+
+  private Lane lane(RequestKind kind) {
+    return switch (kind) {
+      case GET -> gets;
+      case PUT -> puts;
+      case OTHER -> others;
+    };
+  }
+
+  /** Records whether the store is short of processor time, as its last message reported. */
+  void storeIsBusy(boolean reported) {
+    busy = reported;
+  }
 
   /** Called when a request begins to wait. */
-  void waits(StoreCall call) {
-    urgent |= !call.isGet();
-  }
-
-  /** Called when a request has its id and is sent. */
-  void sent(StoreCall call, long nowNanos) {
-    if (call.isGet()) {
-      roundTrips.sent(call.requestId, nowNanos);
+  void queued(RequestKind kind, int bytes, long nowNanos) {
+    Lane lane = lane(kind);
+    if (lane.waiting++ == 0) {
+      lane.waitingSinceNanos = nowNanos;
     }
+    waiting++;
+    waitingBytes += bytes;
   }
 
-  /** Called when no request waits any more. */
-  void allSent() {
-    urgent = false;
+  /** Called when a request no longer waits, because it is sent or has failed. */
+  void dequeued(RequestKind kind, int bytes) {
+    lane(kind).waiting--;
+    waiting--;
+    waitingBytes -= bytes;
   }
 
-  /** Called when the request with the id is answered. */
-  void answered(long id, long nowNanos) {
-    roundTrips.answered(id, nowNanos);
+  /** Called when a request is sent. */
+  void sent(RequestKind kind) {
+    lane(kind).addInFlight(1);
   }
 
-  /** Returns whether the last {@link #holdNanos} has held requests back. */
-  boolean isHolding() {
-    return heldSinceNanos != 0;
+  /** Called when a sent request has received its response or has failed. */
+  void ended(RequestKind kind) {
+    lane(kind).addInFlight(-1);
   }
 
   /**
-   * Returns for how long the waiting requests are held back at most; 0 to send them now.
-   *
-   * @param inFlight number of gets in flight
+   * Returns for how long the waiting requests are delayed at most; 0 to send them now. If one of them is sent, the
+   * others share its message.
    */
-  long holdNanos(int waiting, int inFlight, long nowNanos) {
-    long delay = heldSinceNanos == 0 ? 0 : nowNanos - heldSinceNanos;
-    if (urgent || !roundTrips.isBusy() || !holds(waiting, inFlight, delay)) {
-      heldSinceNanos = 0;
+  long delayNanos(long nowNanos) {
+    if (!busy
+        || waiting == 0
+        || waiting >= limits.maxBatchRequests()
+        || waitingBytes >= limits.maxBatchBytes()) {
       return 0;
     }
-    if (heldSinceNanos == 0) {
-      heldSinceNanos = nowNanos;
-    }
-    return LONGEST_NANOS - delay;
-  }
-
-  /**
-   * Returns whether the waiting gets are held back, if the store is busy ({@link RoundTrips}).
-   *
-   * @param inFlight number of gets in flight
-   * @param delayNanos how long they were held back already
-   */
-  static boolean holds(int waiting, int inFlight, long delayNanos) {
-    return inFlight >= MANY && waiting < inFlight && delayNanos < LONGEST_NANOS;
+    return Math.min(
+        others.delayNanos(nowNanos),
+        Math.min(gets.delayNanos(nowNanos), puts.delayNanos(nowNanos)));
   }
 }

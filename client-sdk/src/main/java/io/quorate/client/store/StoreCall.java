@@ -14,6 +14,10 @@ public abstract class StoreCall {
   @Nullable
   StoreCall next;
 
+  /** Kind and estimated size, fixed for one submission. */
+  RequestKind kind = RequestKind.OTHER;
+
+  int bytes;
   long requestId;
   long attemptDeadlineNanos;
 
@@ -34,6 +38,11 @@ public abstract class StoreCall {
 
   /** Returns whether the request reads a single key. Such requests may wait for others for a moment. */
   protected boolean isGet() {
+    return false;
+  }
+
+  /** Returns whether the request is a put. Such requests may wait for others for a moment. */
+  protected boolean isPut() {
     return false;
   }
 

@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 /*
  * A caller pushes its request onto a lock-free stack and wakes the loop if necessary. While the stream is ready, the
  * loop writes all waiting requests as one message. So a single request is sent immediately, and under load each message
- * contains the requests that arrived while the previous one was written. No timer is involved. A request counts as sent
- * when it is passed to a ready stream, that is, to an established connection. Requests that fail before were certainly
- * not executed. The channel never retries or queues calls itself.
+ * contains the requests that arrived while the previous one was written. Only SendPolicy delays a message. A request
+ * counts as sent when it is passed to a ready stream, that is, to an established connection. Requests that fail before
+ * were certainly not executed. The channel never retries or queues calls itself.
  */
 public final class StoreConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreConnection.class);
@@ -62,16 +62,25 @@ public final class StoreConnection implements AutoCloseable {
   private final Deliveries deliveries;
   private final ArrayDeque<StoreCall> waiting = new ArrayDeque<>();
   private final InFlight inFlight;
-  private final SendPolicy sendPolicy = new SendPolicy();
+  private final SendPolicy sendPolicy;
   private @Nullable ClientCall<RequestBatch, ResponseBatch> stream;
   private int generation;
   private boolean standing;
   private boolean closed;
   private @Nullable String refusal;
   private long refusedUntilNanos;
-  private boolean holdTimerArmed;
-  private boolean timerArmed;
-  private long timerNanos;
+  private final EarliestTimer delays;
+  private final EarliestTimer deadlines;
+
+  /** Creates the only connection of a client. */
+  public StoreConnection(
+      StoreDescriptor store,
+      LoopChannel channel,
+      Envelope envelope,
+      StoreLimits limits,
+      Executor executor) {
+    this(store, channel, envelope, limits, executor, new ClientLoad());
+  }
 
   /**
    * Creates a connection. The stream opens with the first request.
@@ -79,13 +88,15 @@ public final class StoreConnection implements AutoCloseable {
    * @param channel closed with this connection
    * @param envelope sent with every message
    * @param executor runs callbacks that must not run on the loop
+   * @param load shared by all connections of the client
    */
   public StoreConnection(
       StoreDescriptor store,
       LoopChannel channel,
       Envelope envelope,
       StoreLimits limits,
-      Executor executor) {
+      Executor executor,
+      ClientLoad load) {
     this.store = store;
     this.channel = channel;
     this.loop = channel.loop();
@@ -94,6 +105,9 @@ public final class StoreConnection implements AutoCloseable {
     this.executor = executor;
     this.deliveries = new Deliveries(executor);
     this.inFlight = new InFlight(limits.maxInFlight());
+    this.sendPolicy = new SendPolicy(limits, load);
+    this.delays = new EarliestTimer(loop, flush);
+    this.deadlines = new EarliestTimer(loop, this::onDeadline);
   }
 
   public StoreDescriptor store() {
@@ -191,12 +205,15 @@ public final class StoreConnection implements AutoCloseable {
       oldest = call;
       call = following;
     }
+    long now = System.nanoTime();
     while (oldest != null) {
       StoreCall following = oldest.next;
       oldest.next = null;
       waiting.add(oldest);
-      sendPolicy.waits(oldest);
-      armTimer(oldest.attemptDeadlineNanos);
+      oldest.kind = RequestKind.of(oldest);
+      oldest.bytes = oldest.sizeBytes();
+      sendPolicy.queued(oldest.kind, oldest.bytes, now);
+      deadlines.runBy(oldest.attemptDeadlineNanos);
       oldest = following;
     }
   }
@@ -233,9 +250,9 @@ public final class StoreConnection implements AutoCloseable {
         LOG.debug("connected to store: store={} address={}", store.id(), store.clientAddress());
       }
       long now = System.nanoTime();
-      long hold = sendPolicy.holdNanos(waiting.size(), inFlight.gets(), now);
-      if (hold > 0) {
-        armHoldTimer(hold);
+      long delay = sendPolicy.delayNanos(now);
+      if (delay > 0) {
+        delays.runBy(now + delay);
         return;
       }
       RequestBatch.Builder batch = RequestBatch.newBuilder().setEnvelope(envelope);
@@ -243,21 +260,16 @@ public final class StoreConnection implements AutoCloseable {
       while (!waiting.isEmpty() && batch.getRequestsCount() < limits.maxBatchRequests()) {
         StoreCall call = waiting.element();
         if (call.attemptDeadlineNanos - now <= 0) {
-          waiting.remove();
-          expire(call, /* sent= */ false);
+          expire(dequeue(), /* sent= */ false);
           continue;
         }
-        bytes += call.sizeBytes();
+        bytes += call.bytes;
         if (bytes > limits.maxBatchBytes() && batch.getRequestsCount() > 0) {
           break;
         }
-        waiting.remove();
-        long id = inFlight.add(call);
-        sendPolicy.sent(call, now);
+        long id = inFlight.add(dequeue());
+        sendPolicy.sent(call.kind);
         batch.addRequests(call.request(now).setRequestId(id).build());
-      }
-      if (waiting.isEmpty()) {
-        sendPolicy.allSent();
       }
       if (batch.getRequestsCount() > 0) {
         current.sendMessage(batch.build());
@@ -265,28 +277,29 @@ public final class StoreConnection implements AutoCloseable {
     }
   }
 
-  private void armHoldTimer(long nanos) {
-    if (!holdTimerArmed) {
-      holdTimerArmed = true;
-      var unused = loop.schedule(
-          () -> {
-            holdTimerArmed = false;
-            flush();
-          },
-          nanos,
-          TimeUnit.NANOSECONDS);
+  private StoreCall dequeue() {
+    StoreCall call = waiting.remove();
+    sendPolicy.dequeued(call.kind, call.bytes);
+    return call;
+  }
+
+  /** Removes and returns a sent request; null if it has already ended. */
+  private @Nullable StoreCall end(long requestId) {
+    StoreCall call = inFlight.remove(requestId);
+    if (call != null) {
+      sendPolicy.ended(call.kind);
     }
+    return call;
   }
 
   private void received(ResponseBatch batch) {
     List<Response> responses = batch.getResponsesList();
     @Nullable StoreCall[] calls = new StoreCall[responses.size()];
     int answered = 0;
-    long now = System.nanoTime();
+    sendPolicy.storeIsBusy(batch.getBusy());
     for (int i = 0; i < calls.length; i++) {
-      sendPolicy.answered(responses.get(i).getRequestId(), now);
       // Null if the request has timed out; the response is then dropped.
-      StoreCall call = inFlight.remove(responses.get(i).getRequestId());
+      StoreCall call = end(responses.get(i).getRequestId());
       calls[i] = call;
       answered += call == null ? 0 : 1;
     }
@@ -301,7 +314,7 @@ public final class StoreConnection implements AutoCloseable {
     }
     said = null;
     deliveries.flush();
-    if (sendPolicy.isHolding()) {
+    if (!waiting.isEmpty()) {
       // After the requests that the responses lead to.
       loop.execute(flush);
     }
@@ -341,7 +354,7 @@ public final class StoreConnection implements AutoCloseable {
     List<StoreCall> sent = new ArrayList<>(inFlight.size());
     inFlight.forEach(sent::add);
     for (StoreCall call : sent) {
-      inFlight.remove(call.requestId);
+      end(call.requestId);
     }
     outstanding.addAndGet(-sent.size());
     failWaiting(ofWaiting);
@@ -351,8 +364,10 @@ public final class StoreConnection implements AutoCloseable {
   }
 
   private void failWaiting(Failure failure) {
-    List<StoreCall> unsent = new ArrayList<>(waiting);
-    waiting.clear();
+    List<StoreCall> unsent = new ArrayList<>(waiting.size());
+    while (!waiting.isEmpty()) {
+      unsent.add(dequeue());
+    }
     outstanding.addAndGet(-unsent.size());
     for (StoreCall call : unsent) {
       call.failed(failure, deliveries);
@@ -369,21 +384,8 @@ public final class StoreConnection implements AutoCloseable {
         deliveries);
   }
 
-  /**
-   * One timer serves all requests. It fires at the earliest deadline, although that request has usually been completed
-   * by then.
-   */
-  private void armTimer(long deadlineNanos) {
-    if (!timerArmed || deadlineNanos - timerNanos < 0) {
-      timerArmed = true;
-      timerNanos = deadlineNanos;
-      var unused = loop.schedule(
-          this::onTimer, Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
-    }
-  }
-
-  private void onTimer() {
-    timerArmed = false;
+  /** Runs at the earliest deadline, although that request has usually been completed by then. */
+  private void onDeadline() {
     long now = System.nanoTime();
     List<StoreCall> late = new ArrayList<>();
     long[] earliest = {Long.MAX_VALUE};
@@ -395,21 +397,20 @@ public final class StoreConnection implements AutoCloseable {
       }
     });
     for (StoreCall call : late) {
-      inFlight.remove(call.requestId);
+      end(call.requestId);
       expire(call, /* sent= */ true);
     }
-    List<StoreCall> unsent = new ArrayList<>(waiting);
-    waiting.clear();
-    for (StoreCall call : unsent) {
+    for (int left = waiting.size(); left > 0; left--) {
+      StoreCall call = waiting.element();
       if (call.attemptDeadlineNanos - now <= 0) {
-        expire(call, /* sent= */ false);
+        expire(dequeue(), /* sent= */ false);
       } else {
         earliest[0] = Math.min(earliest[0], call.attemptDeadlineNanos - now);
-        waiting.add(call);
+        waiting.add(waiting.remove());
       }
     }
     if (earliest[0] != Long.MAX_VALUE) {
-      armTimer(now + earliest[0]);
+      deadlines.runBy(now + earliest[0]);
     }
     deliveries.flush();
   }

@@ -57,6 +57,7 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
   private final Queue<Request> seen = new ConcurrentLinkedQueue<>();
   private final List<StreamObserver<ResponseBatch>> streams = new CopyOnWriteArrayList<>();
   private volatile @Nullable Fault fault;
+  private volatile boolean busy;
   private volatile int pageKeys = Integer.MAX_VALUE;
 
   SimStore(SimCluster cluster, long id) {
@@ -103,6 +104,11 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
     pageKeys = keys;
   }
 
+  /** Reports a shortage of processor time in all later messages. */
+  public void reportBusy() {
+    busy = true;
+  }
+
   public void breakStreams() {
     streams.forEach(stream ->
         stream.onError(Status.UNAVAILABLE.withDescription("broken by test").asException()));
@@ -125,7 +131,7 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
       public void onNext(RequestBatch batch) {
         batches.incrementAndGet();
         ArrayDeque<Request> requests = new ArrayDeque<>(batch.getRequestsList());
-        ResponseBatch.Builder responses = ResponseBatch.newBuilder();
+        ResponseBatch.Builder responses = ResponseBatch.newBuilder().setBusy(busy);
         for (Request request; (request = requests.poll()) != null; ) {
           seen.add(request);
           Fault current = fault;

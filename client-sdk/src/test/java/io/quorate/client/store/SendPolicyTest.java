@@ -1,71 +1,189 @@
 package io.quorate.client.store;
 
+import static io.quorate.client.store.RequestKind.GET;
+import static io.quorate.client.store.RequestKind.OTHER;
+import static io.quorate.client.store.RequestKind.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Clients of several stores that send the next get, to any store, as soon as they receive a response. */
 class SendPolicyTest {
-  private static final int STORES = 3;
-  private static final int ROUNDS = 3_000;
+  private static final StoreLimits LIMITS = StoreLimits.defaults();
+  private static final long GET_DELAY = LIMITS.maxGetDelay().toNanos();
+  private static final long PUT_DELAY = LIMITS.maxPutDelay().toNanos();
 
-  @Test
-  void fewGetsAreNeverDelayed() {
-    assertThat(SendPolicy.holds(1, SendPolicy.MANY - 1, 0)).isFalse();
+  private final ClientLoad client = new ClientLoad();
+  private final SendPolicy policy = busyStore(LIMITS);
+
+  private SendPolicy busyStore(StoreLimits limits) {
+    SendPolicy created = new SendPolicy(limits, client);
+    created.storeIsBusy(true);
+    return created;
+  }
+
+  private static void send(SendPolicy to, RequestKind kind, int requests) {
+    for (int i = 0; i < requests; i++) {
+      to.sent(kind);
+    }
+  }
+
+  private void queue(RequestKind kind, int requests) {
+    for (int i = 0; i < requests; i++) {
+      policy.queued(kind, 1, 0);
+    }
   }
 
   @Test
-  void aDelayEndsWithEnoughGetsOrAfterItsLimit() {
-    assertThat(SendPolicy.holds(19, 20, 0)).isTrue();
-    assertThat(SendPolicy.holds(20, 20, 0)).isFalse();
-    assertThat(SendPolicy.holds(1, 20, SendPolicy.LONGEST_NANOS)).isFalse();
+  void fewRequestsAreNotDelayed() {
+    send(policy, GET, SendPolicy.MANY - 2);
+    queue(GET, 1);
+    assertThat(policy.delayNanos(0)).isZero();
+    queue(GET, 1);
+    assertThat(policy.delayNanos(0)).isEqualTo(GET_DELAY);
+  }
+
+  @Test
+  void onlyABusyStoreDelaysRequests() {
+    send(policy, PUT, 20);
+    queue(PUT, 1);
+    assertThat(policy.delayNanos(0)).isEqualTo(PUT_DELAY);
+    policy.storeIsBusy(false);
+    assertThat(policy.delayNanos(0)).isZero();
+  }
+
+  @Test
+  void theLimitOfADelayCountsFromItsFirstRequest() {
+    send(policy, PUT, 20);
+    queue(PUT, 1);
+    policy.queued(PUT, 1, PUT_DELAY - 5);
+    assertThat(policy.delayNanos(PUT_DELAY - 5)).isEqualTo(5);
+    assertThat(policy.delayNanos(PUT_DELAY + 5)).isZero();
+  }
+
+  @Test
+  void aLimitOfZeroDisablesDelays() {
+    SendPolicy prompt = busyStore(LIMITS.withDelays(Duration.ZERO, Duration.ZERO));
+    send(prompt, PUT, 20);
+    prompt.queued(PUT, 1, 0);
+    assertThat(prompt.delayNanos(0)).isZero();
+  }
+
+  @Test
+  void aMessageCarriesAsManyRequestsAsTheClientHasInFlight() {
+    send(policy, GET, 20);
+    send(busyStore(LIMITS), GET, 10);
+    queue(GET, 29);
+    assertThat(policy.delayNanos(0)).isPositive();
+    queue(GET, 1);
+    assertThat(policy.delayNanos(0)).isZero();
+  }
+
+  @Test
+  void aSlowRequestDelaysFewOthers() {
+    send(busyStore(LIMITS), PUT, 100);
+    send(policy, PUT, 2);
+    queue(PUT, SendPolicy.DELAYED_PER_REQUEST);
+    assertThat(policy.delayNanos(0)).isPositive();
+    policy.ended(PUT);
+    assertThat(policy.delayNanos(0)).isZero();
+  }
+
+  @Test
+  void aRequestWaitsOnlyForItsOwnKind() {
+    send(policy, PUT, 20);
+    send(policy, OTHER, 20);
+    queue(PUT, 1);
+    for (RequestKind kind : List.of(GET, OTHER)) {
+      queue(kind, 1);
+      assertThat(policy.delayNanos(0)).isZero();
+      policy.dequeued(kind, 1);
+    }
+    send(policy, GET, 20);
+    queue(GET, 1);
+    assertThat(policy.delayNanos(0)).isEqualTo(GET_DELAY);
+  }
+
+  @Test
+  void aFullMessageIsSent() {
+    send(policy, PUT, 2 * LIMITS.maxBatchRequests());
+    policy.queued(PUT, LIMITS.maxBatchBytes(), 0);
+    assertThat(policy.delayNanos(0)).isZero();
+    policy.dequeued(PUT, LIMITS.maxBatchBytes());
+    queue(PUT, LIMITS.maxBatchRequests() - 1);
+    assertThat(policy.delayNanos(0)).isPositive();
+    queue(PUT, 1);
+    assertThat(policy.delayNanos(0)).isZero();
   }
 
   @Test
   void messagesStayLargeAlthoughResponsesLeadToSeveralStores() {
-    assertThat(getsPerMessage(64, false)).isLessThan(5);
-    assertThat(getsPerMessage(64, true)).isGreaterThan(8);
+    assertThat(getsPerMessage(/* busy= */ false)).isLessThan(5);
+    assertThat(getsPerMessage(/* busy= */ true)).isGreaterThan(12);
   }
 
-  /** Each store responds to its oldest message in turn. Returns the mean size of messages. */
-  private static double getsPerMessage(int clients, boolean holds) {
+  /** The connection to one store. */
+  private static final class Link {
+    final SendPolicy policy;
+    final Deque<Integer> messages = new ArrayDeque<>();
+    int waiting;
+
+    Link(ClientLoad client) {
+      policy = new SendPolicy(LIMITS, client);
+    }
+
+    void queue() {
+      waiting++;
+      policy.queued(GET, 1, 0);
+    }
+
+    /** Returns whether a message was sent. */
+    boolean flush() {
+      if (waiting == 0 || policy.delayNanos(0) > 0) {
+        return false;
+      }
+      messages.add(waiting);
+      for (; waiting > 0; waiting--) {
+        policy.dequeued(GET, 1);
+        policy.sent(GET);
+      }
+      return true;
+    }
+  }
+
+  /**
+   * Returns the mean size of messages for 64 callers that send their next get to any of three stores. Each store
+   * responds to its oldest message in turn.
+   */
+  private static double getsPerMessage(boolean busy) {
     Random random = new Random(5);
-    int[] waiting = new int[STORES];
-    int[] inFlight = new int[STORES];
-    List<Deque<Integer>> messages = new ArrayList<>();
-    for (int i = 0; i < STORES; i++) {
-      messages.add(new ArrayDeque<>());
+    ClientLoad load = new ClientLoad();
+    List<Link> links = Stream.generate(() -> new Link(load)).limit(3).toList();
+    for (int i = 0; i < 64; i++) {
+      Link link = links.get(random.nextInt(links.size()));
+      link.queue();
+      link.flush();
     }
-    for (int i = 0; i < clients; i++) {
-      messages.get(random.nextInt(STORES)).add(1);
-    }
-    for (int i = 0; i < STORES; i++) {
-      inFlight[i] = messages.get(i).size();
-    }
+    links.forEach(link -> link.policy.storeIsBusy(busy));
     long gets = 0;
-    long sent = 0;
-    for (int round = 0; round < ROUNDS; round++) {
-      int store = round % STORES;
-      int answered = messages.get(store).isEmpty() ? 0 : messages.get(store).remove();
-      inFlight[store] -= answered;
+    long messages = 0;
+    for (int round = 0; round < 3_000; round++) {
+      Link link = links.get(round % links.size());
+      int answered = link.messages.isEmpty() ? 0 : link.messages.remove();
       for (int i = 0; i < answered; i++) {
-        waiting[random.nextInt(STORES)]++;
+        link.policy.ended(GET);
+        links.get(random.nextInt(links.size())).queue();
       }
-      for (int to = 0; to < STORES; to++) {
-        if (waiting[to] > 0 && !(holds && SendPolicy.holds(waiting[to], inFlight[to], 0))) {
-          messages.get(to).add(waiting[to]);
-          inFlight[to] += waiting[to];
-          gets += waiting[to];
-          sent++;
-          waiting[to] = 0;
-        }
+      gets += answered;
+      for (Link each : links) {
+        messages += each.flush() ? 1 : 0;
       }
     }
-    return (double) gets / sent;
+    return (double) gets / messages;
   }
 }

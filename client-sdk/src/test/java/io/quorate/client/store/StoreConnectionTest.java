@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.retry.Failure;
 import io.quorate.client.sim.SimCluster;
+import io.quorate.client.sim.SimStore;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
@@ -12,17 +13,23 @@ import io.quorate.model.StoreId;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the stream to one store without the rest of the client. */
 class StoreConnectionTest {
   private static final int CHAIN = 200;
   private static final int CHAINS = 40;
+
+  /** Shorter than the deadline of a request. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /** Request that sends the next one directly when it receives its response, on the event loop. */
   private static final class Chained extends StoreCall {
@@ -67,40 +74,105 @@ class StoreConnectionTest {
     }
   }
 
+  private final SimCluster cluster = new SimCluster(1);
+  private final SimStore store = cluster.store(1);
+  private final ChannelFactory channels = new ChannelFactory(TransportConfig.defaults(), "test-io");
+  private final ScheduledExecutorService loop = channels.loop();
+  private final ClientLoad load = new ClientLoad();
+
+  @AfterEach
+  void stop() {
+    channels.close();
+    cluster.close();
+  }
+
   @Test
-  void placeIsFreeAgainWhenItsAnswerIsHeard() throws Exception {
+  void placeIsFreeAgainWhenItsAnswerIsHeard() {
     sendsAll(1, 1);
   }
 
   @Test
-  void getsThatWaitForOthersAreSentInTheEnd() throws Exception {
+  void getsThatWaitForOthersAreSentInTheEnd() {
+    store.reportBusy();
     sendsAll(CHAINS, CHAINS);
   }
 
-  /** Sends chains of gets, of which each one follows the response of the one before. */
-  private static void sendsAll(int chains, int maxInFlight) throws Exception {
-    try (SimCluster cluster = new SimCluster(1);
-        ChannelFactory channels = new ChannelFactory(TransportConfig.defaults(), "test-io")) {
-      String address = "127.0.0.1:" + cluster.store(1).port();
-      StoreDescriptor store = new StoreDescriptor(
-          new StoreId(1), 1, address, address, Map.of(), StoreDescriptor.State.UP);
-      try (StoreConnection connection = new StoreConnection(
-          store,
-          channels.open(Endpoint.parse(address)),
-          Envelope.getDefaultInstance(),
-          StoreLimits.defaults().withMaxInFlight(maxInFlight),
-          Runnable::run)) {
-        List<CompletableFuture<String>> ends = new ArrayList<>();
-        for (int i = 0; i < chains; i++) {
-          CompletableFuture<String> end = new CompletableFuture<>();
-          ends.add(end);
-          connection.submit(new Chained(connection, CHAIN + i, end));
-        }
-        for (CompletableFuture<String> end : ends) {
-          assertThat(end.get(60, TimeUnit.SECONDS)).isEqualTo("answered");
-        }
-        assertThat(connection.outstanding()).isZero();
+  @Test
+  void getsForABusyStoreShareOneMessage() {
+    try (StoreConnection connection = connectWithUnansweredGets(Duration.ofHours(1))) {
+      int before = store.batches();
+      List<CompletableFuture<String>> ends = new ArrayList<>();
+      for (int i = 0; i < SendPolicy.MANY; i++) {
+        ends.add(submit(connection, 0));
+        // The loop has now seen this get alone.
+        assertThat(loop.submit(() -> {})).succeedsWithin(TIMEOUT);
       }
+      ends.forEach(end -> assertThat(end).succeedsWithin(TIMEOUT).isEqualTo("answered"));
+      assertThat(store.batches()).isEqualTo(before + 1);
     }
+  }
+
+  @Test
+  void aDelayEndsWithoutAnyResponse() {
+    try (StoreConnection connection = connectWithUnansweredGets(Duration.ofMillis(20))) {
+      assertThat(submit(connection, 0)).succeedsWithin(TIMEOUT).isEqualTo("answered");
+    }
+  }
+
+  @Test
+  void requestsOfABrokenStreamNoLongerCountAsInFlight() {
+    try (StoreConnection connection = connectWithUnansweredGets(Duration.ofHours(1))) {
+      assertThat(load.inFlight(RequestKind.GET)).hasValue(SendPolicy.MANY);
+      CompletableFuture<String> delayed = submit(connection, 0);
+      store.breakStreams();
+      assertThat(delayed).succeedsWithin(TIMEOUT).asString().contains("sent=false");
+      assertThat(load.inFlight(RequestKind.GET)).hasValue(0);
+    }
+  }
+
+  /** Returns a connection to a busy store that has {@link SendPolicy#MANY} gets in flight and responds to later ones. */
+  private StoreConnection connectWithUnansweredGets(Duration delay) {
+    StoreConnection connection = connect(StoreLimits.defaults().withDelays(delay, delay));
+    store.reportBusy();
+    store.fault(
+        request -> request.getRequestId() <= SendPolicy.MANY ? SimStore.Fate.SWALLOW : null);
+    for (int i = 0; i < SendPolicy.MANY; i++) {
+      var unused = submit(connection, 0);
+    }
+    assertThat(submit(connection, 0)).succeedsWithin(TIMEOUT).isEqualTo("answered");
+    return connection;
+  }
+
+  /** Sends chains of gets, of which each one follows the response of the one before. */
+  private void sendsAll(int chains, int maxInFlight) {
+    try (StoreConnection connection =
+        connect(StoreLimits.defaults().withMaxInFlight(maxInFlight))) {
+      List<CompletableFuture<String>> ends = new ArrayList<>();
+      for (int i = 0; i < chains; i++) {
+        ends.add(submit(connection, CHAIN + i));
+      }
+      ends.forEach(
+          end -> assertThat(end).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("answered"));
+      assertThat(connection.outstanding()).isZero();
+      assertThat(load.inFlight(RequestKind.GET)).hasValue(0);
+    }
+  }
+
+  private static CompletableFuture<String> submit(StoreConnection connection, int following) {
+    CompletableFuture<String> end = new CompletableFuture<>();
+    connection.submit(new Chained(connection, following, end));
+    return end;
+  }
+
+  private StoreConnection connect(StoreLimits limits) {
+    String address = "127.0.0.1:" + store.port();
+    return new StoreConnection(
+        new StoreDescriptor(
+            new StoreId(1), 1, address, address, Map.of(), StoreDescriptor.State.UP),
+        channels.open(Endpoint.parse(address), loop),
+        Envelope.getDefaultInstance(),
+        limits,
+        Runnable::run,
+        load);
   }
 }
