@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Clients that send the next request after each response preserve the sizes of messages. Where the responses of one
  * message lead to requests for several stores, messages become ever smaller. So a message must carry as many requests
- * as the client has in flight to all stores, or wait for the responses of its own store.
+ * as the client has in flight to all stores, or wait for the responses of its own store. A client of one store
+ * delays nothing: its messages stay large, and it would be idle while the store works.
  */
 final class SendPolicy {
   /** With fewer requests of a kind, waiting or in flight, none is delayed. */
@@ -41,9 +42,11 @@ final class SendPolicy {
       if (waiting == 0) {
         return Long.MAX_VALUE;
       }
-      boolean waitsForMore = waiting + inFlight >= MANY
+      int ofClient = inFlightOfClient.get();
+      boolean waitsForMore = ofClient > inFlight
+          && waiting + inFlight >= MANY
           && waiting < DELAYED_PER_REQUEST * inFlight
-          && waiting < inFlightOfClient.get();
+          && waiting < ofClient;
       return waitsForMore ? Math.max(0, maxDelayNanos - (nowNanos - waitingSinceNanos)) : 0;
     }
   }

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SendPolicyTest {
@@ -20,6 +21,15 @@ class SendPolicyTest {
 
   private final ClientLoad client = new ClientLoad();
   private final SendPolicy policy = busyStore(LIMITS);
+
+  private final SendPolicy otherStore = busyStore(LIMITS);
+
+  @BeforeEach
+  void useAnotherStore() {
+    for (RequestKind kind : RequestKind.values()) {
+      otherStore.sent(kind);
+    }
+  }
 
   private SendPolicy busyStore(StoreLimits limits) {
     SendPolicy created = new SendPolicy(limits, client);
@@ -58,6 +68,14 @@ class SendPolicyTest {
   }
 
   @Test
+  void aClientOfOneStoreDelaysNothing() {
+    send(policy, PUT, 20);
+    queue(PUT, 1);
+    otherStore.ended(PUT);
+    assertThat(policy.delayNanos(0)).isZero();
+  }
+
+  @Test
   void theLimitOfADelayCountsFromItsFirstRequest() {
     send(policy, PUT, 20);
     queue(PUT, 1);
@@ -77,7 +95,7 @@ class SendPolicyTest {
   @Test
   void aMessageCarriesAsManyRequestsAsTheClientHasInFlight() {
     send(policy, GET, 20);
-    send(busyStore(LIMITS), GET, 10);
+    send(otherStore, GET, 9);
     queue(GET, 29);
     assertThat(policy.delayNanos(0)).isPositive();
     queue(GET, 1);
@@ -86,7 +104,7 @@ class SendPolicyTest {
 
   @Test
   void aSlowRequestDelaysFewOthers() {
-    send(busyStore(LIMITS), PUT, 100);
+    send(otherStore, PUT, 100);
     send(policy, PUT, 2);
     queue(PUT, SendPolicy.DELAYED_PER_REQUEST);
     assertThat(policy.delayNanos(0)).isPositive();

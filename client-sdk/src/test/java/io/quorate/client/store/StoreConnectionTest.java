@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the stream to one store without the rest of the client. */
 class StoreConnectionTest {
   private static final int CHAIN = 200;
   private static final int CHAINS = 40;
+  private static final int AT_OTHER_STORE = 1;
 
   /** Shorter than the deadline of a request. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -80,6 +82,11 @@ class StoreConnectionTest {
   private final ScheduledExecutorService loop = channels.loop();
   private final ClientLoad load = new ClientLoad();
 
+  @BeforeEach
+  void useAnotherStore() {
+    load.inFlight(RequestKind.GET).set(AT_OTHER_STORE);
+  }
+
   @AfterEach
   void stop() {
     channels.close();
@@ -102,7 +109,7 @@ class StoreConnectionTest {
     try (StoreConnection connection = connectWithUnansweredGets(Duration.ofHours(1))) {
       int before = store.batches();
       List<CompletableFuture<String>> ends = new ArrayList<>();
-      for (int i = 0; i < SendPolicy.MANY; i++) {
+      for (int i = 0; i < SendPolicy.MANY + AT_OTHER_STORE; i++) {
         ends.add(submit(connection, 0));
         // The loop has now seen this get alone.
         assertThat(loop.submit(() -> {})).succeedsWithin(TIMEOUT);
@@ -122,11 +129,11 @@ class StoreConnectionTest {
   @Test
   void requestsOfABrokenStreamNoLongerCountAsInFlight() {
     try (StoreConnection connection = connectWithUnansweredGets(Duration.ofHours(1))) {
-      assertThat(load.inFlight(RequestKind.GET)).hasValue(SendPolicy.MANY);
+      assertThat(load.inFlight(RequestKind.GET)).hasValue(SendPolicy.MANY + AT_OTHER_STORE);
       CompletableFuture<String> delayed = submit(connection, 0);
       store.breakStreams();
       assertThat(delayed).succeedsWithin(TIMEOUT).asString().contains("sent=false");
-      assertThat(load.inFlight(RequestKind.GET)).hasValue(0);
+      assertThat(load.inFlight(RequestKind.GET)).hasValue(AT_OTHER_STORE);
     }
   }
 
@@ -154,7 +161,7 @@ class StoreConnectionTest {
       ends.forEach(
           end -> assertThat(end).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("answered"));
       assertThat(connection.outstanding()).isZero();
-      assertThat(load.inFlight(RequestKind.GET)).hasValue(0);
+      assertThat(load.inFlight(RequestKind.GET)).hasValue(AT_OTHER_STORE);
     }
   }
 
