@@ -29,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadLoop {
   /**
+   * Number of reads at the current revision in progress from which later ones wait for the end of the round. Such a
+   * round costs two round trips.
+   */
+  private static final int MANY_READS = 8;
+
+  /**
    * A read that waits for a round.
    *
    * @param revision revision to read at; 0 means the revision of the round
@@ -76,6 +82,13 @@ public final class ReadLoop {
 
     void add(Call call, long revision) {
       reads.add(new Waiting(call, revision));
+    }
+
+    /** A parallel round costs as much as the first one, so it must serve at least as many reads. */
+    boolean isWorthARound() {
+      return !reads.isEmpty()
+          && reads.size() >= underWay
+          && (kind != Kind.NUMBERED || underWay < MANY_READS);
     }
 
     List<Waiting> take() {
@@ -189,10 +202,7 @@ public final class ReadLoop {
   /** Starts rounds for the waiting reads. */
   public void pump() {
     for (Lane lane : lanes) {
-      // A parallel round costs as much as the first one, so it must serve at least as many reads.
-      if (!lane.reads.isEmpty()
-          && lane.rounds < config.maxReadRounds()
-          && lane.reads.size() >= lane.underWay) {
+      if (lane.rounds < config.maxReadRounds() && lane.isWorthARound()) {
         Round round = new Round(lane.take(), lane);
         lane.rounds++;
         counter.count(round.reads().size());
