@@ -36,6 +36,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   private @Nullable Route route;
   private @Nullable Peer peer;
   private int failures;
+  private @Nullable Failure lastFailure;
   /** Newest revision that the client knew before the first attempt with an unknown outcome. */
   private long newestKnown;
 
@@ -126,7 +127,14 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return failures;
   }
 
-  int countFailure() {
+  /** Returns the failure of the last attempt; null before the first one. */
+  @Nullable
+  Failure lastFailure() {
+    return lastFailure;
+  }
+
+  int countFailure(Failure failure) {
+    lastFailure = failure;
     return ++failures;
   }
 

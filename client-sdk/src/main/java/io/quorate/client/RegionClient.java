@@ -277,7 +277,7 @@ final class RegionClient {
     Decision decision = config
         .retry()
         .decide(
-            new Attempt(call.countFailure(), call.repeatable(), call.doubtful(), remaining),
+            new Attempt(call.countFailure(failure), call.repeatable(), call.doubtful(), remaining),
             closed ? new Failure.Closed(failure.mayHaveHappened(), failure.message()) : failure,
             ThreadLocalRandom.current().nextDouble());
     metrics.decided(decision, call.doubtful());
@@ -354,10 +354,12 @@ final class RegionClient {
   }
 
   private void park(RegionCall<?> call, CompletableFuture<Void> loaded) {
+    Failure last = call.lastFailure();
     Future<?> timer = parkUntilDeadline(
         call,
         "no placement driver of " + config.placement()
-            + " returned the region of the key before the deadline");
+            + " returned the region of the key before the deadline"
+            + (last == null ? "" : "; last: " + last.message()));
     var unused = loaded.whenComplete((done, failure) -> {
       timer.cancel(false);
       if (!parked.remove(call)) {

@@ -297,6 +297,16 @@ class QuorateClientTest {
   }
 
   @Test
+  void aDeadlineDuringALookupKeepsTheEarlierCause() {
+    cluster.placement().refuseLookupThenHang("user name is empty");
+    // Shorter than the timeout of the lookup, which is the client's.
+    PutOptions brief = PutOptions.DEFAULT.withTimeout(Duration.ofSeconds(3));
+    assertThatThrownBy(() -> client.blocking().put(key("a"), key("1"), brief))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("user name is empty");
+  }
+
+  @Test
   void aThousandMissesAreOneLookup() {
     try (QuorateClient patient = QuorateClient.open(
         cluster.config().withTimeouts(Duration.ofSeconds(60), Duration.ofSeconds(20)))) {

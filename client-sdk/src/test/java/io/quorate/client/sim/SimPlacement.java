@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Fake PD, which is the leader by default and answers from the actual state of the cluster. Thread-safe. */
 public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImplBase
@@ -45,6 +46,7 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   private volatile boolean silentOracle;
   private volatile boolean silentHeartbeats;
   private volatile boolean pushes;
+  private volatile @Nullable PlacementError lookupRefusal;
   private final AtomicLong idBound = new AtomicLong();
   private volatile List<Integer> memberPorts = List.of();
 
@@ -96,6 +98,14 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
     silentHeartbeats = silent;
   }
 
+  /** Refuses the first lookup with this message, and responds to no later one. */
+  public void refuseLookupThenHang(String message) {
+    lookupRefusal = PlacementError.newBuilder()
+        .setCode(PlacementError.Code.INVALID)
+        .setMessage(message)
+        .build();
+  }
+
   public void enablePush() {
     pushes = true;
   }
@@ -142,7 +152,15 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   @Override
   public void lookupRegions(
       LookupRegionsRequest request, StreamObserver<LookupRegionsResponse> observer) {
-    lookups.incrementAndGet();
+    int number = lookups.incrementAndGet();
+    PlacementError refusal = lookupRefusal;
+    if (refusal != null) {
+      if (number == 1) {
+        observer.onNext(LookupRegionsResponse.newBuilder().setError(refusal).build());
+        observer.onCompleted();
+      }
+      return;
+    }
     LookupRegionsResponse.Builder response = LookupRegionsResponse.newBuilder().setError(error());
     if (leads()) {
       KeyRange range = switch (request.getByCase()) {
