@@ -21,6 +21,7 @@
     <module>soak</module>
     <module>bench</module>
     <module>console</module>
+    <module>datamove</module>
     <module>cli</module>
     <module>spring-boot-starter</module>
     <module>bom</module>
@@ -115,6 +116,8 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-soak</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
 
       <!-- Without annotations for Android and old JDKs. Google's messages stay: programs may use them through the SDK. -->
       <dependency>

@@ -1,7 +1,7 @@
 package io.quorate.cli;
 
-import io.quorate.cli.archive.ArchiveCheck;
-import io.quorate.cli.archive.ArchiveLoop;
+import io.quorate.datamove.archive.ArchiveCheck;
+import io.quorate.datamove.archive.ArchiveLoop;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

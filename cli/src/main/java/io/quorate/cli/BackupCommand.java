@@ -1,7 +1,7 @@
 package io.quorate.cli;
 
-import io.quorate.cli.backup.BackupLoop;
-import io.quorate.cli.storage.FileStorage;
+import io.quorate.datamove.backup.BackupLoop;
+import io.quorate.datamove.storage.FileStorage;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.quorate.cli;
 
-import io.quorate.cli.sink.ChangeJson;
 import io.quorate.client.KeyValue;
 import io.quorate.client.changes.ChangeBatch;
 import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.watch.WatchEvent;
-import io.quorate.raft.storage.DurableFile;
+import io.quorate.datamove.sink.ChangeJson;
+import io.quorate.file.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package io.quorate.cli;
 
-import io.quorate.cli.sink.ChangeJson;
-import io.quorate.cli.sink.ChangeTarget;
-import io.quorate.cli.sink.ChangeTargetLoop;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.changes.ChangeFeedOptions;
 import io.quorate.client.changes.ChangeSinkLoop;
 import io.quorate.client.changes.ChangeSinkOptions;
 import io.quorate.client.changes.Checkpoint;
+import io.quorate.datamove.sink.ChangeJson;
+import io.quorate.datamove.sink.ChangeTarget;
+import io.quorate.datamove.sink.ChangeTargetLoop;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.quorate.cli;
 
-import io.quorate.cli.etcd.EtcdClient;
+import io.quorate.client.migration.EtcdChannel;
 import io.quorate.client.transport.Endpoint;
-import io.quorate.migration.EtcdChannel;
+import io.quorate.datamove.etcd.EtcdClient;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

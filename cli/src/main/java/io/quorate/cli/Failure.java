@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import io.quorate.cli.storage.StorageException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
@@ -9,6 +8,7 @@ import io.quorate.client.changes.ChangeSinkException;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
+import io.quorate.datamove.storage.StorageException;
 import io.quorate.embedded.NotServingException;
 import io.quorate.placement.node.PlacementStartException;
 import io.quorate.proto.PlacementError;

@@ -1,11 +1,11 @@
 package io.quorate.cli;
 
-import io.quorate.cli.etcd.EtcdClient;
-import io.quorate.cli.migrate.EtcdSource;
-import io.quorate.cli.migrate.MigrationLoop;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
-import io.quorate.migration.MigrationKeys;
+import io.quorate.client.migration.MigrationKeys;
+import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.migrate.EtcdSource;
+import io.quorate.datamove.migrate.MigrationLoop;
 import io.quorate.model.Bytes;
 import java.io.PrintWriter;
 import java.time.Duration;

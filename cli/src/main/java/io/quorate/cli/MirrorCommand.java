@@ -1,12 +1,12 @@
 package io.quorate.cli;
 
 import io.micrometer.core.instrument.Gauge;
-import io.quorate.cli.etcd.EtcdClient;
-import io.quorate.cli.mirror.ClusterTarget;
-import io.quorate.cli.mirror.EtcdTarget;
-import io.quorate.cli.mirror.MirrorLoop;
-import io.quorate.cli.mirror.MirrorTarget;
 import io.quorate.client.QuorateClient;
+import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.mirror.ClusterTarget;
+import io.quorate.datamove.mirror.EtcdTarget;
+import io.quorate.datamove.mirror.MirrorLoop;
+import io.quorate.datamove.mirror.MirrorTarget;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,13 +1,14 @@
 package io.quorate.cli;
 
-import io.quorate.cli.archive.ArchiveSource;
-import io.quorate.cli.archive.PrefixRestore;
-import io.quorate.cli.backup.BackupSource;
-import io.quorate.cli.backup.BackupStore;
-import io.quorate.cli.backup.RestoreLoop;
-import io.quorate.cli.backup.SnapshotSource;
-import io.quorate.cli.storage.FileStorage;
+import io.quorate.datamove.archive.ArchiveSource;
+import io.quorate.datamove.archive.PrefixRestore;
+import io.quorate.datamove.backup.BackupSource;
+import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.RestoreLoop;
+import io.quorate.datamove.backup.SnapshotSource;
+import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
+import io.quorate.raft.storage.NativeLibrary;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +93,8 @@ final class RestoreCommand implements Callable<Integer> {
         throw new IllegalArgumentException(
             "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
       }
+      // RocksDB's own loader leaves a copy of its library behind if the process is killed.
+      NativeLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
       long to = time == null ? revision : ArchiveSource.revisionAt(from, time);
       try (ArchiveSource archive = ArchiveSource.at(from, to)) {
         spec.commandLine()

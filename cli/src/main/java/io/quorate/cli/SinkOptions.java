@@ -1,10 +1,10 @@
 package io.quorate.cli;
 
-import io.quorate.cli.sink.ChangeJson;
-import io.quorate.cli.sink.ChangeTarget;
-import io.quorate.cli.sink.FileTarget;
-import io.quorate.cli.sink.KafkaSettings;
-import io.quorate.cli.sink.KafkaTarget;
+import io.quorate.datamove.sink.ChangeJson;
+import io.quorate.datamove.sink.ChangeTarget;
+import io.quorate.datamove.sink.FileTarget;
+import io.quorate.datamove.sink.KafkaSettings;
+import io.quorate.datamove.sink.KafkaTarget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.quorate.cli;
 
-import io.quorate.cli.storage.DirectoryStorage;
-import io.quorate.cli.storage.FileStorage;
-import io.quorate.cli.storage.S3Location;
-import io.quorate.cli.storage.S3Settings;
+import io.quorate.datamove.storage.DirectoryStorage;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.storage.S3Location;
+import io.quorate.datamove.storage.S3Settings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;

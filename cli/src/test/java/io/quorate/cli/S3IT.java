@@ -2,15 +2,15 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.archive.ArchiveCheck;
-import io.quorate.cli.archive.ArchiveCheck.Range;
-import io.quorate.cli.storage.FileStorage;
-import io.quorate.cli.storage.S3Server;
-import io.quorate.cli.storage.StorageException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.archive.ArchiveCheck;
+import io.quorate.datamove.archive.ArchiveCheck.Range;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.storage.S3Server;
+import io.quorate.datamove.storage.StorageException;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;

@@ -9,6 +9,8 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeResult;
+import io.quorate.client.migration.EtcdChannel;
+import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;

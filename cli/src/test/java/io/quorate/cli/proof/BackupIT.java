@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.backup.BackupLoop;
-import io.quorate.cli.backup.RestoreLoop;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
@@ -13,6 +11,8 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.lease.LeaseStatus;
+import io.quorate.datamove.backup.BackupLoop;
+import io.quorate.datamove.backup.RestoreLoop;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;

@@ -2,9 +2,9 @@ package io.quorate.console.api;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.json.BytesWriter;
 import io.quorate.client.lease.LeaseStatus;
 import io.quorate.console.http.ApiRequest;
-import io.quorate.console.json.BytesWriter;
 import io.quorate.console.keys.WaitQueues;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;

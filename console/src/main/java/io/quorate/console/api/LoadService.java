@@ -1,8 +1,8 @@
 package io.quorate.console.api;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.json.BytesWriter;
 import io.quorate.console.http.ApiRequest;
-import io.quorate.console.json.BytesWriter;
 import io.quorate.model.Bytes;
 import io.quorate.proto.KeyRange;
 import io.quorate.proto.LoadColumn;

@@ -1,7 +1,7 @@
 package io.quorate.console.api;
 
+import io.quorate.client.json.BytesWriter;
 import io.quorate.client.txn.ForeignLock;
-import io.quorate.console.json.BytesWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package io.quorate.console.api;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.json.BytesWriter;
 import io.quorate.client.placement.AdminClient;
 import io.quorate.client.placement.Located;
 import io.quorate.console.http.ApiRequest;
-import io.quorate.console.json.BytesWriter;
 import io.quorate.console.json.OperatorJson;
 import io.quorate.console.json.RegionJson;
 import io.quorate.model.Bytes;

@@ -2,12 +2,12 @@ package io.quorate.console.api;
 
 import io.quorate.auth.AuthError;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.json.BytesWriter;
 import io.quorate.client.placement.AuthClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.console.access.Login;
 import io.quorate.console.access.SessionTokens;
 import io.quorate.console.http.ApiRequest;
-import io.quorate.console.json.BytesWriter;
 import io.quorate.model.Bytes;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.etcd.AuthRoleGetRequest;

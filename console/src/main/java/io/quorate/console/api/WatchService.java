@@ -1,12 +1,12 @@
 package io.quorate.console.api;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.json.BytesWriter;
+import io.quorate.client.json.KeyJson;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.console.http.ApiRequest;
-import io.quorate.console.json.BytesWriter;
-import io.quorate.console.json.KeyJson;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;

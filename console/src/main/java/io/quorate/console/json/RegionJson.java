@@ -1,5 +1,6 @@
 package io.quorate.console.json;
 
+import io.quorate.client.json.BytesWriter;
 import io.quorate.client.placement.Located;
 import io.quorate.proto.RegionCheck;
 import java.time.Instant;

@@ -1,5 +1,0 @@
-/** Archives of all changes with base backups: restores a cluster as of any archived revision. */
-@NullMarked
-package io.quorate.cli.archive;
-
-import org.jspecify.annotations.NullMarked;

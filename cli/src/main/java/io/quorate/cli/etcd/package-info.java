@@ -1,5 +1,0 @@
-/** Client of etcd clusters, for commands that copy data from or to them. */
-@NullMarked
-package io.quorate.cli.etcd;
-
-import org.jspecify.annotations.NullMarked;

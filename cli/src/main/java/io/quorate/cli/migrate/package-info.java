@@ -1,5 +1,0 @@
-/** Copies a running etcd cluster with its revisions, and opens the new cluster in its place. */
-@NullMarked
-package io.quorate.cli.migrate;
-
-import org.jspecify.annotations.NullMarked;

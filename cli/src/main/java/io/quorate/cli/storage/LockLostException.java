@@ -1,8 +1,0 @@
-package io.quorate.cli.storage;
-
-/** Another process has taken over the archive. */
-public final class LockLostException extends StorageException {
-  public LockLostException(String message) {
-    super(message);
-  }
-}

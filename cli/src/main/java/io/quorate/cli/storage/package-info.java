@@ -1,5 +1,0 @@
-/** Files of backups and archives, in a directory or in an S3 bucket. */
-@NullMarked
-package io.quorate.cli.storage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,223 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command {@code changes} with a cluster of two regions, files and a real Kafka broker. */
+class ChangeSinksIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static EmbeddedCluster cluster;
+  private static QuorateClient client;
+  private static KafkaBroker kafka;
+
+  private final Random random = new Random(7);
+  private final ExecutorService processes = Executors.newCachedThreadPool();
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    CompletableFuture<EmbeddedCluster> starting = CompletableFuture.supplyAsync(
+        () -> EmbeddedCluster.builder().stores(1).splitKeys("m").start());
+    kafka = KafkaBroker.start(directory);
+    cluster = starting.join();
+    client = cluster.client();
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+    kafka.close();
+  }
+
+  /** A running command; an interrupt stands for its end. */
+  private record Command(Future<Integer> exitCode, StringWriter out, StringWriter err) {
+    int awaitEnd() throws Exception {
+      return exitCode.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  private Command changes(String... options) {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    String[] all = Stream.concat(
+            Stream.of("changes", "--pd", cluster.pdAddresses()), Stream.of(options))
+        .toArray(String[]::new);
+    return new Command(
+        processes.submit(
+            () -> Quorate.execute(new PrintWriter(out, true), new PrintWriter(err, true), all)),
+        out,
+        err);
+  }
+
+  /** Changes random keys of both regions, also in one transaction. */
+  private void write(int count) {
+    for (int i = 0; i < count; i++) {
+      Bytes left = Bytes.utf8("a" + random.nextInt(20));
+      Bytes right = Bytes.utf8("z" + random.nextInt(20));
+      Bytes value = Bytes.utf8("v" + random.nextInt(1_000));
+      switch (random.nextInt(4)) {
+        case 0 -> client.delete(random.nextBoolean() ? left : right).join();
+        case 1 ->
+          client
+              .transact(txn -> {
+                txn.put(left, value);
+                txn.put(right, value);
+                return txn.get(left);
+              })
+              .join();
+        default -> client.put(random.nextBoolean() ? left : right, value).join();
+      }
+    }
+  }
+
+  @Test
+  void aTopicHasEveryChangeOnceAlsoAfterATakeover() throws Exception {
+    write(50);
+    String[] options = {
+      "--to-kafka", kafka.address(), "--topic", "orders", "--parallel", "2", "--retry-for", "30s"
+    };
+    Command first = changes(options);
+    write(50);
+    mark("1");
+    List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+    try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+        Map.<String, Object>of(
+            "bootstrap.servers", kafka.address(), "isolation.level", "read_committed"),
+        new ByteArrayDeserializer(),
+        new ByteArrayDeserializer())) {
+      List<TopicPartition> partitions =
+          IntStream.range(0, 3).mapToObj(i -> new TopicPartition("orders", i)).toList();
+      consumer.assign(partitions);
+      consumer.seekToBeginning(partitions);
+      readUntil(consumer, records, "1", first);
+      Command second = changes(options);
+      write(50);
+      assertThat(first.awaitEnd()).as(first.err.toString()).isEqualTo(4);
+      assertThat(first.err.toString()).contains("another process with the same --name");
+      mark("2");
+      readUntil(consumer, records, "2", second);
+      second.exitCode.cancel(true);
+      write(50);
+      Command third = changes(options);
+      mark("3");
+      readUntil(consumer, records, "3", third);
+      third.exitCode.cancel(true);
+    }
+    Map<Bytes, KeyValue> expected = new TreeMap<>();
+    client
+        .range(KeyRange.ALL)
+        .join()
+        .kvs()
+        .forEach(kv -> expected.put(
+            kv.key(), new KeyValue(kv.key(), kv.value(), 0, kv.modRevision(), kv.version(), 0)));
+    assertThat(apply(records)).isEqualTo(expected);
+  }
+
+  /** Writes the last change of a round to each region. */
+  private static void mark(String round) {
+    client.put(Bytes.utf8("a-end"), Bytes.utf8(round)).join();
+    client.put(Bytes.utf8("z-end"), Bytes.utf8(round)).join();
+  }
+
+  private static void readUntil(
+      KafkaConsumer<byte[], byte[]> consumer,
+      List<ConsumerRecord<byte[], byte[]>> records,
+      String round,
+      Command writer) {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    int marks = 0;
+    while (marks < 2) {
+      assertThat(System.nanoTime()).as("%d records", records.size()).isLessThan(deadline);
+      assertThat(writer.exitCode.isDone()).as("%s", writer.err).isFalse();
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(100))) {
+        records.add(record);
+        if (text(record.key()).endsWith("-end") && text(record.value()).equals(round)) {
+          marks++;
+        }
+      }
+    }
+  }
+
+  /** Applies the records, and checks that each change follows the one before it. */
+  private static Map<Bytes, KeyValue> apply(List<ConsumerRecord<byte[], byte[]>> records) {
+    Map<Bytes, KeyValue> state = new TreeMap<>();
+    Map<Bytes, Long> revisions = new TreeMap<>();
+    for (ConsumerRecord<byte[], byte[]> record : records) {
+      Bytes key = Bytes.wrap(record.key());
+      long revision = Long.parseLong(header(record, "revision"));
+      assertThat(revision).isGreaterThan(revisions.getOrDefault(key, 0L));
+      revisions.put(key, revision);
+      if (record.value() == null) {
+        assertThat(header(record, "type")).isEqualTo("delete");
+        assertThat(state.remove(key)).as("%s was deleted once", key).isNotNull();
+        continue;
+      }
+      long version = Long.parseLong(header(record, "version"));
+      if (header(record, "type").equals("put")) {
+        KeyValue before = state.get(key);
+        assertThat(version).as("%s", key).isEqualTo(before == null ? 1 : before.version() + 1);
+      }
+      state.put(key, new KeyValue(key, Bytes.wrap(record.value()), 0, revision, version, 0));
+    }
+    return state;
+  }
+
+  private static String header(ConsumerRecord<byte[], byte[]> record, String name) {
+    return text(record.headers().lastHeader(name).value());
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void filesHaveTheLinesOfStandardOutput(@TempDir Path directory) throws Exception {
+    write(20);
+    Command printed = changes("--json", "--copy-only", "--name", "printed");
+    Path files = directory.resolve("files");
+    Command written = changes("--to-files", files.toString(), "--copy-only");
+    assertThat(printed.awaitEnd()).as(printed.err.toString()).isZero();
+    assertThat(written.awaitEnd()).as(written.err.toString()).isZero();
+    List<String> lines = Files.readAllLines(files.resolve("changes-1-00000001.jsonl"));
+    assertThat(lines)
+        .hasSizeGreaterThan(10)
+        .filteredOn(ChangeSinksIT::isCopy)
+        .containsExactlyElementsOf(
+            printed.out.toString().lines().filter(ChangeSinksIT::isCopy).toList());
+    assertThat(lines.get(lines.size() - 1)).startsWith("{\"type\":\"checkpoint\"");
+  }
+
+  private static boolean isCopy(String line) {
+    return line.startsWith("{\"type\":\"copy\"");
+  }
+}

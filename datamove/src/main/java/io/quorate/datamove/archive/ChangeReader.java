@@ -1,0 +1,128 @@
+package io.quorate.datamove.archive;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.backup.BackupBlock;
+import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.backup.BlockReader;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.storage.StorageException;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Reads files of changes, also while the archive is written. Thread-safe. Blocks on I/O. */
+final class ChangeReader {
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  private final FileStorage storage;
+
+  /**
+   * Complete part of a file that grows.
+   *
+   * @param to revision of the last checkpoint
+   * @param bytes size up to the last checkpoint
+   */
+  record Extent(long to, long bytes) {}
+
+  ChangeReader(FileStorage storage) {
+    this.storage = storage;
+  }
+
+  /**
+   * Passes on the records of a file, up to the end of its span, each time with a checkpoint at the end. A file that is
+   * missing was completed or merged since it was listed: then its changes are read from the new file.
+   */
+  void read(ChangeFile file, Consumer<List<KeyValue>> records) {
+    Extent read;
+    try {
+      read = read(storage.read(file.name()), file, records);
+    } catch (StorageException.Missing e) {
+      ChangeFile newer = storage.list().stream()
+          .flatMap(entry -> ChangeFile.complete(entry.name(), entry.bytes()).stream())
+          .filter(each -> each.covers(file.span()))
+          .findFirst()
+          .orElseThrow(() -> e)
+          .withSpan(file.span());
+      read = read(storage.read(newer.name()), newer, records);
+    }
+    if (read.to() < file.span().to()) {
+      throw new BackupException(storage + "/" + file.name() + " is truncated: it ends at revision "
+          + read.to() + " instead of " + file.span().to());
+    }
+  }
+
+  /** Returns how much of a growing file is complete. After a crash, an incomplete block can follow. */
+  Extent extent(ChangeFile growing) {
+    return read(
+        storage.read(growing.name()),
+        growing.withSpan(new Timeline.Span(growing.span().from(), Long.MAX_VALUE)),
+        records -> {});
+  }
+
+  private Extent read(InputStream raw, ChangeFile file, Consumer<List<KeyValue>> records) {
+    byte[] magic = BackupBlock.magic();
+    Extent complete = new Extent(file.span().from(), 0);
+    long at = magic.length;
+    List<KeyValue> pending = new ArrayList<>();
+    try (DataInputStream in = new DataInputStream(new BufferedInputStream(raw, BUFFER_BYTES))) {
+      byte[] first = in.readNBytes(magic.length);
+      if (file.isGrowing() && first.length < magic.length) {
+        // The writer was stopped, or the disk was full, when the file was created.
+        return complete;
+      }
+      if (!Arrays.equals(first, magic)) {
+        throw new BackupException(
+            storage + "/" + file.name() + " is not a file of changes, or has an unknown format");
+      }
+      complete = new Extent(file.span().from(), at);
+      while (true) {
+        Optional<List<KeyValue>> block = next(in, file);
+        if (block.isEmpty()) {
+          return complete;
+        }
+        at += BackupBlock.encodedBytes(block.get());
+        pending.addAll(block.get());
+        KeyValue last = pending.get(pending.size() - 1);
+        if (ArchiveRecord.isCheckpoint(last)) {
+          if (last.modRevision() > file.span().to()) {
+            return complete;
+          }
+          if (last.modRevision() >= file.span().from()) {
+            records.accept(after(file.span().from(), pending));
+          }
+          pending = new ArrayList<>();
+          complete = new Extent(Math.max(complete.to(), last.modRevision()), at);
+        }
+      }
+    } catch (IOException e) {
+      throw new BackupException(
+          "cannot read " + storage + "/" + file.name() + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Leaves out changes that were read from another file. */
+  private static List<KeyValue> after(long revision, List<KeyValue> records) {
+    return records.stream()
+        .filter(record -> !ArchiveRecord.isChange(record) || record.modRevision() > revision)
+        .toList();
+  }
+
+  /** Returns the next block, or nothing at the end and where a crash left an incomplete block in a growing file. */
+  private Optional<List<KeyValue>> next(DataInputStream in, ChangeFile file) throws IOException {
+    try {
+      return BlockReader.next(in, file.name(), 0);
+    } catch (EOFException | BackupException e) {
+      if (file.isGrowing()) {
+        return Optional.empty();
+      }
+      throw new BackupException(storage + "/" + file.name() + " is corrupt: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.quorate.datamove.archive;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.backup.BackupBlock;
+import io.quorate.client.backup.BackupException;
+import io.quorate.model.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.rocksdb.CompressionType;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * The last change of each key, in key order. Kept in a temporary directory, so that the number of changes is limited by
+ * disk space only. Changes are added on one thread; afterwards several threads can read.
+ */
+final class LatestChanges implements AutoCloseable {
+  private static final int PAGE_KEYS = 1_000;
+  private static final long WRITE_BUFFER_BYTES = 32L << 20;
+
+  private final Path directory;
+  private final Options options;
+  private final WriteOptions writes;
+  private final RocksDB database;
+
+  LatestChanges() {
+    try {
+      this.directory = Files.createTempDirectory("quorate-restore-");
+      RocksDB.loadLibrary();
+      this.options = new Options()
+          .setCreateIfMissing(true)
+          .setWriteBufferSize(WRITE_BUFFER_BYTES)
+          .setCompressionType(CompressionType.LZ4_COMPRESSION);
+      this.writes = new WriteOptions().setDisableWAL(true);
+      this.database = RocksDB.open(options, directory.toString());
+    } catch (IOException | RocksDBException e) {
+      throw new BackupException("cannot create a temporary database: " + e, e);
+    }
+  }
+
+  /** Adds changes. A later change of the same key replaces an earlier one. */
+  void add(List<KeyValue> changes) {
+    try (WriteBatch batch = new WriteBatch()) {
+      for (KeyValue change : changes) {
+        batch.put(change.key().unsafeArray(), BackupBlock.encode(List.of(change)));
+      }
+      database.write(writes, batch);
+    } catch (RocksDBException e) {
+      throw new BackupException("cannot write to the temporary database: " + e, e);
+    }
+  }
+
+  /** Returns the keys that have no later change. */
+  List<KeyValue> unchanged(List<KeyValue> sorted) {
+    if (sorted.isEmpty()) {
+      return sorted;
+    }
+    List<KeyValue> left = new ArrayList<>(sorted.size());
+    try (RocksIterator changes = database.newIterator()) {
+      changes.seek(sorted.get(0).key().unsafeArray());
+      for (KeyValue kv : sorted) {
+        while (changes.isValid() && Bytes.wrap(changes.key()).compareTo(kv.key()) < 0) {
+          changes.next();
+        }
+        if (!changes.isValid() || !Bytes.wrap(changes.key()).equals(kv.key())) {
+          left.add(kv);
+        }
+      }
+      changes.status();
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+    return left;
+  }
+
+  /** Passes on the keys whose last change is a put. */
+  void puts(Consumer<List<KeyValue>> each) {
+    List<KeyValue> page = new ArrayList<>();
+    try (RocksIterator changes = database.newIterator()) {
+      for (changes.seekToFirst(); changes.isValid(); changes.next()) {
+        KeyValue change = BackupBlock.decode(changes.value()).get(0);
+        if (!ArchiveRecord.isDelete(change)) {
+          page.add(change);
+        }
+        if (page.size() == PAGE_KEYS) {
+          each.accept(page);
+          page = new ArrayList<>();
+        }
+      }
+      changes.status();
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+    if (!page.isEmpty()) {
+      each.accept(page);
+    }
+  }
+
+  private static BackupException unreadable(RocksDBException e) {
+    return new BackupException("cannot read the temporary database: " + e, e);
+  }
+
+  @Override
+  public void close() {
+    database.close();
+    writes.close();
+    options.close();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new BackupException("cannot delete " + directory + ": " + e, e);
+    }
+  }
+}

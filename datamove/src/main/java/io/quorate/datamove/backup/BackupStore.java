@@ -1,0 +1,172 @@
+package io.quorate.datamove.backup;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.backup.BackupBlock;
+import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.storage.StorageException;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+
+/** Files of a backup. Several threads may read and write them, each one a different file. Blocks on I/O. */
+public final class BackupStore implements BackupSource {
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  private final FileStorage storage;
+
+  private BackupStore(FileStorage storage) {
+    this.storage = storage;
+  }
+
+  /** Creates a backup in a place that is empty or does not exist. */
+  static BackupStore create(FileStorage storage) {
+    if (!storage.list().isEmpty()) {
+      throw new BackupException(storage + " is not empty: a backup needs an empty directory");
+    }
+    storage.removeUnfinished();
+    return new BackupStore(storage);
+  }
+
+  /** Opens a backup. {@link #manifest} fails if the backup is not complete. */
+  public static BackupStore open(FileStorage storage) {
+    return new BackupStore(storage);
+  }
+
+  @Override
+  public Manifest manifest() {
+    return findManifest()
+        .orElseThrow(() ->
+            new BackupException(storage + " is not a complete backup: it has no " + Manifest.NAME));
+  }
+
+  /** Returns the manifest; empty if the backup is not complete. */
+  public Optional<Manifest> findManifest() {
+    try (InputStream in = storage.read(Manifest.NAME)) {
+      return Optional.of(Manifest.decode(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
+    } catch (StorageException.Missing e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw new BackupException("cannot read " + storage + ": " + e, e);
+    }
+  }
+
+  @Override
+  public void verify(Manifest.BackupFile file) {
+    CRC32C sum = new CRC32C();
+    long bytes = 0;
+    try (InputStream in = storage.read(file.name())) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int read; (read = in.read(buffer)) > 0; bytes += read) {
+        sum.update(buffer, 0, read);
+      }
+    } catch (StorageException.Missing e) {
+      throw new BackupException("the backup lacks " + file.name() + ": " + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new BackupException("cannot read " + storage + "/" + file.name() + ": " + e, e);
+    }
+    if (bytes != file.bytes() || sum.getValue() != file.checksum()) {
+      throw new BackupException("file " + file.name() + " of the backup is corrupt: it has " + bytes
+          + " bytes of " + file.bytes() + ", or another checksum");
+    }
+  }
+
+  @Override
+  public void read(Manifest.BackupFile file, Consumer<List<KeyValue>> each) {
+    try (DataInputStream in =
+        new DataInputStream(new BufferedInputStream(storage.read(file.name()), BUFFER_BYTES))) {
+      byte[] magic = BackupBlock.magic();
+      if (!Arrays.equals(in.readNBytes(magic.length), magic)) {
+        throw new BackupException(file.name()
+            + " is not a backup file, or has a format that this version does not support");
+      }
+      while (true) {
+        Optional<List<KeyValue>> block = BlockReader.next(in, file.name(), 0);
+        if (block.isEmpty()) {
+          return;
+        }
+        each.accept(block.get());
+      }
+    } catch (EOFException e) {
+      throw new BackupException(file.name() + " is truncated", e);
+    } catch (IOException e) {
+      throw new BackupException("cannot read " + file.name() + ": " + e, e);
+    }
+  }
+
+  /** Creates a file. */
+  Writer write(String name) {
+    Writer file = new Writer(name, storage.create(name));
+    try {
+      file.append(BackupBlock.magic());
+      return file;
+    } catch (StorageException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  /** Completes the backup by writing its manifest. Durable on return. */
+  void finish(Manifest manifest) {
+    Map<String, Long> sizes = storage.list().stream()
+        .collect(Collectors.toMap(FileStorage.Entry::name, FileStorage.Entry::bytes));
+    for (Manifest.BackupFile file : manifest.files()) {
+      if (!Objects.equals(sizes.get(file.name()), file.bytes())) {
+        throw new BackupException("another process changed " + storage + "/" + file.name()
+            + " during the backup: start it again in an empty directory");
+      }
+    }
+    storage.put(Manifest.NAME, manifest.encode().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Writes one file. Not thread-safe. */
+  static final class Writer implements AutoCloseable {
+    private final String name;
+    private final FileStorage.NewFile out;
+    private final CRC32C sum = new CRC32C();
+    private long keys;
+    private long bytes;
+
+    Writer(String name, FileStorage.NewFile out) {
+      this.name = name;
+      this.out = out;
+    }
+
+    private void append(byte[] written) {
+      out.write(written);
+      sum.update(written);
+      bytes += written.length;
+    }
+
+    /** Appends keys and returns their size in bytes. */
+    long add(List<KeyValue> kvs) {
+      byte[] block = BackupBlock.encode(kvs);
+      append(block);
+      keys += kvs.size();
+      return block.length;
+    }
+
+    /** Completes the file. Durable on return. */
+    Manifest.BackupFile finish() {
+      out.finish();
+      return new Manifest.BackupFile(name, Manifest.BackupFile.KEYS, keys, bytes, sum.getValue());
+    }
+
+    /** Removes the file, unless it is complete. */
+    @Override
+    public void close() {
+      out.close();
+    }
+  }
+}

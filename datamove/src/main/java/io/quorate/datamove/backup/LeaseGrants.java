@@ -1,0 +1,83 @@
+package io.quorate.datamove.backup;
+
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RefusedException;
+import io.quorate.client.backup.BackupException;
+import io.quorate.concurrent.Futures;
+import io.quorate.proto.RefusalCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Grants leases that existed in another cluster. They are held until their keys are copied and their owners can reach
+ * this cluster, even if the copying process dies meanwhile. Stateless.
+ */
+public final class LeaseGrants {
+  /** Added to the time to live. An interrupted copy can be continued for a day. */
+  private static final Duration HOLD = Duration.ofHours(25);
+
+  private static final long MAX_SECONDS = 9_000_000_000L;
+
+  private static final int AT_ONCE = 256;
+  private static final int TRIES = 5;
+
+  private LeaseGrants() {}
+
+  /**
+   * Grants a lease with its original id and holds it. Succeeds if it already exists, from an earlier attempt or a grant
+   * whose response was lost.
+   */
+  public static CompletableFuture<Void> hold(QuorateClient client, long id, long ttlSeconds) {
+    return hold(client, id, ttlSeconds, TRIES);
+  }
+
+  private static CompletableFuture<Void> hold(
+      QuorateClient client, long id, long ttlSeconds, int tries) {
+    return client
+        .leases()
+        .grant(ttlSeconds, id)
+        .handle((granted, failure) -> failure)
+        .thenCompose(failure -> failure == null || mayExist(Futures.cause(failure))
+            ? client.leases().hold(id, holdTime(ttlSeconds))
+            : CompletableFuture.failedFuture(Futures.cause(failure)))
+        .thenCompose(exists -> {
+          if (exists) {
+            return CompletableFuture.allOf();
+          }
+          // It was not granted, or has expired since.
+          return tries > 1
+              ? hold(client, id, ttlSeconds, tries - 1)
+              : CompletableFuture.failedFuture(
+                  new BackupException("lease " + id + " expires before it can be held; retry"));
+        });
+  }
+
+  private static Duration holdTime(long ttlSeconds) {
+    return Duration.ofSeconds(Math.min(MAX_SECONDS, ttlSeconds + HOLD.toSeconds()));
+  }
+
+  private static boolean mayExist(Throwable failure) {
+    return (failure instanceof RefusedException refused
+            && refused.code() == RefusalCode.LEASE_EXISTS)
+        || failure instanceof OutcomeUnknownException;
+  }
+
+  /** Runs a request for each lease, a limited number of them at the same time, and waits for all. */
+  public static <L> void forEach(
+      Collection<L> leases, Function<L, ? extends CompletableFuture<?>> request) {
+    List<CompletableFuture<?>> running = new ArrayList<>();
+    for (L lease : leases) {
+      running.add(request.apply(lease));
+      if (running.size() == AT_ONCE) {
+        running.forEach(CompletableFuture::join);
+        running.clear();
+      }
+    }
+    running.forEach(CompletableFuture::join);
+  }
+}

@@ -1,0 +1,232 @@
+package io.quorate.datamove.migrate;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.quorate.client.CopiedChange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.backup.BackupException;
+import io.quorate.model.Bytes;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.proto.etcd.mvcc.Event;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All changes of the source after a revision, in their order. Opens the watch again after a failure. etcd sends each
+ * revision alone, so responses are requested ahead up to a limit, and those at hand are returned together. Not
+ * thread-safe.
+ */
+final class EtcdWatch implements AutoCloseable {
+  private static final long RETRY_MILLIS = 200;
+  private static final int AHEAD_BYTES = 16 << 20;
+  private static final int TOGETHER_BYTES = 1 << 20;
+  private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
+  private final EtcdSource source;
+  private final Duration patience;
+  private long revision;
+  private long last;
+  private int sub;
+  private long failingSinceNanos;
+  private @Nullable Stream stream;
+  /** Why the watch has ended, if that was not handled yet. */
+  private @Nullable Object ended;
+
+  /**
+   * Changes of the source.
+   *
+   * @param revision all changes up to here were returned
+   */
+  record Changes(List<CopiedChange> changes, long revision) {}
+
+  /** The source has removed changes that were not read yet. */
+  static final class CompactedException extends RuntimeException {
+    CompactedException(long revision) {
+      super("the source has removed the changes before revision " + revision);
+    }
+  }
+
+  /**
+   * Creates a watch that opens with the first {@link #poll}.
+   *
+   * @param after revision of the last change that is not needed
+   * @param patience how long the source may be unavailable
+   */
+  EtcdWatch(EtcdSource source, long after, Duration patience) {
+    this.source = source;
+    this.revision = after;
+    this.patience = patience;
+  }
+
+  /** Returns the revision up to which all changes were returned. */
+  long revision() {
+    return revision;
+  }
+
+  /**
+   * Waits for the next changes.
+   *
+   * @return empty if there were none in time
+   * @throws CompactedException if changes are missing
+   */
+  Optional<Changes> poll(Duration timeout) throws InterruptedException {
+    Object pending = ended;
+    if (pending != null) {
+      ended = null;
+      end(pending);
+    }
+    Stream open = stream;
+    if (open == null) {
+      open = new Stream();
+      stream = open;
+      open.start(revision + 1);
+    }
+    Object next = open.received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    List<CopiedChange> changes = new ArrayList<>();
+    long bytes = 0;
+    while (next instanceof WatchResponse response && !response.getCanceled()) {
+      failingSinceNanos = 0;
+      open.taken(response);
+      add(response, changes);
+      bytes += response.getSerializedSize();
+      next = bytes < TOGETHER_BYTES ? open.received.poll() : null;
+    }
+    if (next != null && !changes.isEmpty()) {
+      // First return what came before the end of the watch.
+      ended = next;
+    } else if (next != null) {
+      end(next);
+    }
+    return changes.isEmpty() ? Optional.empty() : Optional.of(new Changes(changes, revision));
+  }
+
+  private void end(Object last) throws InterruptedException {
+    close();
+    if (last instanceof Status status) {
+      retryLater(status);
+    } else if (last instanceof WatchResponse response) {
+      if (response.getCompactRevision() > 0) {
+        throw new CompactedException(response.getCompactRevision());
+      }
+      throw new BackupException("etcd cancelled the watch: " + response.getCancelReason());
+    }
+  }
+
+  private void retryLater(Status status) throws InterruptedException {
+    long now = System.nanoTime();
+    failingSinceNanos = failingSinceNanos == 0 ? now : failingSinceNanos;
+    if (!source.client().canRetry(status) || now - failingSinceNanos > patience.toNanos()) {
+      throw new BackupException("the watch on etcd ended: " + status);
+    }
+    TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+  }
+
+  private void add(WatchResponse response, List<CopiedChange> to) {
+    for (Event event : response.getEventsList()) {
+      KeyValue kv = EtcdSource.keyValue(event.getKv());
+      sub = kv.modRevision() == last ? sub + 1 : 0;
+      last = kv.modRevision();
+      to.add(new CopiedChange(
+          event.getType() == Event.EventType.DELETE
+              ? new KeyValue(kv.key(), Bytes.EMPTY, 0, kv.modRevision(), 0, 0)
+              : kv,
+          sub));
+    }
+    if (response.getEventsCount() > 0) {
+      // More changes of the last revision may follow in the next response.
+      revision = Math.max(revision, response.getFragment() ? last - 1 : last);
+    }
+  }
+
+  @Override
+  public void close() {
+    Stream open = stream;
+    stream = null;
+    // Changes of an incomplete revision are returned again.
+    last = 0;
+    if (open != null) {
+      open.cancel();
+    }
+  }
+
+  /** One attempt to watch. */
+  private final class Stream implements ClientResponseObserver<WatchRequest, WatchResponse> {
+    final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
+    /** Size of the responses that were not taken yet. */
+    private final AtomicLong waiting = new AtomicLong();
+
+    private final AtomicBoolean paused = new AtomicBoolean();
+    private volatile @Nullable ClientCallStreamObserver<WatchRequest> requests;
+
+    void start(long from) {
+      try {
+        var out = WatchGrpc.newStub(source.client().authenticated()).watch(this);
+        out.onNext(WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder()
+                .setKey(ALL)
+                .setRangeEnd(ALL)
+                .setStartRevision(from)
+                .setFragment(true))
+            .build());
+      } catch (RuntimeException e) {
+        received.add(Status.fromThrowable(e));
+      }
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<WatchRequest> stream) {
+      requests = stream;
+      stream.disableAutoRequestWithInitial(1);
+    }
+
+    void taken(WatchResponse response) {
+      waiting.addAndGet(-response.getSerializedSize());
+      requestUnlessFull();
+    }
+
+    private void requestUnlessFull() {
+      ClientCallStreamObserver<WatchRequest> open = requests;
+      if (open != null && waiting.get() < AHEAD_BYTES && paused.compareAndSet(true, false)) {
+        open.request(1);
+      }
+    }
+
+    void cancel() {
+      ClientCallStreamObserver<WatchRequest> open = requests;
+      if (open != null) {
+        open.cancel("the watch is closed", null);
+      }
+    }
+
+    @Override
+    public void onNext(WatchResponse response) {
+      waiting.addAndGet(response.getSerializedSize());
+      received.add(response);
+      paused.set(true);
+      requestUnlessFull();
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      received.add(Status.fromThrowable(failure));
+    }
+
+    @Override
+    public void onCompleted() {
+      received.add(Status.UNAVAILABLE.withDescription("the server ended the stream"));
+    }
+  }
+}

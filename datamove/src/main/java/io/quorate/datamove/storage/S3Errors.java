@@ -1,0 +1,72 @@
+package io.quorate.datamove.storage;
+
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/** Explains errors of an S3 server. Pure. */
+final class S3Errors {
+  private static final int MOVED = 301;
+  private static final int FORBIDDEN = 403;
+  private static final int NOT_FOUND = 404;
+  private static final int TOO_MANY = 429;
+  private static final int BUSY = 503;
+  private static final int FULL = 507;
+
+  private S3Errors() {}
+
+  /** Returns an exception that says what failed and what to do. */
+  static StorageException of(String action, S3Location at, SdkException failure) {
+    String failed = "cannot " + action + ": ";
+    if (!(failure instanceof AwsServiceException answer)) {
+      return new StorageException(
+          failed + "no valid response from the S3 server (" + rootCause(failure)
+              + "); check --s3-endpoint, --s3-region and the network",
+          failure);
+    }
+    if (answer.statusCode() == NOT_FOUND && !code(answer).equals("NoSuchBucket")) {
+      return new StorageException.Missing(failed + "it does not exist", failure);
+    }
+    return new StorageException(failed + reason(at, answer), failure);
+  }
+
+  private static String reason(S3Location at, AwsServiceException answer) {
+    String code = code(answer);
+    String text = switch (code) {
+      case "NoSuchBucket" ->
+        "there is no bucket " + at.bucket() + "; create it, or check the name and --s3-endpoint";
+      case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
+        "the server rejected the credentials; check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or the profile";
+      case "PermanentRedirect",
+          "AuthorizationHeaderMalformed",
+          "IllegalLocationConstraintException" ->
+        "bucket " + at.bucket() + " is in another region; set --s3-region";
+      case "RequestTimeTooSkewed" -> "the clock of this machine is wrong; correct it";
+      default ->
+        switch (answer.statusCode()) {
+          case MOVED -> "bucket " + at.bucket() + " is in another region; set --s3-region";
+          case FORBIDDEN ->
+            "access denied; the credentials need the right to list bucket " + at.bucket()
+                + " and to read, write and delete its objects";
+          case TOO_MANY, BUSY ->
+            "the server limits the rate of requests; try again later, with a lower --parallel or --rate";
+          case FULL -> "the storage is full; free space";
+          default -> "the server reported an error";
+        };
+    };
+    return text + " (" + answer.statusCode() + " " + code + ")";
+  }
+
+  private static String code(AwsServiceException answer) {
+    String code =
+        answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorCode();
+    return code == null ? "" : code;
+  }
+
+  private static String rootCause(Throwable failure) {
+    Throwable cause = failure;
+    while (cause.getCause() != null && cause.getCause() != cause) {
+      cause = cause.getCause();
+    }
+    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+  }
+}

@@ -1,0 +1,196 @@
+package io.quorate.datamove.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.KeyValue;
+import io.quorate.datamove.archive.Timeline.Span;
+import io.quorate.datamove.storage.DirectoryStorage;
+import io.quorate.datamove.storage.FileStorage.Entry;
+import io.quorate.datamove.storage.LimitedStorage;
+import io.quorate.datamove.storage.MemoryStorage;
+import io.quorate.datamove.storage.StorageException;
+import io.quorate.model.Bytes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files of changes, without a cluster: however their writing ends, each change is read once. */
+class ChangeFilesTest {
+  private static final int CHANGES = 70;
+
+  private static List<KeyValue> records(long revision) {
+    return List.of(
+        new KeyValue(Bytes.utf8("key"), Bytes.utf8("value " + revision), 1, revision, revision, 0),
+        ArchiveRecord.checkpoint(revision, 1_000 + revision));
+  }
+
+  private static List<Long> read(ArchiveStore store) {
+    return read(store, store.readableChanges());
+  }
+
+  private static List<Long> read(ArchiveStore store, List<ChangeFile> files) {
+    List<Long> revisions = new ArrayList<>();
+    files.forEach(file -> store
+        .reader()
+        .read(
+            file,
+            records -> records.stream()
+                .filter(ArchiveRecord::isChange)
+                .map(KeyValue::modRevision)
+                .forEach(revisions::add)));
+    return revisions;
+  }
+
+  private static List<Long> upTo(long revision) {
+    return LongStream.rangeClosed(1, revision).boxed().toList();
+  }
+
+  private static MemoryStorage smallFiles() {
+    MemoryStorage storage = new MemoryStorage();
+    AtomicLong nanos = new AtomicLong();
+    try (ChangeWriter out = new UploadedChanges(storage, 0, nanos::get)) {
+      for (long revision = 1; revision <= CHANGES; revision++) {
+        out.append(records(revision));
+        nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+        assertThat(out.sync()).isEqualTo(revision);
+      }
+    }
+    assertThat(storage.list()).hasSize(CHANGES);
+    return storage;
+  }
+
+  @Test
+  void aChangeIsUploadedAfterTwoSeconds() {
+    MemoryStorage storage = new MemoryStorage();
+    AtomicLong nanos = new AtomicLong();
+    try (ChangeWriter out = new UploadedChanges(storage, 0, nanos::get)) {
+      nanos.set(Duration.ofSeconds(50).toNanos());
+      out.append(records(1));
+      nanos.addAndGet(Duration.ofMillis(1_999).toNanos());
+      out.append(records(2));
+      assertThat(out.sync()).isZero();
+      nanos.addAndGet(Duration.ofMillis(1).toNanos());
+      assertThat(out.sync()).isEqualTo(2);
+      assertThat(storage.list()).extracting(Entry::name).containsExactly("changes-0-2.qca");
+      out.append(List.of(ArchiveRecord.checkpoint(3, 0)));
+      nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+      assertThat(out.sync()).as("without a change").isEqualTo(2);
+    }
+    assertThat(storage.list()).hasSize(2);
+  }
+
+  @Test
+  void aMergeCanBeKilledAtAnyPoint() {
+    boolean killed = true;
+    for (int writes = 0; killed; writes++) {
+      MemoryStorage storage = smallFiles();
+      ArchiveStore store = new ArchiveStore(storage);
+      storage.failAfter(writes);
+      try {
+        new ChangeMerger(store).run();
+        killed = false;
+        assertThat(writes).as("writes of a whole merge").isGreaterThan(CHANGES / 2);
+      } catch (StorageException e) {
+        assertThat(read(store)).as("after %d writes", writes).isEqualTo(upTo(CHANGES));
+        storage.failAfter(Integer.MAX_VALUE);
+        new ChangeMerger(store).run();
+      }
+      assertThat(read(store)).isEqualTo(upTo(CHANGES));
+      assertThat(storage.list()).hasSizeLessThan(MergePlan.FILES);
+    }
+  }
+
+  /** A reader lists the files, and then they are merged. */
+  @Test
+  void mergedFilesAreReadFromTheNewOne() {
+    ArchiveStore store = new ArchiveStore(smallFiles());
+    List<ChangeFile> listed = store.readableChanges();
+    new ChangeMerger(store).run();
+    assertThat(read(store, listed)).isEqualTo(upTo(CHANGES));
+  }
+
+  /** Two processes can write for a moment, when one takes over. */
+  @Test
+  void overlappingFilesAreReadOnce() {
+    MemoryStorage storage = new MemoryStorage();
+    for (Span span :
+        List.of(new Span(0, 20), new Span(12, 30), new Span(15, 18), new Span(30, 31))) {
+      try (ChangeWriter out = new UploadedChanges(storage, span.from(), System::nanoTime)) {
+        LongStream.rangeClosed(span.from() + 1, span.to())
+            .forEach(revision -> out.append(records(revision)));
+      }
+    }
+    ArchiveStore store = new ArchiveStore(storage);
+    List<ChangeFile> listed = store.readableChanges();
+    assertThat(read(store, listed)).isEqualTo(upTo(31));
+    new ChangeMerger(store).merge(listed);
+    new ChangeMerger(store).run();
+    assertThat(storage.list()).hasSize(1);
+    assertThat(read(store, listed)).isEqualTo(upTo(31));
+  }
+
+  @Test
+  void aFullDiskLosesNothingThatWasArchived(@TempDir Path directory) {
+    for (int free = 0; free < 700; free += 29) {
+      LimitedStorage storage =
+          new LimitedStorage(new DirectoryStorage(directory.resolve(Integer.toString(free))), free);
+      ArchiveStore store = new ArchiveStore(storage);
+      long[] archived = {0};
+      assertThatThrownBy(() -> {
+            try (ChangeWriter out = store.write(0)) {
+              while (true) {
+                out.append(records(archived[0] + 1));
+                archived[0] = out.sync();
+              }
+            }
+          })
+          .isInstanceOf(StorageException.class)
+          .hasMessageContaining("No space left");
+      assertThat(read(store)).as("%d bytes free", free).isEqualTo(upTo(archived[0]));
+
+      storage.setFree(Long.MAX_VALUE);
+      long last = store.recover().orElse(0L);
+      assertThat(last).isEqualTo(archived[0]);
+      try (ChangeWriter out = store.write(last)) {
+        out.append(records(last + 1));
+      }
+      assertThat(read(store)).isEqualTo(upTo(last + 1));
+    }
+  }
+
+  /** Over a long time, few small files remain and each byte is rewritten a few times only. */
+  @Test
+  void mergesAreFewAndSufficient() {
+    Random random = new Random(3);
+    List<ChangeFile> files = new ArrayList<>();
+    long written = 0;
+    long merged = 0;
+    for (long revision = 0; revision < 10_000; revision++) {
+      long bytes = 1_000L << random.nextInt(12);
+      written += bytes;
+      files.add(new ChangeFile("", new Span(revision, revision + 1), bytes));
+      for (List<ChangeFile> run = MergePlan.next(files);
+          !run.isEmpty();
+          run = MergePlan.next(files)) {
+        int at = files.indexOf(run.get(0));
+        long sum = run.stream().mapToLong(ChangeFile::bytes).sum();
+        merged += sum;
+        Span span =
+            new Span(run.get(0).span().from(), run.get(run.size() - 1).span().to());
+        int count = run.size();
+        files.subList(at, at + count).clear();
+        files.add(at, new ChangeFile("", span, sum));
+      }
+      assertThat(files.stream().filter(file -> file.bytes() < MergePlan.LARGE_BYTES))
+          .hasSizeLessThan(3 * MergePlan.FILES);
+    }
+    assertThat(merged).isLessThan(4 * written);
+  }
+}

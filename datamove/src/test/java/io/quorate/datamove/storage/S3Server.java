@@ -1,0 +1,83 @@
+package io.quorate.datamove.storage;
+
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.gaul.s3proxy.AuthenticationType;
+import org.gaul.s3proxy.S3Proxy;
+import org.gaul.s3proxy.nio2blob.FilesystemNio2BlobApiMetadata;
+import org.jclouds.ContextBuilder;
+import org.jclouds.blobstore.BlobStoreContext;
+
+/** An S3 server on loopback, which keeps its objects in a directory. The client finds its credentials as usual. */
+public final class S3Server {
+  public static final String BUCKET = "backups";
+
+  private static final String KEY = "test";
+  private static final String SECRET = "test-secret";
+
+  private final BlobStoreContext files;
+  private final S3Proxy server;
+
+  /** Starts the server. */
+  public S3Server(Path directory) throws Exception {
+    Path objects = Files.createDirectories(directory.resolve("objects"));
+    Files.createDirectories(objects.resolve(BUCKET));
+    Properties properties = new Properties();
+    properties.setProperty("jclouds.filesystem.basedir", objects.toString());
+    files = ContextBuilder.newBuilder(new FilesystemNio2BlobApiMetadata())
+        .credentials(KEY, SECRET)
+        .overrides(properties)
+        .build(BlobStoreContext.class);
+    server = S3Proxy.builder()
+        .blobStore(files.getBlobStore())
+        .endpoint(URI.create("http://127.0.0.1:0"))
+        .awsAuthentication(AuthenticationType.AWS_V4, KEY, SECRET)
+        .build();
+    server.start();
+    settings(directory).forEach(System::setProperty);
+  }
+
+  /** System properties of a client: credentials, and no files or services of this machine. */
+  private static Map<String, String> settings(Path directory) {
+    return Map.of(
+        "aws.accessKeyId",
+        KEY,
+        "aws.secretAccessKey",
+        SECRET,
+        "aws.region",
+        "us-east-1",
+        "aws.disableEc2Metadata",
+        "true",
+        "aws.configFile",
+        directory.resolve("no-config").toString(),
+        "aws.sharedCredentialsFile",
+        directory.resolve("no-credentials").toString());
+  }
+
+  /** Returns the same settings for another JVM. */
+  public static List<String> jvmOptions(Path directory) {
+    return settings(directory).entrySet().stream()
+        .map(each -> "-D" + each.getKey() + "=" + each.getValue())
+        .toList();
+  }
+
+  public String endpoint() {
+    return "http://127.0.0.1:" + server.getPort();
+  }
+
+  /** Opens a place in the bucket. */
+  public FileStorage storage(String prefix) {
+    return new S3Settings(Optional.of(URI.create(endpoint())), Optional.empty(), false)
+        .open(new S3Location(BUCKET, prefix + "/"));
+  }
+
+  public void stop() throws Exception {
+    server.stop();
+    files.close();
+  }
+}

@@ -1,0 +1,5 @@
+/** Files that survive a crash. */
+@NullMarked
+package io.quorate.file;
+
+import org.jspecify.annotations.NullMarked;
