@@ -95,8 +95,9 @@ final class WatchCommand implements Callable<Integer> {
   }
 
   private void follow(QuorateClient client) {
-    WatchOptions options =
-        new WatchOptions(start, previous, noPut, noDelete, immediate, anyReplica, progress);
+    WatchOptions options = new WatchOptions(
+            start, previous, noPut, noDelete, immediate, anyReplica, progress)
+        .withFragments();
     Printer printer = new Printer();
     try (Watch watch = client.watch(keys.range(cluster, true), options, printer)) {
       printer.begin(watch);

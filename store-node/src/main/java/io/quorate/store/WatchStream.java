@@ -112,6 +112,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
             create.getResumed(),
             create.getAnyReplica(),
             create.getBelowCompacted()),
+        Math.max(0, create.getStartSub()),
         new RegionId(create.getRegionId()),
         create.getEpoch().getVersion());
   }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All keys of a range as of one revision, and then every later change exactly once, in revision order, over any number
- * of regions. A transaction is never divided. The consumer sets the pace:
+ * of regions. A transaction is divided only if it is too large for one batch, see {@link
+ * ChangeFeedOptions#withFragments}. The consumer sets the pace:
  *
  * <pre>{@code
  * try (ChangeFeed feed = ChangeFeed.open(client, ChangeFeedOptions.of("search-index", KeyRange.ALL))) {
@@ -158,8 +159,7 @@ public final class ChangeFeed implements ChangeSource {
   private Optional<ChangeBatch> follow(long deadlineNanos) throws InterruptedException {
     WatchSubscription running = watch;
     if (running == null) {
-      running = client.watch(
-          options.range(), watchOptions(position.revision() + 1), new Receiver(), PREFETCH);
+      running = client.watch(options.range(), watchOptions(), new Receiver(), PREFETCH);
       watch = running;
     }
     Signal signal =
@@ -174,16 +174,19 @@ public final class ChangeFeed implements ChangeSource {
       return Optional.empty();
     }
     running.request().accept(1);
-    return Optional.of(
-        new ChangeBatch(List.of(), update.events(), Checkpoint.after(update.revision())));
+    return Optional.of(new ChangeBatch(
+        List.of(),
+        update.events(),
+        new Checkpoint(update.revision(), Optional.empty(), update.nextSub())));
   }
 
-  private WatchOptions watchOptions(long start) {
+  private WatchOptions watchOptions() {
     WatchOptions all = WatchOptions.DEFAULT
-        .from(start)
+        .from(position.revision() + 1, position.nextSub())
         .withBelowCompacted()
         .withProgressEvery(options.progressEvery());
-    return options.previous() ? all.withPrevious() : all;
+    WatchOptions sized = options.fragments() ? all.withFragments() : all;
+    return options.previous() ? sized.withPrevious() : sized;
   }
 
   /** Throws unless a retry can help. */

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param keepHistory time for which a feed that is not running can still continue; longer times keep more old versions
  *     on disk; 1 s to 1 day
  * @param progressEvery time without changes after which an empty batch reports progress
+ * @param fragments whether to divide revisions from 1 MiB of changes on, see {@link #withFragments}
  */
 public record ChangeFeedOptions(
     String name,
@@ -21,7 +22,8 @@ public record ChangeFeedOptions(
     Optional<Checkpoint> start,
     boolean previous,
     Duration keepHistory,
-    Duration progressEvery) {
+    Duration progressEvery,
+    boolean fragments) {
   public ChangeFeedOptions {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("a change feed needs a name");
@@ -29,6 +31,17 @@ public record ChangeFeedOptions(
     if (progressEvery.isNegative() || progressEvery.isZero()) {
       throw new IllegalArgumentException("progressEvery must be positive");
     }
+  }
+
+  /** Creates the options of a feed that divides only the revisions that exceed the client's limit. */
+  public ChangeFeedOptions(
+      String name,
+      KeyRange range,
+      Optional<Checkpoint> start,
+      boolean previous,
+      Duration keepHistory,
+      Duration progressEvery) {
+    this(name, range, start, previous, keepHistory, progressEvery, false);
   }
 
   /** Returns the options of a feed that copies a range and can be interrupted for an hour. */
@@ -40,18 +53,26 @@ public record ChangeFeedOptions(
   /** Continues after a checkpoint. */
   public ChangeFeedOptions from(Checkpoint checkpoint) {
     return new ChangeFeedOptions(
-        name, range, Optional.of(checkpoint), previous, keepHistory, progressEvery);
+        name, range, Optional.of(checkpoint), previous, keepHistory, progressEvery, fragments);
   }
 
   public ChangeFeedOptions withPrevious() {
-    return new ChangeFeedOptions(name, range, start, true, keepHistory, progressEvery);
+    return new ChangeFeedOptions(name, range, start, true, keepHistory, progressEvery, fragments);
   }
 
   public ChangeFeedOptions withKeepHistory(Duration time) {
-    return new ChangeFeedOptions(name, range, start, previous, time, progressEvery);
+    return new ChangeFeedOptions(name, range, start, previous, time, progressEvery, fragments);
   }
 
   public ChangeFeedOptions withProgressEvery(Duration pause) {
-    return new ChangeFeedOptions(name, range, start, previous, keepHistory, pause);
+    return new ChangeFeedOptions(name, range, start, previous, keepHistory, pause, fragments);
+  }
+
+  /**
+   * Delivers a revision with more than 1 MiB of changes in several batches, for consumers with little memory. Otherwise
+   * only revisions above {@link io.quorate.client.watch.WatchLimits#revisionBytes} are divided.
+   */
+  public ChangeFeedOptions withFragments() {
+    return new ChangeFeedOptions(name, range, start, previous, keepHistory, progressEvery, true);
   }
 }

@@ -225,9 +225,16 @@ public final class CachedPrefix implements AutoCloseable {
 
   private void follow(long from) {
     Watch opened = client.watch(range, WatchOptions.DEFAULT.from(from), new WatchListener() {
+      /** Events of fragments. The copy never shows a part of a revision. */
+      private final List<WatchEvent> events = new ArrayList<>();
+
       @Override
       public void onUpdate(WatchUpdate update) {
-        take(update);
+        events.addAll(update.events());
+        if (!update.isFragment()) {
+          take(new WatchUpdate(events, update.revision()));
+          events.clear();
+        }
       }
 
       @Override

@@ -57,7 +57,7 @@ final class Delivery {
     if (!ended) {
       Item last = queue.peekLast();
       if (update.isProgress() && last != null && last.update().isProgress()) {
-        queue.removeLast();
+        bytes -= queue.removeLast().bytes();
       }
       queue.add(new Item(update, size));
       bytes += size;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a watch in one region. It finds a replica and receives events. After an error or a timeout it starts
- * again, right after the last resolved revision. Owned by its {@link WatchSession}. Confined to the client's loop.
+ * again, right after what it has received. Owned by its {@link WatchSession}. Confined to the client's loop.
  */
 final class RegionWatch implements WatchStream.ResponseHandler {
   /** State of this region watch. */
@@ -41,6 +41,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private @Nullable WatchStream stream;
   private @Nullable Route route;
   private @Nullable Peer peer;
+  private Position start;
   private long id;
   private int failures;
   private boolean asked;
@@ -54,6 +55,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     this.session = session;
     this.client = session.client();
     this.part = part;
+    this.start = part.next();
   }
 
   WatchMerge.Part part() {
@@ -122,19 +124,21 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     asked = false;
     openedNanos = System.nanoTime();
     heardNanos = openedNanos;
+    start = part.next();
     WatchOptions options = session.options();
     id = on.create(
         WatchCreate.newBuilder()
             .setRegionId(to.region().id().value())
             .setEpoch(to.wireEpoch())
             .setRange(Wire.range(part.range()))
-            .setStartRevision(part.frontier() + 1)
+            .setStartRevision(start.revision())
+            .setStartSub(start.sub())
             .setNoPut(options.noPut())
             .setNoDelete(options.noDelete())
             .setPrevious(options.previous())
             .setAnyReplica(options.anyReplica())
             .setBelowCompacted(options.belowCompacted())
-            .setResumed(part.frontier() + 1 > session.start()),
+            .setResumed(start.revision() > session.start()),
         this);
   }
 
@@ -149,7 +153,6 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     if (WatchSession.isFinal(response)) {
       session.refused(response.getRefused());
     } else if (response.getEndCase() != WatchResponse.EndCase.END_NOT_SET) {
-      session.merge().interrupted(part);
       failed(WatchSession.failure(response));
     } else {
       created |= response.getCreated();
@@ -169,14 +172,17 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     }
   }
 
+  /** Returns whether an event is one of the first revision that is not needed. A store may send them. */
+  boolean isBeforeStart(Position position) {
+    return position.revision() == start.revision() && position.isBefore(start);
+  }
+
   private void take(WatchResponse response) {
     try {
       session.heard(this, response);
     } catch (IllegalArgumentException | IllegalStateException e) {
-      // Do not pass inconsistent data to the user. Request it again from the last resolved
-      // revision.
+      // Do not pass inconsistent data to the user. Request it again.
       leaveStream();
-      session.merge().interrupted(part);
       failed(new Failure.Broken(/* sent= */ true, String.valueOf(e.getMessage())));
     }
   }
@@ -184,7 +190,6 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   @Override
   public void broken(String why) {
     if (phase == Phase.LISTENING) {
-      session.merge().interrupted(part);
       failed(new Failure.Broken(/* sent= */ true, why));
     }
   }
@@ -202,7 +207,6 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   void suspend() {
     if (phase == Phase.LISTENING) {
       leaveStream();
-      session.merge().interrupted(part);
       phase = Phase.SUSPENDED;
     }
   }
@@ -223,7 +227,6 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     if (nowNanos - heardNanos > silence) {
       if (asked || !created) {
         leaveStream();
-        session.merge().interrupted(part);
         failed(new Failure.TimedOut(
             /* sent= */ true, "the store did not respond to a progress request"));
       } else {

@@ -7,8 +7,8 @@ import java.time.Duration;
  *
  * @param bufferBytes maximum size of the events that one watch buffers for its listener, and again of those that wait
  *     for other regions; beyond it, region watches are closed and resume later without loss
- * @param revisionBytes maximum size of the events of one revision, which are delivered together; a larger revision ends
- *     the watch
+ * @param revisionBytes maximum size of the events of one revision, which are delivered together; a larger revision is
+ *     divided, see {@link WatchUpdate#isFragment}
  * @param updateEvents maximum number of events per update, unless a single revision has more
  * @param silence time without messages after which a progress request is sent to the store; after the same time without
  *     a response, the region watch starts again

@@ -1,26 +1,23 @@
 package io.quorate.client.watch;
 
 import io.quorate.model.KeyRange;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * Merges the events of all regions of a range into one history. Each part delivers its events in order, and its
- * resolved revision. Events at or below the lowest resolved revision are released in revision order. Pure. Not
- * thread-safe.
+ * resolved revision. Events that all parts have passed are released in order, in complete revisions unless a revision
+ * is too large. Pure. Not thread-safe.
  */
 /*
- * A part that ends keeps its events up to its resolved revision and drops later ones. Its successor starts right after
- * that revision. So no event is duplicated or lost when parts end, split or merge. In the immediate mode parts do not
- * wait for each other, except those that were split from the same part after it had delivered events. Their events stay
- * in one order.
+ * The successor of a part starts at the position that the part has reached, which can be inside a revision. So no event
+ * is duplicated or lost when parts end, split or merge. In the immediate mode parts do not wait for each other, except
+ * those that were split from the same part after it had delivered events. Their events stay in one order.
  */
 final class WatchMerge {
   /**
@@ -32,6 +29,10 @@ final class WatchMerge {
     long revision() {
       return event.revision();
     }
+
+    Position position() {
+      return new Position(revision(), sub);
+    }
   }
 
   private static final Comparator<Entry> IN_ORDER =
@@ -41,62 +42,59 @@ final class WatchMerge {
   private static final class Strand {
     private final List<Part> parts = new ArrayList<>();
     private final PriorityQueue<Entry> held = new PriorityQueue<>(IN_ORDER);
-    private long highestHeld;
-    private boolean begun;
 
-    private long frontier() {
-      long least = Long.MAX_VALUE;
-      for (Part part : parts) {
-        least = Math.min(least, part.frontier);
-      }
-      return least;
-    }
+    /** Events that all parts have passed, of the revision that is not complete yet. */
+    private final List<Entry> incomplete = new ArrayList<>();
+
+    private long incompleteBytes;
+    private long highestReceived;
+    private boolean begun;
   }
 
   /** A part of the range that one region watch covers. */
   static final class Part {
     private final KeyRange range;
     private final Strand strand;
-    private long frontier;
-    private final ArrayDeque<Entry> pending = new ArrayDeque<>();
-    private long pendingBytes;
+    private Position next;
 
-    private Part(KeyRange range, Strand strand, long frontier) {
+    private Part(KeyRange range, Strand strand, Position next) {
       this.range = range;
       this.strand = strand;
-      this.frontier = frontier;
+      this.next = next;
     }
 
     KeyRange range() {
       return range;
     }
 
-    /** Returns the revision up to which all events of this part were received. */
-    long frontier() {
-      return frontier;
+    /** Returns the position before which all events of this part were received. */
+    Position next() {
+      return next;
     }
 
-    /** Returns the size of the events after the frontier in bytes. */
-    long pendingBytes() {
-      return pendingBytes;
+    /** Returns the revision up to which all events of this part were received. */
+    long frontier() {
+      return next.revision() - 1;
     }
   }
 
   private final boolean immediate;
-  private final Map<Part, Part> parts = new LinkedHashMap<>();
+  private final long revisionBytes;
+  private final Set<Part> parts = new LinkedHashSet<>();
   private final List<Strand> strands = new ArrayList<>();
   private long heldBytes;
-  private long pendingBytes;
 
   /**
    * Starts with one part.
    *
-   * @param frontier revision after which the watch starts
+   * @param start first position of the watch
    * @param immediate whether the initial parts do not wait for each other
+   * @param revisionBytes size above which the events of a revision are released before it is complete
    */
-  WatchMerge(KeyRange range, long frontier, boolean immediate) {
+  WatchMerge(KeyRange range, Position start, boolean immediate, long revisionBytes) {
     this.immediate = immediate;
-    add(range, strand(), frontier);
+    this.revisionBytes = revisionBytes;
+    add(range, strand(), start);
   }
 
   private Strand strand() {
@@ -105,67 +103,42 @@ final class WatchMerge {
     return made;
   }
 
-  private Part add(KeyRange range, Strand strand, long frontier) {
-    Part part = new Part(range, strand, frontier);
-    parts.put(part, part);
+  private Part add(KeyRange range, Strand strand, Position next) {
+    Part part = new Part(range, strand, next);
+    parts.add(part);
     strand.parts.add(part);
     return part;
   }
 
   Collection<Part> parts() {
-    return parts.keySet();
+    return parts;
   }
 
-  /** Returns whether the part is current, not replaced. */
-  boolean has(Part part) {
-    return parts.containsKey(part);
-  }
-
-  /** Adds the next event of a part. It must follow all its earlier events and its frontier. */
+  /** Adds the next event of a part. It must follow all its earlier events and its resolved revision. */
   void event(Part part, Entry entry) {
-    Entry last = part.pending.peekLast();
-    if (entry.revision() <= part.frontier
-        || !part.range.contains(entry.event().key())
-        || (last != null && IN_ORDER.compare(last, entry) >= 0)) {
-      throw new IllegalArgumentException("revision " + entry.revision() + " of key "
-          + entry.event().key() + " was received after revision "
-          + (last == null ? part.frontier : last.revision()) + " in " + part.range);
+    Position position = entry.position();
+    if (position.isBefore(part.next) || !part.range.contains(entry.event().key())) {
+      throw new IllegalArgumentException("key " + entry.event().key() + " was received at "
+          + position + ", expected from " + part.next + " in " + part.range);
     }
-    part.pending.add(entry);
-    part.pendingBytes += entry.bytes();
-    pendingBytes += entry.bytes();
+    part.next = position.next();
+    Strand strand = part.strand;
+    strand.begun = true;
+    strand.held.add(entry);
+    strand.highestReceived = Math.max(strand.highestReceived, entry.revision());
+    heldBytes += entry.bytes();
   }
 
   /** Handles a resolved revision: all events of the part up to it were received. */
   void resolved(Part part, long revision) {
-    if (revision <= part.frontier) {
-      return;
-    }
-    part.frontier = revision;
-    Strand strand = part.strand;
-    strand.begun = true;
-    for (Entry first = part.pending.peek();
-        first != null && first.revision() <= revision;
-        first = part.pending.peek()) {
-      part.pending.remove();
-      part.pendingBytes -= first.bytes();
-      pendingBytes -= first.bytes();
-      strand.held.add(first);
-      heldBytes += first.bytes();
-      strand.highestHeld = Math.max(strand.highestHeld, first.revision());
+    if (revision > part.frontier()) {
+      part.next = Position.after(revision);
+      part.strand.begun = true;
     }
   }
 
-  /** Drops the events after the part's frontier, since the region watch ended. They will be received again. */
-  void interrupted(Part part) {
-    pendingBytes -= part.pendingBytes;
-    part.pendingBytes = 0;
-    part.pending.clear();
-  }
-
-  /** Replaces a part by several that together cover its range. They start after its frontier. */
+  /** Replaces a part by several that together cover its range. They start at its position. */
   List<Part> replace(Part part, List<KeyRange> pieces) {
-    interrupted(part);
     parts.remove(part);
     Strand strand = part.strand;
     strand.parts.remove(part);
@@ -175,16 +148,25 @@ final class WatchMerge {
     }
     List<Part> fresh = new ArrayList<>(pieces.size());
     for (KeyRange piece : pieces) {
-      fresh.add(add(piece, apart ? strand() : strand, part.frontier));
+      fresh.add(add(piece, apart ? strand() : strand, part.next));
     }
     return fresh;
   }
 
+  /** Returns the position before which the events of all parts were received. */
+  Position next() {
+    return least(parts);
+  }
+
   /** Returns the revision up to which the events of all parts were received. */
   long frontier() {
-    long least = Long.MAX_VALUE;
-    for (Part part : parts.keySet()) {
-      least = Math.min(least, part.frontier);
+    return next().revision() - 1;
+  }
+
+  private static Position least(Collection<Part> parts) {
+    Position least = new Position(Long.MAX_VALUE, 0);
+    for (Part part : parts) {
+      least = part.next.isBefore(least) ? part.next : least;
     }
     return least;
   }
@@ -192,31 +174,61 @@ final class WatchMerge {
   /**
    * Removes and returns the events that can be delivered now, in order. In the immediate mode each strand has its own
    * order.
+   *
+   * @param upTo events of later revisions stay
    */
-  List<Entry> release() {
+  List<Entry> release(long upTo) {
     List<Entry> released = new ArrayList<>();
     for (Strand strand : strands) {
-      long frontier = strand.frontier();
-      for (@Nullable Entry first = strand.held.peek();
-          first != null && first.revision() <= frontier;
-          first = strand.held.peek()) {
-        released.add(first);
-        strand.held.remove();
-        heldBytes -= first.bytes();
-      }
+      release(strand, upTo, released);
     }
     return released;
+  }
+
+  private void release(Strand strand, long upTo, List<Entry> released) {
+    Position next = least(strand.parts);
+    List<Entry> incomplete = strand.incomplete;
+    if (!incomplete.isEmpty()) {
+      long revision = incomplete.get(0).revision();
+      if (revision > upTo) {
+        return;
+      }
+      if (revision < next.revision()) {
+        released.addAll(incomplete);
+        incomplete.clear();
+        strand.incompleteBytes = 0;
+      }
+    }
+    for (Entry first = strand.held.peek();
+        first != null && first.revision() <= upTo && first.position().isBefore(next);
+        first = strand.held.peek()) {
+      strand.held.remove();
+      heldBytes -= first.bytes();
+      if (first.revision() < next.revision()) {
+        released.add(first);
+        continue;
+      }
+      // An event always stays, so that the update which completes the revision is not empty.
+      if (strand.incompleteBytes >= revisionBytes) {
+        released.addAll(incomplete);
+        incomplete.clear();
+        strand.incompleteBytes = 0;
+      }
+      incomplete.add(first);
+      strand.incompleteBytes += first.bytes();
+    }
   }
 
   /**
    * Returns the highest revision among the events that wait for this part or others of its strand; 0 if there are none.
    */
   long waitsFor(Part part) {
-    return part.strand.held.isEmpty() ? 0 : part.strand.highestHeld;
+    Strand strand = part.strand;
+    return strand.held.isEmpty() && strand.incomplete.isEmpty() ? 0 : strand.highestReceived;
   }
 
-  /** Returns the size of all events that are not released in bytes. */
+  /** Returns the size of the events that wait for other parts, in bytes. */
   long bufferedBytes() {
-    return heldBytes + pendingBytes;
+    return heldBytes;
   }
 }

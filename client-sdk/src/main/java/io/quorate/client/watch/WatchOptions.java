@@ -17,6 +17,9 @@ import java.time.Duration;
  * @param progressEvery time without events after which progress is reported; zero: only on request
  * @param belowCompacted whether to start below the compacted revision while the events still exist; for owners of GC
  *     barriers
+ * @param fragments whether to divide revisions from 1 MiB of events on, instead of from {@link
+ *     WatchLimits#revisionBytes} on
+ * @param startSub position in the first revision at which to start; 0: at its first event
  */
 public record WatchOptions(
     long start,
@@ -26,7 +29,9 @@ public record WatchOptions(
     boolean immediate,
     boolean anyReplica,
     Duration progressEvery,
-    boolean belowCompacted) {
+    boolean belowCompacted,
+    boolean fragments,
+    int startSub) {
   /** Watches from now on, in revision order, without previous versions. */
   public static final WatchOptions DEFAULT =
       new WatchOptions(0, false, false, false, false, false, Duration.ZERO, false);
@@ -36,9 +41,36 @@ public record WatchOptions(
       throw new IllegalArgumentException(
           "a watch must start at revision 1 or later, or at 0 for now, not at " + start);
     }
+    if (startSub < 0 || (startSub > 0 && start == 0)) {
+      throw new IllegalArgumentException(
+          "position " + startSub + " in revision " + start + " is invalid");
+    }
     if (noPut && noDelete) {
       throw new IllegalArgumentException("a watch must include puts or deletions");
     }
+  }
+
+  /** Creates the options of a watch that starts at the beginning of a revision. */
+  public WatchOptions(
+      long start,
+      boolean previous,
+      boolean noPut,
+      boolean noDelete,
+      boolean immediate,
+      boolean anyReplica,
+      Duration progressEvery,
+      boolean belowCompacted) {
+    this(
+        start,
+        previous,
+        noPut,
+        noDelete,
+        immediate,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        false,
+        0);
   }
 
   /** Creates the options of a watch that cannot start below the compacted revision. */
@@ -57,38 +89,127 @@ public record WatchOptions(
    * Sets the first revision to watch. To resume without loss or duplicates, use the last received revision plus one.
    */
   public WatchOptions from(long revision) {
+    return from(revision, 0);
+  }
+
+  /**
+   * Sets the first position to watch. {@code from(update.revision() + 1, update.nextSub())} resumes after any update,
+   * also after a fragment.
+   */
+  public WatchOptions from(long revision, int sub) {
     return new WatchOptions(
-        revision, previous, noPut, noDelete, immediate, anyReplica, progressEvery, belowCompacted);
+        revision,
+        previous,
+        noPut,
+        noDelete,
+        immediate,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        fragments,
+        sub);
+  }
+
+  /**
+   * Delivers a revision with more than 1 MiB of events in several updates. For listeners that need no complete
+   * revisions and have little memory.
+   */
+  public WatchOptions withFragments() {
+    return new WatchOptions(
+        start,
+        previous,
+        noPut,
+        noDelete,
+        immediate,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        true,
+        startSub);
   }
 
   public WatchOptions withPrevious() {
     return new WatchOptions(
-        start, true, noPut, noDelete, immediate, anyReplica, progressEvery, belowCompacted);
+        start,
+        true,
+        noPut,
+        noDelete,
+        immediate,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        fragments,
+        startSub);
   }
 
   public WatchOptions withoutPuts() {
     return new WatchOptions(
-        start, previous, true, noDelete, immediate, anyReplica, progressEvery, belowCompacted);
+        start,
+        previous,
+        true,
+        noDelete,
+        immediate,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        fragments,
+        startSub);
   }
 
   public WatchOptions withoutDeletes() {
     return new WatchOptions(
-        start, previous, noPut, true, immediate, anyReplica, progressEvery, belowCompacted);
+        start,
+        previous,
+        noPut,
+        true,
+        immediate,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        fragments,
+        startSub);
   }
 
   public WatchOptions withImmediate() {
     return new WatchOptions(
-        start, previous, noPut, noDelete, true, anyReplica, progressEvery, belowCompacted);
+        start,
+        previous,
+        noPut,
+        noDelete,
+        true,
+        anyReplica,
+        progressEvery,
+        belowCompacted,
+        fragments,
+        startSub);
   }
 
   public WatchOptions withAnyReplica() {
     return new WatchOptions(
-        start, previous, noPut, noDelete, immediate, true, progressEvery, belowCompacted);
+        start,
+        previous,
+        noPut,
+        noDelete,
+        immediate,
+        true,
+        progressEvery,
+        belowCompacted,
+        fragments,
+        startSub);
   }
 
   public WatchOptions withProgressEvery(Duration pause) {
     return new WatchOptions(
-        start, previous, noPut, noDelete, immediate, anyReplica, pause, belowCompacted);
+        start,
+        previous,
+        noPut,
+        noDelete,
+        immediate,
+        anyReplica,
+        pause,
+        belowCompacted,
+        fragments,
+        startSub);
   }
 
   /**
@@ -97,6 +218,15 @@ public record WatchOptions(
    */
   public WatchOptions withBelowCompacted() {
     return new WatchOptions(
-        start, previous, noPut, noDelete, immediate, anyReplica, progressEvery, true);
+        start,
+        previous,
+        noPut,
+        noDelete,
+        immediate,
+        anyReplica,
+        progressEvery,
+        true,
+        fragments,
+        startSub);
   }
 }

@@ -28,10 +28,14 @@ final class WatchSession implements Watch {
   /** Estimated bytes of an event in addition to its message. */
   private static final int EVENT_OVERHEAD = 200;
 
+  /** Size from which on revisions are divided with {@link WatchOptions#fragments}. */
+  private static final long FRAGMENT_BYTES = 1 << 20;
+
   private final WatchClient client;
   private final KeyRange range;
   private final WatchOptions options;
   private final WatchLimits limits;
+  private final UpdateBatcher batcher;
   private final Delivery delivery;
   private final CompletableFuture<Long> started = new CompletableFuture<>();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -44,8 +48,9 @@ final class WatchSession implements Watch {
   /** Undelivered bytes that were last reported to the client. */
   private long counted;
 
+  private final ProgressRequest progress = new ProgressRequest();
   private boolean progressWanted;
-  private long progressAt;
+  private boolean awaitsOracle;
   private long lastUpdateNanos = System.nanoTime();
 
   WatchSession(
@@ -58,6 +63,12 @@ final class WatchSession implements Watch {
     this.range = range;
     this.options = options;
     this.limits = client.limits();
+    this.batcher = new UpdateBatcher(
+        limits.updateEvents(),
+        options.fragments()
+            ? Math.min(FRAGMENT_BYTES, limits.revisionBytes())
+            : limits.revisionBytes(),
+        !options.immediate());
     this.delivery = new Delivery(
         client.callbacks(), listener, demand, () -> client.onLoop(() -> client.touch(this)));
   }
@@ -125,7 +136,11 @@ final class WatchSession implements Watch {
     }
     start = first;
     delivery.begin(first - 1);
-    WatchMerge made = new WatchMerge(range, first - 1, options.immediate());
+    WatchMerge made = new WatchMerge(
+        range,
+        new Position(first, options.startSub()),
+        options.immediate(),
+        batcher.revisionBytes());
     merge = made;
     client.callbacks().execute(() -> started.complete(first));
     for (WatchMerge.Part part : List.copyOf(made.parts())) {
@@ -160,14 +175,13 @@ final class WatchSession implements Watch {
   /** Handles a response to a region watch. The session's next step runs after the whole message is processed. */
   void heard(RegionWatch leg, WatchResponse response) {
     for (ByteString event : response.getEventsList()) {
-      merge().event(leg.part(), entry(event));
+      WatchMerge.Entry entry = entry(event);
+      if (!leg.isBeforeStart(entry.position())) {
+        merge().event(leg.part(), entry);
+      }
     }
     if (response.getResolved() != 0) {
       merge().resolved(leg.part(), response.getResolved());
-    }
-    if (leg.part().pendingBytes() > limits.revisionBytes()) {
-      end(new UnavailableException("a revision after " + leg.part().frontier() + " has more than "
-          + limits.revisionBytes() + " bytes of events (revisionBytes)"));
     }
     client.touch(this);
   }
@@ -202,62 +216,41 @@ final class WatchSession implements Watch {
       end(thrown);
       return;
     }
-    long frontier = made.frontier();
-    deliver(made.release(), frontier);
+    long frontier = Math.min(made.frontier(), progress.limit());
+    deliver(made.release(progress.limit()), frontier);
+    reportProgress(frontier);
+    long awaited = progress.isPending() ? progress.awaited() : 0;
     for (RegionWatch leg : legs.values()) {
-      if (leg.part().frontier() < made.waitsFor(leg.part())) {
+      if (leg.part().frontier() < Math.max(awaited, made.waitsFor(leg.part()))) {
         leg.ask();
       }
     }
-    progress(frontier);
-    makeRoom(made, frontier);
+    makeRoom(made);
   }
 
   private void deliver(List<WatchMerge.Entry> released, long frontier) {
-    int from = 0;
-    while (from < released.size()) {
-      int to = Math.min(released.size(), from + limits.updateEvents());
-      while (to < released.size()
-          && released.get(to).revision() == released.get(to - 1).revision()) {
-        to++;
-      }
-      List<WatchEvent> events = new ArrayList<>(to - from);
-      long bytes = 0;
-      for (WatchMerge.Entry entry : released.subList(from, to)) {
-        events.add(entry.event());
-        bytes += entry.bytes();
-      }
-      boolean inOrder = !options.immediate();
-      long revision =
-          to == released.size() || !inOrder ? frontier : released.get(to - 1).revision();
-      delivery.add(new WatchUpdate(events, revision), bytes);
+    released.forEach(entry -> progress.delivered(entry.revision()));
+    for (UpdateBatcher.Sized sized : batcher.divide(released, frontier)) {
+      delivery.add(sized.update(), sized.bytes());
       lastUpdateNanos = System.nanoTime();
-      from = to;
     }
   }
 
-  private void progress(long frontier) {
-    if (progressWanted && progressAt == 0) {
+  private void reportProgress(long frontier) {
+    progress.poll(frontier).ifPresent(revision -> {
+      delivery.add(new WatchUpdate(List.of(), revision), EVENT_OVERHEAD);
+      lastUpdateNanos = System.nanoTime();
+      // Events may have waited for this update.
+      client.touch(this);
+    });
+    if (progressWanted && !awaitsOracle && !progress.isPending()) {
       progressWanted = false;
-      progressAt = Long.MAX_VALUE;
+      awaitsOracle = true;
       client.current(current -> {
-        progressAt = current;
+        awaitsOracle = false;
+        progress.request(current);
         client.touch(this);
       });
-    }
-    if (progressAt == 0 || progressAt == Long.MAX_VALUE) {
-      return;
-    }
-    if (frontier >= progressAt) {
-      progressAt = 0;
-      delivery.add(new WatchUpdate(List.of(), frontier), EVENT_OVERHEAD);
-      lastUpdateNanos = System.nanoTime();
-      return;
-    }
-    for (RegionWatch leg : legs.values()) {
-      if (leg.part().frontier() < progressAt) {
-        leg.ask();
-      }
     }
   }
 
@@ -265,13 +258,14 @@ final class WatchSession implements Watch {
    * Suspends region watches while the buffers are full. The one that is furthest behind continues as long as the
    * listener keeps up, since only its progress releases the buffered events.
    */
-  private void makeRoom(WatchMerge made, long frontier) {
+  private void makeRoom(WatchMerge made) {
+    Position slowest = made.next();
     long waiting = delivery.bytes();
     long buffered = made.bufferedBytes();
     long room = client.room(waiting - counted);
     counted = waiting;
     for (RegionWatch leg : List.copyOf(legs.values())) {
-      boolean ahead = leg.part().frontier() > frontier;
+      boolean ahead = slowest.isBefore(leg.part().next());
       if (waiting > room || (buffered > room && ahead)) {
         leg.suspend();
       } else if (waiting <= room / 2 && (buffered <= room / 2 || !ahead)) {
@@ -288,6 +282,7 @@ final class WatchSession implements Watch {
     for (RegionWatch leg : List.copyOf(legs.values())) {
       leg.tick(nowNanos, limits.silence().toNanos());
     }
+    progress.tick();
     long pause = options.progressEvery().toNanos();
     if (pause > 0 && nowNanos - lastUpdateNanos > pause) {
       progressWanted = true;

@@ -7,26 +7,31 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
-import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: the released events equal the history in revision order, with complete revisions, no duplicates and no gaps.
- * Method: a random history over a few keys. The parts deliver their events at different speeds, stop in the middle of a
- * revision, are split, and restart. The model is the sorted history.
+ * Goal: the updates equal the history in revision order, without duplicates or gaps. Only large revisions are divided.
+ * Progress is at least every event before it and below every event after it. Method: a random history over a few keys.
+ * The parts deliver their events at different speeds, and are split, also inside a revision. The model is the sorted
+ * history.
  */
 class WatchMergeProperties {
   private static final int KEYS = 20;
   private static final long LAST = 60;
+  private static final int EVENT_BYTES = 10;
+  private static final int REVISION_EVENTS = 4;
+  private static final long REVISION_BYTES = REVISION_EVENTS * EVENT_BYTES;
 
   @Seeds(400)
-  void whatIsReleasedIsTheHistory(long seed) {
+  void updatesAreTheHistory(long seed) {
     new Run(seed, /* immediate= */ false).play();
   }
 
@@ -37,8 +42,8 @@ class WatchMergeProperties {
 
   /** Parts that were created by the split of an active part are released together, like events of one region. */
   @Test
-  void whatWasOneRegionStaysOneOrderInTheImmediateMode() {
-    WatchMerge merge = new WatchMerge(KeyRange.ALL, 0, true);
+  void partsOfASplitKeepOneOrderInTheImmediateMode() {
+    WatchMerge merge = new WatchMerge(KeyRange.ALL, Position.after(0), true, REVISION_BYTES);
     Bytes m = Bytes.utf8("m");
     Bytes t = Bytes.utf8("t");
     List<WatchMerge.Part> regions = merge.replace(
@@ -46,24 +51,47 @@ class WatchMergeProperties {
         List.of(KeyRange.of(Bytes.EMPTY, t), KeyRange.of(t, Bytes.EMPTY)));
     WatchMerge.Part whole = regions.get(0);
     merge.resolved(whole, 4);
-    List<WatchMerge.Part> cut =
+    List<WatchMerge.Part> split =
         merge.replace(whole, List.of(KeyRange.of(Bytes.EMPTY, m), KeyRange.of(m, t)));
-    WatchMerge.Entry left = Run.entry(Bytes.utf8("a"), 5, 0);
-    WatchMerge.Entry right = Run.entry(Bytes.utf8("n"), 5, 1);
-    WatchMerge.Entry other = Run.entry(Bytes.utf8("z"), 9, 0);
+    WatchMerge.Entry left = entry(Bytes.utf8("a"), 5, 0);
+    WatchMerge.Entry right = entry(Bytes.utf8("n"), 5, 1);
+    WatchMerge.Entry other = entry(Bytes.utf8("z"), 9, 0);
 
-    merge.event(cut.get(1), right);
-    merge.resolved(cut.get(1), 5);
+    merge.event(split.get(1), right);
+    merge.resolved(split.get(1), 5);
     merge.event(regions.get(1), other);
     merge.resolved(regions.get(1), 9);
-    assertThat(merge.release()).as("the other region waits for nobody").containsExactly(other);
-    assertThat(merge.waitsFor(cut.get(0))).isEqualTo(5);
+    assertThat(merge.release(Long.MAX_VALUE))
+        .as("the other region does not wait")
+        .containsExactly(other);
+    assertThat(merge.waitsFor(split.get(0))).isEqualTo(5);
     assertThat(merge.waitsFor(regions.get(1))).isZero();
 
-    merge.event(cut.get(0), left);
-    merge.resolved(cut.get(0), 6);
-    assertThat(merge.release()).containsExactly(left, right);
+    merge.event(split.get(0), left);
+    merge.resolved(split.get(0), 6);
+    assertThat(merge.release(Long.MAX_VALUE)).containsExactly(left, right);
     assertThat(merge.bufferedBytes()).isZero();
+  }
+
+  @Test
+  void regionThatIsDownDelaysOthersOnlyForTwoTicks() {
+    ProgressRequest progress = new ProgressRequest();
+    progress.request(5);
+    progress.delivered(9);
+    assertThat(progress.poll(6)).isEmpty();
+    assertThat(progress.limit()).isEqualTo(9);
+    progress.tick();
+    progress.tick();
+    assertThat(progress.poll(6)).isEmpty();
+    assertThat(progress.limit()).isEqualTo(Long.MAX_VALUE);
+    assertThat(progress.poll(10)).hasValue(10);
+    assertThat(progress.isPending()).isFalse();
+  }
+
+  private static WatchMerge.Entry entry(Bytes key, long revision, int sub) {
+    KeyValue kv = new KeyValue(key, Bytes.EMPTY, revision, revision, 1, 0);
+    return new WatchMerge.Entry(
+        new WatchEvent(WatchEvent.Type.PUT, kv, Optional.empty()), sub, EVENT_BYTES);
   }
 
   /** One random history, delivered once. */
@@ -71,39 +99,33 @@ class WatchMergeProperties {
     private final Random random;
     private final boolean immediate;
     private final List<WatchMerge.Entry> history = new ArrayList<>();
-    private final long start;
+    private final Position start;
     private final WatchMerge merge;
-    private final List<WatchMerge.Entry> released = new ArrayList<>();
-    /** Progress of each part, as an index into its events. */
-    private final Map<WatchMerge.Part, Integer> told = new HashMap<>();
+    private final UpdateBatcher batcher;
+    private final ProgressRequest progress = new ProgressRequest();
+    private final List<WatchEvent> delivered = new ArrayList<>();
+    private long reported;
+    private boolean insideRevision;
 
     Run(long seed, boolean immediate) {
       this.random = new Random(seed);
       this.immediate = immediate;
+      List<Integer> keys = new ArrayList<>(IntStream.range(0, KEYS).boxed().toList());
       for (long revision = 1; revision <= LAST; revision++) {
-        int events = random.nextInt(4);
-        TreeSet<Integer> keys = new TreeSet<>();
-        for (int i = 0; i < events; i++) {
-          keys.add(random.nextInt(KEYS));
-        }
-        int sub = 0;
-        for (int key : keys) {
-          history.add(entry(key(key), revision, sub++));
+        Collections.shuffle(keys, random);
+        int events = random.nextInt(8) == 0 ? KEYS : random.nextInt(REVISION_EVENTS + 1);
+        for (int sub = 0; sub < events; sub++) {
+          history.add(entry(key(keys.get(sub)), revision, sub));
         }
       }
-      this.start = 1L + random.nextInt((int) LAST);
-      this.merge = new WatchMerge(KeyRange.ALL, start - 1, immediate);
-      cut(merge.parts().iterator().next());
+      this.start = new Position(1L + random.nextInt((int) LAST), random.nextInt(3));
+      this.merge = new WatchMerge(KeyRange.ALL, start, immediate, REVISION_BYTES);
+      this.batcher = new UpdateBatcher(3, REVISION_BYTES, !immediate);
+      split(merge.parts().iterator().next());
     }
 
     private static Bytes key(int number) {
       return Bytes.utf8(String.valueOf((char) ('a' + number)));
-    }
-
-    private static WatchMerge.Entry entry(Bytes key, long revision, int sub) {
-      KeyValue kv = new KeyValue(key, Bytes.EMPTY, revision, revision, 1, 0);
-      return new WatchMerge.Entry(
-          new WatchEvent(WatchEvent.Type.PUT, kv, Optional.empty()), sub, 10 + sub);
     }
 
     void play() {
@@ -112,69 +134,64 @@ class WatchMergeProperties {
         WatchMerge.Part part = parts.get(random.nextInt(parts.size()));
         int lot = random.nextInt(100);
         if (lot < 70) {
-          tell(part);
-        } else if (lot < 94) {
+          nextEvent(part).ifPresent(event -> merge.event(part, event));
+        } else if (lot < 90) {
           resolve(part);
-        } else if (lot < 97) {
-          merge.interrupted(part);
-          told.remove(part);
+        } else if (lot < 94) {
+          progress.tick();
+        } else if (lot < 97 && !progress.isPending()) {
+          progress.request(Math.min(LAST, merge.frontier() + 1));
         } else if (parts.size() < 8) {
-          cut(part);
+          split(part);
         }
         if (random.nextInt(4) == 0) {
-          take();
+          deliver();
         }
       }
-      take();
+      deliver();
+      deliver();
       assertThat(merge.frontier()).as("Liveness").isEqualTo(LAST);
-      List<WatchMerge.Entry> expected =
-          history.stream().filter(one -> one.revision() >= start).toList();
+      assertThat(progress.isPending()).as("Liveness of progress").isFalse();
+      assertThat(insideRevision).as("LastUpdateIsComplete").isFalse();
+      List<WatchEvent> expected = before(Position.after(LAST));
       if (immediate) {
-        assertThat(released).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(delivered).containsExactlyInAnyOrderElementsOf(expected);
         Map<Bytes, Long> last = new HashMap<>();
-        for (WatchMerge.Entry one : released) {
-          assertThat(one.revision()).isGreaterThan(last.getOrDefault(one.event().key(), 0L));
-          last.put(one.event().key(), one.revision());
+        for (WatchEvent event : delivered) {
+          assertThat(event.revision()).isGreaterThan(last.getOrDefault(event.key(), 0L));
+          last.put(event.key(), event.revision());
         }
       } else {
-        assertThat(released).isEqualTo(expected);
+        assertThat(delivered).isEqualTo(expected);
       }
       assertThat(merge.bufferedBytes()).isZero();
     }
 
-    private List<WatchMerge.Entry> story(WatchMerge.Part part) {
+    /** Returns the watched events before a position. */
+    private List<WatchEvent> before(Position end) {
       return history.stream()
-          .filter(one -> one.revision() > part.frontier()
-              && part.range().contains(one.event().key()))
+          .filter(one -> !one.position().isBefore(start) && one.position().isBefore(end))
+          .map(WatchMerge.Entry::event)
           .toList();
     }
 
-    /** Delivers the next event of the part. */
-    private void tell(WatchMerge.Part part) {
-      List<WatchMerge.Entry> story = story(part);
-      int at = told.getOrDefault(part, 0);
-      if (at < story.size()) {
-        merge.event(part, story.get(at));
-        told.put(part, at + 1);
-      }
+    private Optional<WatchMerge.Entry> nextEvent(WatchMerge.Part part) {
+      return history.stream()
+          .filter(one -> !one.position().isBefore(part.next())
+              && part.range().contains(one.event().key()))
+          .findFirst();
     }
 
-    /** Reports a random resolved revision for which all events of the part were delivered. */
+    /** Reports a random resolved revision for which all events of the part were received. */
     private void resolve(WatchMerge.Part part) {
-      List<WatchMerge.Entry> story = story(part);
-      int at = told.getOrDefault(part, 0);
-      long most = at < story.size() ? story.get(at).revision() - 1 : LAST;
+      long most = nextEvent(part).map(next -> next.revision() - 1).orElse(LAST);
       if (most > part.frontier()) {
-        long to = part.frontier() + 1 + random.nextInt((int) (most - part.frontier()));
-        int done = (int) story.stream().filter(one -> one.revision() <= to).count();
-        merge.resolved(part, to);
-        told.put(part, at - done);
+        merge.resolved(part, part.frontier() + 1 + random.nextInt((int) (most - part.frontier())));
       }
     }
 
-    private void cut(WatchMerge.Part part) {
+    private void split(WatchMerge.Part part) {
       Bytes middle = key(random.nextInt(KEYS));
-      told.remove(part);
       boolean inside =
           part.range().contains(middle) && !middle.equals(part.range().start());
       List<WatchMerge.Part> fresh = merge.replace(
@@ -184,23 +201,44 @@ class WatchMergeProperties {
                   KeyRange.of(part.range().start(), middle),
                   KeyRange.of(middle, part.range().end()))
               : List.of(part.range()));
-      assertThat(merge.has(part)).isFalse();
-      assertThat(fresh).allMatch(one -> one.frontier() == part.frontier());
+      assertThat(merge.parts()).doesNotContain(part);
+      assertThat(fresh).allMatch(one -> one.next().equals(part.next()));
     }
 
-    private void take() {
-      List<WatchMerge.Entry> now = merge.release();
-      if (!immediate && !now.isEmpty()) {
-        assertThat(now).isSortedAccordingTo(Comparator.comparingLong(WatchMerge.Entry::revision));
-        long from = now.get(0).revision();
-        if (!released.isEmpty()) {
-          assertThat(from)
-              .as("WholeRevisions")
-              .isGreaterThan(released.get(released.size() - 1).revision());
-        }
-        assertThat(now.get(now.size() - 1).revision()).isLessThanOrEqualTo(merge.frontier());
+    private void deliver() {
+      long frontier = Math.min(merge.frontier(), progress.limit());
+      for (UpdateBatcher.Sized sized : batcher.divide(merge.release(progress.limit()), frontier)) {
+        check(sized.update());
       }
-      released.addAll(now);
+      OptionalLong revision = progress.poll(frontier);
+      if (revision.isPresent()) {
+        reported = revision.getAsLong();
+        assertThat(delivered)
+            .as("ProgressNotBelowEvents")
+            .allMatch(event -> event.revision() <= reported);
+      }
+    }
+
+    private void check(WatchUpdate update) {
+      assertThat(update.events())
+          .as("EventsAboveProgress")
+          .allMatch(event -> event.revision() > reported);
+      update.events().forEach(event -> progress.delivered(event.revision()));
+      delivered.addAll(update.events());
+      insideRevision = update.isFragment();
+      if (!immediate) {
+        assertThat(delivered)
+            .as("ResumesExactly")
+            .isEqualTo(before(new Position(update.revision() + 1, update.nextSub())));
+        assertThat(update.events().size())
+            .as("BoundedUpdates")
+            .isLessThanOrEqualTo(2 + REVISION_EVENTS);
+      }
+      if (update.isFragment()) {
+        assertThat(history.stream().filter(one -> one.revision() == update.revision() + 1))
+            .as("OnlyLargeRevisionsAreDivided")
+            .hasSizeGreaterThan(REVISION_EVENTS);
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import io.quorate.concurrent.BatchCounter;
+import io.quorate.memory.Spool;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -91,7 +92,8 @@ public final class StoreEngine implements AutoCloseable {
     this.found = found;
     this.creator = new RegionCreator(self, database, raft, store);
     this.threads = new EngineThreads(config, parts.metrics());
-    this.watchFactory = new WatchFactory(config.watch(), parts.metrics());
+    this.watchFactory =
+        new WatchFactory(config.watch(), parts.metrics(), Spool.in(database.directory()));
     this.ticksToResolve = (int) Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     SplitElectionMetrics leaders =
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);

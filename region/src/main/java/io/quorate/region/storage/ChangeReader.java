@@ -1,6 +1,8 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -37,20 +39,20 @@ public final class ChangeReader {
    * @param after position of the last change that is not needed
    * @param upTo last revision to return; everything up to it must be applied
    * @return a scan that must be closed; empty if the index of this store may be incomplete (decision 9), see {@link
-   *     #sweep}
+   *     #scan}
    */
   public Optional<ChangeScan> changes(ChangeRevision after, long upTo) {
     Lineage lineage = store.lineage(region.descriptor().id());
-    if (after.revision() + 1 < lineage.completeFrom()) {
+    long complete = after.lastCompleteRevision();
+    if (complete + 1 < lineage.completeFrom()) {
       return Optional.empty();
     }
     ChangeScan scan = new ChangeScan();
     for (Lineage.Ancestor ancestor : lineage.ancestors()) {
-      if (ancestor.upTo() >= after.revision()) {
+      if (ancestor.upTo() > complete) {
         scan.add(store, ancestor.region(), after, Math.min(upTo, ancestor.upTo()));
         // Check after the iterator was created: it still sees entries that are deleted later.
-        if (!store.hasChangesSince(
-            ancestor.region(), after.isEnd() ? after.revision() : after.revision() - 1)) {
+        if (!store.hasChangesSince(ancestor.region(), complete)) {
           scan.close();
           return Optional.empty();
         }
@@ -61,12 +63,32 @@ public final class ChangeReader {
   }
 
   /**
+   * Starts to find the changes of a range after a position in the versions themselves.
+   *
+   * @param range must be inside the region's range
+   * @param upTo last revision to return
+   */
+  public VersionScan scan(KeyRange range, ChangeRevision after, long upTo) {
+    return new VersionScan(store, range, after, upTo);
+  }
+
+  /**
    * Finds the earliest changes of a range after a position in the versions themselves. Reads the whole range.
    *
    * @param range must be inside the region's range
    * @param max maximum number of changes to return
    */
   public Sweep sweep(KeyRange range, ChangeRevision after, long upTo, int max) {
-    return VersionScan.of(store, range, after, upTo, max);
+    List<NotedChange> earliest = new ArrayList<>();
+    boolean all = true;
+    for (VersionScan scan = scan(range, after, upTo); !scan.isDone(); ) {
+      earliest.addAll(scan.step(max));
+      earliest.sort(Comparator.comparing(NotedChange::place));
+      if (earliest.size() > max) {
+        all = false;
+        earliest.subList(max, earliest.size()).clear();
+      }
+    }
+    return new Sweep(earliest, all);
   }
 }

@@ -17,6 +17,11 @@ public record ChangeRevision(long revision, int sub) implements Comparable<Chang
     return sub == Integer.MAX_VALUE;
   }
 
+  /** Returns the last revision whose changes are all at or before this position. */
+  public long lastCompleteRevision() {
+    return isEnd() ? revision : revision - 1;
+  }
+
   @Override
   public int compareTo(ChangeRevision other) {
     int byRevision = Long.compare(revision, other.revision);

@@ -3,8 +3,9 @@ package io.quorate.region.storage;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -12,50 +13,71 @@ import org.rocksdb.Slice;
 
 /**
  * Finds the changes of a range in its versions, for readers that cannot rely on the change index (decision 9). Reads
- * all keys of the range without values, and keeps only the earliest changes. Stateless.
+ * all keys of the range without values, in steps of limited size. Holds no resources between two steps. Internal. Not
+ * thread-safe.
  */
-final class VersionScan {
-  private VersionScan() {}
+public final class VersionScan {
+  /** A step reads at most this many versions for each change that it may return. */
+  private static final int VERSIONS_PER_CHANGE = 4;
+
+  /** Size of the keys after which a step ends. */
+  private static final int STEP_BYTES = 2 << 20;
+
+  private final SharedStore store;
+  private final KeyRange range;
+  private final ChangeRevision after;
+  private final long upTo;
+
+  /** Storage key at which the next step starts; null at the end. */
+  private byte @Nullable [] from;
+
+  VersionScan(SharedStore store, KeyRange range, ChangeRevision after, long upTo) {
+    this.store = store;
+    this.range = range;
+    this.after = after;
+    this.upTo = upTo;
+    this.from = DataRange.lower(range);
+  }
+
+  public boolean isDone() {
+    return from == null;
+  }
 
   /**
-   * Scans the range once.
+   * Reads the next keys. Blocks on disk I/O.
    *
-   * @param after position of the last change that is not needed
-   * @param upTo last revision to return
    * @param max maximum number of changes to return, at least 1
+   * @return the changes of these keys, in the order of the history
    */
-  static ChangeReader.Sweep of(
-      SharedStore store, KeyRange range, ChangeRevision after, long upTo, int max) {
-    TreeMap<ChangeRevision, NotedChange> earliest = new TreeMap<>();
-    boolean all = true;
-    try (Slice lower = new Slice(DataRange.lower(range));
-        Slice upper = new Slice(DataRange.upper(range.end()));
+  public List<NotedChange> step(int max) {
+    List<NotedChange> changes = new ArrayList<>();
+    if (from == null) {
+      return changes;
+    }
+    try (Slice upper = new Slice(DataRange.upper(range.end()));
         ReadOptions options = new ReadOptions()
             .setTotalOrderSeek(true)
             .setFillCache(false)
-            .setIterateLowerBound(lower)
             .setIterateUpperBound(upper);
         RocksIterator versions = store.db().newIterator(store.data(), options)) {
-      for (versions.seekToFirst(); versions.isValid(); versions.next()) {
+      long left = (long) max * VERSIONS_PER_CHANGE;
+      long bytes = 0;
+      for (versions.seek(from);
+          versions.isValid() && left > 0 && changes.size() < max && bytes < STEP_BYTES;
+          versions.next(), left--) {
         byte[] at = versions.key();
-        ChangeRevision place = new ChangeRevision(VersionKey.revision(at), VersionKey.sub(at));
-        if (place.revision() > upTo || place.compareTo(after) <= 0) {
-          continue;
+        ChangeRevision position = new ChangeRevision(VersionKey.revision(at), VersionKey.sub(at));
+        if (position.revision() <= upTo && position.compareTo(after) > 0) {
+          changes.add(new NotedChange(position, VersionKey.key(at), VersionKey.isTombstone(at)));
+          bytes += at.length;
         }
-        if (earliest.size() == max) {
-          all = false;
-          if (place.compareTo(earliest.lastKey()) > 0) {
-            continue;
-          }
-          earliest.pollLastEntry();
-        }
-        earliest.put(place, new NotedChange(place, VersionKey.key(at), VersionKey.isTombstone(at)));
       }
       versions.status();
+      from = versions.isValid() ? versions.key() : null;
     } catch (RocksDBException e) {
       throw SharedStore.failed("reading a range's versions", e);
     }
-    List<NotedChange> changes = new ArrayList<>(earliest.values());
-    return new ChangeReader.Sweep(changes, all);
+    changes.sort(Comparator.comparing(NotedChange::place));
+    return changes;
   }
 }

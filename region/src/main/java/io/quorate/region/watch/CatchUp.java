@@ -1,31 +1,35 @@
 package io.quorate.region.watch;
 
 import io.quorate.region.mvcc.Version;
-import io.quorate.region.storage.ChangeReader;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.ChangeScan;
 import io.quorate.region.storage.NotedChange;
 import io.quorate.region.storage.RegionStore;
+import io.quorate.region.storage.VersionScan;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads old changes for one region's watchers, slice by slice. Uses the change index, at a cost proportional to the
- * changes. If the index of this store may be incomplete, it scans the versions instead. Owned by the hub. Blocks on
- * disk I/O. Calls for the same cursor must not overlap.
+ * changes. If the index of this store may be incomplete, it scans the versions once and sorts the result. Owned by
+ * the hub. Thread-safe. Blocks on disk I/O.
  */
 final class CatchUp {
   private final RegionStore store;
   private final WatchLimits limits;
   private final WatchMeters meters;
+  private final ScanCache scans;
 
-  CatchUp(RegionStore store, WatchLimits limits, WatchMeters meters) {
+  CatchUp(RegionStore store, WatchLimits limits, WatchMeters meters, ScanCache scans) {
     this.store = store;
     this.limits = limits;
     this.meters = meters;
+    this.scans = scans;
   }
 
   /**
@@ -35,14 +39,8 @@ final class CatchUp {
    * @param upTo last revision to read
    * @param index applied index at which the store contains all changes up to {@code upTo}
    * @param aim which changes are included
-   * @param scannedChanges remaining result of a version scan; null if there was none
    */
-  record Job(
-      ChangeRevision after,
-      long upTo,
-      long index,
-      Aim aim,
-      @Nullable ScannedChanges scannedChanges) {
+  record Job(ChangeRevision after, long upTo, long index, Aim aim) {
     /** Which changes a job includes. */
     enum Aim {
       /** All applied changes. */
@@ -55,7 +53,7 @@ final class CatchUp {
 
     /** Returns the first revision with changes that are still needed. */
     long next() {
-      return after.isEnd() ? after.revision() + 1 : after.revision();
+      return after.lastCompleteRevision() + 1;
     }
   }
 
@@ -72,25 +70,21 @@ final class CatchUp {
    * A slice of changes.
    *
    * @param reached position up to which all changes were checked
-   * @param whole whether the job is complete; {@code index} is then the applied index of its result
-   * @param fragment whether more events of the last revision may follow
-   * @param left remaining result of a version scan
+   * @param whole whether the job is complete
    */
-  record Slice(
-      Result result,
-      List<Event> events,
-      ChangeRevision reached,
-      boolean whole,
-      boolean fragment,
-      long index,
-      @Nullable ScannedChanges left) {
+  record Slice(Result result, List<Event> events, ChangeRevision reached, boolean whole) {
     static Slice failed(Result result, Job job) {
-      return new Slice(result, List.of(), job.after(), false, false, job.index(), null);
+      return new Slice(result, List.of(), job.after(), false);
+    }
+
+    /** Returns the slice of a read that has not advanced. */
+    static Slice empty(Job job, boolean whole) {
+      return new Slice(Result.READ, List.of(), job.after(), whole);
     }
   }
 
   /**
-   * Reads a slice.
+   * Reads a slice, or runs one step of a version scan. Takes a limited time in both cases.
    *
    * @param compacted reads below this revision are refused
    */
@@ -99,7 +93,7 @@ final class CatchUp {
       return Slice.failed(Result.COMPACTED, job);
     }
     long mark = store.readMark();
-    Slice slice = read(spec, job);
+    Slice slice = readSlice(spec, job, mark);
     if (!store.isWholeSince(mark)) {
       return Slice.failed(Result.GONE, job);
     }
@@ -115,103 +109,104 @@ final class CatchUp {
   }
 
   /** Returns null if a version was missing. */
-  private @Nullable Slice read(WatchSpec spec, Job job) {
-    ScannedChanges scannedChanges = job.scannedChanges();
-    if (scannedChanges == null) {
-      Optional<ChangeScan> scan = store.changeReader().changes(job.after(), job.upTo());
-      if (scan.isPresent()) {
-        try (ChangeScan notes = scan.get()) {
-          return new Collection(spec, job.after())
-              .fill(notes::peek, notes::next, job.upTo(), true, job.index(), null);
-        }
+  private @Nullable Slice readSlice(WatchSpec spec, Job job, long mark) {
+    Optional<ChangeScan> index = store.changeReader().changes(job.after(), job.upTo());
+    if (index.isPresent()) {
+      try (ChangeScan changes = index.get()) {
+        return fill(spec, job, changes::peek, changes::next, job.upTo());
       }
-      ChangeReader.Sweep sweep =
-          store.changeReader().sweep(spec.range(), job.after(), job.upTo(), limits.sweepChanges());
-      meters.swept();
-      scannedChanges = new ScannedChanges(sweep.changes(), job.upTo(), job.index(), sweep.all());
     }
-    return new Collection(spec, job.after())
-        .fill(
-            scannedChanges::peek,
-            scannedChanges::next,
-            scannedChanges.upTo(),
-            scannedChanges.all(),
-            scannedChanges.index(),
-            scannedChanges);
+    ScanCache.Scan known = scans.find(store, spec.range(), job.after());
+    if (known != null) {
+      return proceed(spec, job, known);
+    }
+    meters.swept();
+    VersionScan versions = store.changeReader().scan(spec.range(), job.after(), job.upTo());
+    List<NotedChange> first = versions.step(limits.sweepChanges());
+    if (versions.isDone()) {
+      // Keys of a restore share positions. As in the index, each position counts once.
+      TreeMap<ChangeRevision, NotedChange> all = new TreeMap<>();
+      first.forEach(change -> all.put(change.place(), change));
+      ArrayDeque<NotedChange> left = new ArrayDeque<>(all.values());
+      Slice slice = fill(spec, job, left::peek, left::poll, job.upTo());
+      if (slice == null || slice.whole()) {
+        return slice;
+      }
+    }
+    // Behind a lock, earlier changes may still be applied, so a result must not be kept.
+    if (job.aim() != Job.Aim.BEHIND_LOCK) {
+      scans.add(store, spec.range(), job, mark, versions, first);
+    }
+    return Slice.empty(job, /* whole= */ false);
   }
 
-  /** Fills one slice. */
-  private final class Collection {
-    private final WatchSpec spec;
-    private final List<Event> events = new ArrayList<>();
-    private ChangeRevision reached;
-
-    Collection(WatchSpec spec, ChangeRevision after) {
-      this.spec = spec;
-      this.reached = after;
-    }
-
-    @Nullable
-    Slice fill(
-        Supplier<@Nullable NotedChange> peek,
-        Supplier<@Nullable NotedChange> next,
-        long upTo,
-        boolean all,
-        long index,
-        @Nullable ScannedChanges source) {
-      int bytes = 0;
-      int looked = 0;
-      NotedChange change = peek.get();
-      while (change != null && bytes < limits.sliceBytes() && looked < limits.sliceChanges()) {
-        var unused = next.get();
-        looked++;
-        reached = change.place();
-        if (spec.wants(change)) {
-          Version version = store.noted(change);
-          if (version.modRevision() != change.revision()
-              || version.sub() != change.place().sub()) {
-            return null;
-          }
-          Event event = new Event(change.key(), version);
-          events.add(event);
-          bytes += event.weight();
+  /** Runs the next step of a scan. After its last step, reads its results. */
+  private @Nullable Slice proceed(WatchSpec spec, Job job, ScanCache.Scan scan) {
+    synchronized (scan) {
+      SortedChanges changes = scan.changes();
+      if (changes.isClosed()) {
+        return Slice.empty(job, /* whole= */ false);
+      }
+      try {
+        if (!scan.versions().isDone()) {
+          changes.addRun(scan.versions().step(limits.sweepChanges()));
+          return Slice.empty(job, /* whole= */ false);
         }
-        change = peek.get();
+        changes.seek(job.after());
+        return fill(spec, job, changes::peek, changes::next, Math.min(scan.upTo(), job.upTo()));
+      } catch (RuntimeException e) {
+        // Other watchers must not see a result with a missing run.
+        changes.close();
+        scans.remove(store, spec.range(), scan);
+        throw e;
       }
-      meters.read(looked);
-      return finish(change, upTo, all, index, source);
     }
+  }
 
-    private Slice finish(
-        @Nullable NotedChange following,
-        long upTo,
-        boolean all,
-        long index,
-        @Nullable ScannedChanges source) {
-      if (following == null && all) {
-        return slice(ChangeRevision.endOf(upTo), true, false, index, null);
+  /**
+   * Fills one slice. Returns null if a version was missing.
+   *
+   * @param upTo last revision to read from these changes
+   */
+  private @Nullable Slice fill(
+      WatchSpec spec,
+      Job job,
+      Supplier<@Nullable NotedChange> peek,
+      Supplier<@Nullable NotedChange> next,
+      long upTo) {
+    List<Event> events = new ArrayList<>();
+    ChangeRevision reached = job.after();
+    int bytes = 0;
+    int checked = 0;
+    NotedChange change = peek.get();
+    while (change != null
+        && change.revision() <= upTo
+        && bytes < limits.sliceBytes()
+        && checked < limits.sliceChanges()) {
+      var unused = next.get();
+      checked++;
+      reached = change.place();
+      if (spec.wants(change)) {
+        Version version = store.noted(change);
+        if (version.modRevision() != change.revision()
+            || version.sub() != change.place().sub()) {
+          return null;
+        }
+        Event event = new Event(change.key(), version);
+        events.add(event);
+        bytes += spec.previous()
+            ? Math.max(
+                event.weight(), event.bytesWithPrevious(store::at, store::floor).size())
+            : event.weight();
       }
-      if (following == null) {
-        // The scan stopped at its limit. The next scan shows whether more events of this revision
-        // follow.
-        return slice(reached, false, true, index, null);
-      }
-      boolean fragment = following.revision() == reached.revision();
-      return slice(
-          fragment ? reached : ChangeRevision.endOf(reached.revision()),
-          false,
-          fragment,
-          index,
-          source);
+      change = peek.get();
     }
-
-    private Slice slice(
-        ChangeRevision to,
-        boolean whole,
-        boolean fragment,
-        long index,
-        @Nullable ScannedChanges left) {
-      return new Slice(Result.READ, events, to, whole, fragment, index, left);
+    meters.read(checked);
+    if (change == null || change.revision() > upTo) {
+      return new Slice(Result.READ, events, ChangeRevision.endOf(upTo), upTo == job.upTo());
     }
+    boolean inside = change.revision() == reached.revision();
+    return new Slice(
+        Result.READ, events, inside ? reached : ChangeRevision.endOf(reached.revision()), false);
   }
 }

@@ -42,19 +42,22 @@ final class Cursor {
   private long queuedBytes;
   private boolean createdTold;
   private boolean tooMuchHeld;
-  /** Which changes the current read includes. Stays the same until the result of a version scan is used up. */
-  private CatchUp.Job.Aim aim = CatchUp.Job.Aim.ALL;
-
   private long progress;
-  private @Nullable ScannedChanges scannedChanges;
   private @Nullable WatchResponse last;
 
-  Cursor(WatchSpec spec, WatchConnection connection, long maxBytes, MemoryQuota memoryQuota) {
+  Cursor(
+      WatchSpec spec,
+      int startSub,
+      WatchConnection connection,
+      long maxBytes,
+      MemoryQuota memoryQuota) {
     this.spec = spec;
     this.connection = connection;
     this.maxBytes = maxBytes;
     this.memoryQuota = memoryQuota;
-    this.place = ChangeRevision.endOf(spec.start() - 1);
+    this.place = startSub == 0
+        ? ChangeRevision.endOf(spec.start() - 1)
+        : new ChangeRevision(spec.start(), startSub - 1);
   }
 
   WatchSpec spec() {
@@ -100,31 +103,17 @@ final class Cursor {
   /** Switches to live: from now on all applied changes are added to the queue. */
   void goLive() {
     state = State.LIVE;
-    scannedChanges = null;
   }
 
   /** Starts to read a slice from {@link #place} on. */
-  void beginReading(CatchUp.Job.Aim newAim) {
+  void beginReading() {
     state = State.CATCHING_UP;
     tooMuchHeld = false;
-    if (scannedChanges == null) {
-      aim = newAim;
-    }
   }
 
-  CatchUp.Job.Aim aim() {
-    return aim;
-  }
-
-  /** Records that a slice was read. */
-  void reached(ChangeRevision read, @Nullable ScannedChanges left) {
-    place = read;
-    scannedChanges = left;
-  }
-
-  @Nullable
-  ScannedChanges scannedChanges() {
-    return scannedChanges;
+  /** Records the position up to which all changes were sent. */
+  void reached(ChangeRevision position) {
+    place = position;
   }
 
   /** Adds an applied event to the queue. If a limit is reached, drops the queue and lags. */
@@ -250,7 +239,6 @@ final class Cursor {
   void end(WatchResponse word) {
     if (last == null) {
       last = word;
-      scannedChanges = null;
       dropQueue();
     }
   }

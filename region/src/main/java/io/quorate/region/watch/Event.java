@@ -18,9 +18,13 @@ final class Event {
   /** Size of an event in addition to its key and value, for limits. */
   private static final int OVERHEAD = 64;
 
+  /** Maximum size of a kept encoding, as a multiple of the weight. */
+  private static final int KEPT_WEIGHTS = 4;
+
   private final ChangeRevision place;
   private final Bytes key;
   private final Version version;
+  private final boolean shared;
   private volatile @Nullable ByteString plain;
   private volatile @Nullable ByteString withPrevious;
 
@@ -30,14 +34,20 @@ final class Event {
     Version at(Bytes key, long revision);
   }
 
+  /** Creates an event for one watcher. */
   Event(Bytes key, Version version) {
+    this(key, version, /* shared= */ false);
+  }
+
+  private Event(Bytes key, Version version, boolean shared) {
+    this.shared = shared;
     this.place = new ChangeRevision(version.modRevision(), version.sub());
     this.key = key;
     this.version = version;
   }
 
   static Event of(Mutation mutation) {
-    return new Event(mutation.key(), mutation.version());
+    return new Event(mutation.key(), mutation.version(), /* shared= */ true);
   }
 
   ChangeRevision place() {
@@ -84,7 +94,10 @@ final class Event {
       known = previous.isLive() && floor.getAsLong() < place.revision()
           ? message().setPrevious(keyValue(key, previous)).build().toByteString()
           : bytes();
-      withPrevious = known;
+      // Queues of other watchers may keep a shared event, and count only its weight.
+      if (!shared || known.size() <= KEPT_WEIGHTS * weight()) {
+        withPrevious = known;
+      }
     }
     return known;
   }

@@ -63,7 +63,16 @@ public final class WatchConnection {
    * @param epochVersion epoch version of the region that the client knows
    */
   public void create(WatchSpec spec, RegionId region, long epochVersion) {
-    Cursor cursor = new Cursor(spec, this, limits.watcherBytes(), memoryQuota);
+    create(spec, 0, region, epochVersion);
+  }
+
+  /**
+   * Starts a watch inside its first revision.
+   *
+   * @param startSub earlier events of the first revision are not read from disk
+   */
+  public void create(WatchSpec spec, int startSub, RegionId region, long epochVersion) {
+    Cursor cursor = new Cursor(spec, startSub, this, limits.watcherBytes(), memoryQuota);
     if (spec.id() == 0 || spec.range().isEmpty() || spec.start() < 1) {
       say(refused(
           spec.id(),

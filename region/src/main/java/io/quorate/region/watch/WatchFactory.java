@@ -1,6 +1,7 @@
 package io.quorate.region.watch;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.memory.Spool;
 import io.quorate.region.storage.RegionStore;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -14,8 +15,20 @@ public final class WatchFactory {
   private final WatchLimits limits;
   private final MemoryQuota memoryQuota;
   private final WatchMeters meters;
+  private final ScanCache scans;
 
+  /** Creates a factory whose version scans use the JVM's temporary directory. */
   public WatchFactory(WatchLimits limits, MeterRegistry metrics) {
+    this(limits, metrics, Spool.temporary());
+  }
+
+  /**
+   * Creates a factory.
+   *
+   * @param spool holds the results of version scans
+   */
+  public WatchFactory(WatchLimits limits, MeterRegistry metrics, Spool spool) {
+    this.scans = new ScanCache(spool);
     this.limits = limits;
     this.memoryQuota = new MemoryQuota(limits.storeBytes(), null);
     this.meters = new WatchMeters(metrics, memoryQuota);
@@ -27,7 +40,7 @@ public final class WatchFactory {
    * @param onBroken receives the reason if the replica's data cannot be read
    */
   public WatchHub hub(RegionStore store, Consumer<String> onBroken) {
-    return new WatchHub(store, limits, meters, onBroken);
+    return new WatchHub(store, limits, meters, scans, onBroken);
   }
 
   /**

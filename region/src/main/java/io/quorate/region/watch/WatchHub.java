@@ -1,5 +1,6 @@
 package io.quorate.region.watch;
 
+import com.google.protobuf.ByteString;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * watchers of both parts are notified.
  */
 public final class WatchHub {
+  /** Maximum size of a response with previous values, in slices. */
+  private static final int RESPONSE_SLICES = 8;
+
   private final RegionStore store;
   private final WatchLimits limits;
   private final WatchMeters meters;
@@ -46,12 +50,17 @@ public final class WatchHub {
   /** A resolved revision that depends on a command which is not reported as applied yet. */
   private @Nullable ResolvedRevision early;
 
-  WatchHub(RegionStore store, WatchLimits limits, WatchMeters meters, Consumer<String> onBroken) {
+  WatchHub(
+      RegionStore store,
+      WatchLimits limits,
+      WatchMeters meters,
+      ScanCache scans,
+      Consumer<String> onBroken) {
     this.store = store;
     this.limits = limits;
     this.meters = meters;
     this.onBroken = onBroken;
-    this.catchUp = new CatchUp(store, limits, meters);
+    this.catchUp = new CatchUp(store, limits, meters, scans);
     this.tail = new Tail(limits.tailBytes());
     this.watchers = new WatcherSet(meters, tail);
     this.shape = store.shape();
@@ -279,10 +288,28 @@ public final class WatchHub {
       }
     }
     if (job == null) {
-      send(cursor, taken, out, sink);
+      encode(cursor, taken, out, (long) RESPONSE_SLICES * limits.sliceBytes());
+      if (out.getEventsCount() < taken.size()) {
+        lagAfter(cursor, taken.get(out.getEventsCount() - 1));
+        out.clearResolved().setFragment(true);
+      }
+      if (!taken.isEmpty() || out.getCreated() || out.getResolved() != 0) {
+        sink.send(out.build());
+      }
       return wantsTurn(cursor);
     }
     return read(cursor, job, out, sink);
+  }
+
+  /** Makes a watcher continue from disk, where the size of previous values is known before a slice is taken. */
+  private void lagAfter(Cursor cursor, Event sent) {
+    synchronized (lock) {
+      if (cursor.isLive() && cursor.last() == null) {
+        cursor.lag();
+        watchers.countBehind(1);
+      }
+      cursor.reached(sent.place());
+    }
   }
 
   private boolean wantsTurn(Cursor cursor) {
@@ -309,14 +336,11 @@ public final class WatchHub {
 
   private CatchUp.Job job(Cursor cursor) {
     long bound = bound(cursor);
-    cursor.beginReading(aim(cursor, bound));
+    CatchUp.Job.Aim aim = aim(cursor, bound);
+    cursor.beginReading();
     tail.keepFrom(appliedIndex);
-    return new CatchUp.Job(
-        cursor.place(),
-        cursor.aim() == CatchUp.Job.Aim.UP_TO_LOCK ? Math.min(stamp, bound) : stamp,
-        appliedIndex,
-        cursor.aim(),
-        cursor.scannedChanges());
+    long upTo = aim == CatchUp.Job.Aim.UP_TO_LOCK ? Math.min(stamp, bound) : stamp;
+    return new CatchUp.Job(cursor.place(), upTo, appliedIndex, aim);
   }
 
   private void head(Cursor cursor, WatchResponse.Builder out, List<Event> taken, long bound) {
@@ -334,19 +358,19 @@ public final class WatchHub {
   }
 
   private boolean read(Cursor cursor, CatchUp.Job job, WatchResponse.Builder out, WatchSink sink) {
-    CatchUp.Slice slice = job.next() > job.upTo() && job.scannedChanges() == null
+    CatchUp.Slice slice = job.next() > job.upTo()
         ? nothing(cursor, job)
         : catchUp.read(cursor.spec(), job, compacted(cursor));
     if (slice.result() == CatchUp.Result.READ) {
       boolean held = job.aim() == CatchUp.Job.Aim.BEHIND_LOCK;
-      ChangeRevision told = held ? job.after() : slice.reached();
-      out.setFragment(!held && slice.fragment());
-      if (!out.getFragment()) {
-        // Send this even without events: it shows the client that the watch makes progress.
-        out.setResolved(told.revision());
-      }
-      send(cursor, held ? List.of() : slice.events(), out, sink);
+      ChangeRevision sent = held ? job.after() : slice.reached();
+      out.setFragment(!sent.isEnd()).setResolved(sent.isEnd() ? sent.revision() : 0);
+      encode(cursor, held ? List.of() : slice.events(), out, Long.MAX_VALUE);
+      // Send this at once, even without events: it shows the client that the watch makes progress.
+      sink.send(out.build());
+      sink.flush();
     }
+
     synchronized (lock) {
       if (slice.result() == CatchUp.Result.COMPACTED) {
         cursor.end(WatchCancelResponses.compacted(cursor.spec(), least(cursor)));
@@ -355,7 +379,7 @@ public final class WatchHub {
             cursor.spec(),
             new RegionError.Unavailable("replica data changed during the read; retry")));
       } else if (cursor.last() == null) {
-        settle(cursor, job.aim(), slice);
+        settle(cursor, job, slice);
       }
     }
     return wantsTurn(cursor);
@@ -366,19 +390,18 @@ public final class WatchHub {
     long least = least(cursor);
     return !cursor.spec().resumed() && job.next() < least
         ? CatchUp.Slice.failed(CatchUp.Result.COMPACTED, job)
-        : new CatchUp.Slice(
-            CatchUp.Result.READ, List.of(), job.after(), true, false, job.index(), null);
+        : CatchUp.Slice.empty(job, /* whole= */ true);
   }
 
-  private void settle(Cursor cursor, CatchUp.Job.Aim aim, CatchUp.Slice slice) {
-    boolean held = aim == CatchUp.Job.Aim.BEHIND_LOCK;
+  private void settle(Cursor cursor, CatchUp.Job job, CatchUp.Slice slice) {
+    boolean held = job.aim() == CatchUp.Job.Aim.BEHIND_LOCK;
     if (!held) {
-      cursor.reached(slice.reached(), slice.left());
+      cursor.reached(slice.reached());
     }
-    boolean nothingSince = appliedIndex == slice.index();
-    boolean has = nothingSince || tail.covers(slice.index());
-    if (slice.whole() && has && aim != CatchUp.Job.Aim.UP_TO_LOCK) {
-      goLive(cursor, held ? slice.events() : List.of(), nothingSince, slice.index());
+    boolean nothingSince = appliedIndex == job.index();
+    boolean has = nothingSince || tail.covers(job.index());
+    if (slice.whole() && has && job.aim() != CatchUp.Job.Aim.UP_TO_LOCK) {
+      goLive(cursor, held ? slice.events() : List.of(), nothingSince, job.index());
     }
     if (held && (!slice.whole() || !cursor.isLive())) {
       // The events exceed the queue. They are read again when the lock is released.
@@ -418,16 +441,18 @@ public final class WatchHub {
     return cursor.spec().belowCompacted() ? 0 : cursor.connection().compacted();
   }
 
-  private void send(Cursor cursor, List<Event> events, WatchResponse.Builder out, WatchSink sink) {
-    if (events.isEmpty() && !out.getCreated() && out.getResolved() == 0) {
-      return;
-    }
+  /** Adds events to a response until their size reaches a limit. */
+  private void encode(Cursor cursor, List<Event> events, WatchResponse.Builder out, long maxBytes) {
     boolean previous = cursor.spec().previous();
-    for (Event event : events) {
-      out.addEvents(previous ? event.bytesWithPrevious(store::at, store::floor) : event.bytes());
+    long bytes = 0;
+    for (int i = 0; i < events.size() && bytes < maxBytes; i++) {
+      Event event = events.get(i);
+      ByteString encoded =
+          previous ? event.bytesWithPrevious(store::at, store::floor) : event.bytes();
+      out.addEvents(encoded);
+      bytes += encoded.size();
     }
-    meters.delivered(events.size());
-    sink.send(out.build());
+    meters.delivered(out.getEventsCount());
   }
 
   /**

@@ -10,7 +10,7 @@ package io.quorate.region.watch;
  * @param tailBytes maximum size of the newest changes that a region keeps for watchers that catch up
  * @param sliceBytes size of the events sent to one watcher before the next one is served; a single event may exceed it
  * @param sliceChanges number of changes checked for one watcher before the next one is served
- * @param sweepChanges maximum number of changes kept from one version scan
+ * @param sweepChanges maximum number of changes that one step of a version scan sorts in memory
  * @param watches maximum number of watches per connection; more are refused
  * @param threads number of threads that read and encode events
  */
@@ -57,6 +57,6 @@ public record WatchLimits(
 
   public static WatchLimits defaults() {
     return new WatchLimits(
-        4L << 20, 64L << 20, 256L << 20, 1L << 20, 128 << 10, 8192, 4096, 100_000, 2);
+        4L << 20, 64L << 20, 256L << 20, 1L << 20, 128 << 10, 8192, 16_384, 100_000, 2);
   }
 }

@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /**
  * A simple client that watches a range over simulated regions. It has one stream per region, and opens a new one after
- * the last resolved revision when a stream ends. It checks the order per region. Completeness is checked at the end.
+ * the last received event when a stream ends. It checks the order per region. Completeness is checked at the end.
  */
 final class SimWatcher {
   /** A received event. The value of a deletion is empty, and so is a missing previous value. */
@@ -57,7 +57,7 @@ final class SimWatcher {
     this.start = start;
     this.previous = previous;
     this.anyReplica = anyReplica;
-    open(range, start - 1);
+    open(range, start - 1, List.of());
   }
 
   /** Returns the revision up to which all events have arrived. Ignores parts whose next events were compacted. */
@@ -98,12 +98,13 @@ final class SimWatcher {
     }
   }
 
-  private void open(KeyRange piece, long frontier) {
+  /** Opens parts that continue after a resolved revision and the events that followed it. */
+  private void open(KeyRange piece, long frontier, List<Seen> pending) {
     Bytes from = piece.start();
     while (!KeyRange.of(from, piece.end()).isEmpty()) {
       RegionDescriptor region = routes.apply(from);
       KeyRange owned = region.range().intersect(KeyRange.of(from, piece.end()));
-      parts.add(new Part(owned, region, frontier));
+      parts.add(new Part(owned, region, frontier, pending));
       from = owned.end();
       if (from.isEmpty()) {
         return;
@@ -116,17 +117,24 @@ final class SimWatcher {
     private final KeyRange piece;
     private final int store;
     private final int life;
+    private final long first;
+    private final int firstSub;
     private final long id = ++lastId;
     private final WatchConnection connection;
     private final List<Seen> pending = new ArrayList<>();
     private long frontier;
     private boolean created;
+    private boolean hasEvents;
     private boolean ended;
     /** Whether the remaining events of this part were compacted and never arrive. */
     private boolean compacted;
 
-    Part(KeyRange piece, RegionDescriptor region, long frontier) {
+    Part(KeyRange piece, RegionDescriptor region, long frontier, List<Seen> received) {
       this.piece = piece;
+      this.pending.addAll(received);
+      Seen newest = received.isEmpty() ? null : received.get(received.size() - 1);
+      this.first = newest == null ? frontier + 1 : newest.revision();
+      this.firstSub = newest == null ? 0 : newest.sub() + 1;
       this.frontier = frontier;
       int leader = land.leaderStore(region.id());
       this.store = !anyReplica && leader != 0 && land.scheduler.chance(0.9)
@@ -140,13 +148,14 @@ final class SimWatcher {
               new WatchSpec(
                   id,
                   piece,
-                  frontier + 1,
+                  first,
                   false,
                   false,
                   previous,
-                  frontier + 1 > start,
+                  first > start,
                   anyReplica,
                   /* belowCompacted= */ false),
+              firstSub,
               region.id(),
               region.epoch().version()));
     }
@@ -189,17 +198,23 @@ final class SimWatcher {
       assertThat(created || message.getCreated()).as("CreatedFirst").isTrue();
       created = true;
       for (ByteString event : message.getEventsList()) {
-        take(parse(event));
+        Seen one = parse(event);
+        if (one.revision() != first || one.sub() >= firstSub) {
+          take(one);
+          hasEvents = true;
+        }
       }
       if (message.getFragment()) {
         assertThat(message.getResolved()).isZero();
       }
+      if (message.getResolved() > frontier && hasEvents && !pending.isEmpty()) {
+        assertThat(message.getResolved())
+            .as("ResolvedNotBelowEvents")
+            .isGreaterThanOrEqualTo(pending.get(pending.size() - 1).revision());
+      }
       if (message.getResolved() > frontier) {
         frontier = message.getResolved();
-        for (Seen one : pending) {
-          assertThat(one.revision()).as("ResolvedCoversEvents").isLessThanOrEqualTo(frontier);
-        }
-        seen.addAll(pending);
+        pending.stream().filter(one -> piece.contains(one.key())).forEach(seen::add);
         pending.clear();
       }
     }
@@ -222,7 +237,7 @@ final class SimWatcher {
         ended = true;
         reopened++;
         connection.close();
-        open(piece, frontier);
+        open(piece, frontier, pending);
       }
     }
   }

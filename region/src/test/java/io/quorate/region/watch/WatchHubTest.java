@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.memory.Spool;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
@@ -62,7 +63,8 @@ class WatchHubTest {
   private RegionStore store;
   private WatchHub hub;
   private WatchConnection connection;
-  private final WatchFactory watchFactory = new WatchFactory(SMALL, new SimpleMeterRegistry());
+  private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+  private final WatchFactory watchFactory = new WatchFactory(SMALL, metrics);
   private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
   private final List<WatchResponse> heard = new ArrayList<>();
   private boolean ready = true;
@@ -533,6 +535,15 @@ class WatchHubTest {
       expected.add("put " + put("a" + i % 3, "v" + i) + " a" + i % 3 + "=v" + i + "<"
           + (i < 3 ? "" : "v" + (i - 3)));
     }
+    loseChangeIndex();
+    watch(1, store.descriptor().range(), 1);
+    expected.add("put " + put("a0", "new") + " a0=new<v18");
+    turn();
+    assertThat(told(1)).isEqualTo(expected);
+  }
+
+  /** Continues with the left part of a split, on a store that no longer has the parent. */
+  private void loseChangeIndex() {
     RegionStore child = cut("m");
     try (WriteBatch batch = new WriteBatch()) {
       disk.store()
@@ -544,10 +555,95 @@ class WatchHubTest {
     hub = watchFactory.hub(child, reason -> {
       throw new AssertionError(reason);
     });
-    watch(1, child.descriptor().range(), 1);
-    expected.add("put " + put("a0", "new") + " a0=new<v18");
-    turn();
+  }
+
+  /** Writes 600 keys, not in key order, and returns their events. */
+  private List<String> putScattered() {
+    List<String> events = new ArrayList<>();
+    for (int i = 0; i < 600; i++) {
+      String key = "a" + i * 7 % 600;
+      events.add("put " + put(key, "v") + " " + key + "=v<");
+    }
+    return events;
+  }
+
+  private double fullScans() {
+    return metrics.counter("quorate.watch.full.scans").count();
+  }
+
+  @Test
+  void catchUpScansTheVersionsOnceAndRespondsAfterEachStep() {
+    List<String> expected = putScattered();
+    loseChangeIndex();
+    watch(1, store.descriptor().range(), 1);
     assertThat(told(1)).isEqualTo(expected);
+    assertThat(fullScans()).isEqualTo(1);
+    assertThat(heard.stream().takeWhile(response -> response.getEventsCount() == 0))
+        .hasSize(600 / SMALL.sweepChanges());
+  }
+
+  @Test
+  void watchThatIsRestartedAllTheTimeContinuesItsScan() {
+    List<String> expected = putScattered();
+    loseChangeIndex();
+    List<String> received = new ArrayList<>();
+    long next = 1;
+    for (long id = 1; received.size() < expected.size(); id++) {
+      assertThat(id).as("restarts").isLessThan(100);
+      connection.create(
+          new WatchSpec(id, store.descriptor().range(), next, false, false, true, false),
+          new RegionId(1),
+          store.descriptor().epoch().version());
+      turns.remove().run();
+      // The client drops all but the first ten responses.
+      heard.subList(Math.min(10, heard.size()), heard.size()).clear();
+      received.addAll(told(id));
+      next = Math.max(next, last().getResolved() + 1);
+      connection.cancel(id);
+      turn();
+      heard.clear();
+    }
+    assertThat(received).isEqualTo(expected);
+    assertThat(fullScans()).isEqualTo(1);
+  }
+
+  @Test
+  void fullSpoolEndsOnlyTheWatch() {
+    putScattered();
+    loseChangeIndex();
+    Spool spool = new Spool(directory, 1000);
+    hub = new WatchFactory(SMALL, metrics, spool).hub(store, reason -> {
+      throw new AssertionError(reason);
+    });
+    watch(1, store.descriptor().range(), 1);
+    assertThat(told(1)).isEmpty();
+    assertThat(last().getMoved().toString()).contains("temporary files");
+    assertThat(spool.used()).isZero();
+  }
+
+  @Test
+  void largePreviousValuesCountTowardsTheSizeOfAResponse() {
+    String large = "x".repeat(10_000);
+    List<String> keys = List.of("a", "b", "c", "d", "e");
+    keys.forEach(key -> put(key, large));
+    watch(1, KeyRange.ALL, revision + 1);
+    long deleted = apply(new DeleteRange(KeyRange.ALL, false));
+    turn();
+    watch(2, KeyRange.ALL, deleted);
+    List<String> expected =
+        keys.stream().map(key -> "del " + deleted + " " + key + "=<" + large).toList();
+    assertThat(told(1)).as("live").isEqualTo(expected);
+    assertThat(told(2)).as("from disk").isEqualTo(expected);
+    assertThat(heard).allMatch(response -> response.getEventsCount() <= 1);
+
+    connection.create(
+        new WatchSpec(3, KeyRange.ALL, deleted, false, false, true, false),
+        3,
+        new RegionId(1),
+        store.descriptor().epoch().version());
+    turn();
+    assertThat(told(3)).as("from a sub-revision").isEqualTo(expected.subList(3, 5));
+    assertThat(last().getResolved()).isEqualTo(deleted);
   }
 
   @Test

@@ -1,0 +1,79 @@
+package io.quorate.memory;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the temporary files that hold data which are too large for memory. Together they take at most half of the free
+ * space of their disk. Internal. Thread-safe.
+ */
+public final class Spool {
+  /** Two messages of gRPC's maximum size. */
+  private static final long DEFAULT_BYTES = 4L << 30;
+
+  private final Path directory;
+  private final long limit;
+  private final AtomicLong used = new AtomicLong();
+
+  /**
+   * Creates a spool.
+   *
+   * @param directory must exist
+   * @param limit maximum size of all files in bytes
+   */
+  public Spool(Path directory, long limit) {
+    this.directory = directory;
+    this.limit = limit;
+  }
+
+  /** Returns a spool of 4 GiB in an existing directory. */
+  public static Spool in(Path directory) {
+    return new Spool(directory, DEFAULT_BYTES);
+  }
+
+  /** Returns a spool of 4 GiB in {@code java.io.tmpdir}. */
+  public static Spool temporary() {
+    return in(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /** Returns a new, empty file. The caller must close it. */
+  public SpoolFile create() {
+    return new SpoolFile(this);
+  }
+
+  /** Returns the size of all files in bytes. */
+  public long used() {
+    return used.get();
+  }
+
+  /** Returns whether more than half of the limit is in use. */
+  public boolean isContended() {
+    return used() > limit / 2;
+  }
+
+  /** Opens a file. On Unix it has no name afterwards, so that a crash leaves no data behind. */
+  FileChannel open() throws IOException {
+    return FileChannel.open(
+        Files.createTempFile(directory, "spool-", ".tmp"),
+        StandardOpenOption.READ,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.DELETE_ON_CLOSE);
+  }
+
+  void reserve(long bytes) throws IOException {
+    long allowed = Math.min(limit, directory.toFile().getUsableSpace());
+    if (used.addAndGet(bytes) > allowed) {
+      release(bytes);
+      throw new IOException("temporary files in " + directory + " would exceed " + allowed
+          + " bytes (at most " + limit + ", and half of the free space)");
+    }
+  }
+
+  void release(long bytes) {
+    used.addAndGet(-bytes);
+  }
+}
