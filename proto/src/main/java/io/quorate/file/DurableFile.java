@@ -30,6 +30,22 @@ public final class DurableFile {
       out.force(true);
     }
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    syncParent(file);
+  }
+
+  /** Creates a directory and its missing parents. Those that it creates are durable when the method returns. */
+  public static void createDirectories(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Path parent = directory.toAbsolutePath().getParent();
+      if (parent != null) {
+        createDirectories(parent);
+      }
+      Files.createDirectories(directory);
+      syncParent(directory);
+    }
+  }
+
+  private static void syncParent(Path file) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     if (directory != null) {
       try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {

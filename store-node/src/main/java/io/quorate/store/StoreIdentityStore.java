@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.raft.storage.DataDirectory;
+import io.quorate.raft.storage.DataLossException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,7 +36,16 @@ final class StoreIdentityStore implements AutoCloseable {
 
   /** Returns the path of the node's database. */
   Path database() {
-    return directory.path().resolve("db");
+    return directory.database();
+  }
+
+  /**
+   * Checks that the database of a store that has joined its cluster exists.
+   *
+   * @throws DataLossException if it is lost
+   */
+  void requireDatabase() {
+    directory.requireDatabase();
   }
 
   /** Returns the stored identity; empty for a new store. */

@@ -20,6 +20,7 @@ import io.quorate.gateway.http.LateHttp;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.raft.host.RaftHost;
+import io.quorate.raft.storage.DataLossException;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.engine.EngineParts;
@@ -108,7 +109,9 @@ public final class StoreNode implements AutoCloseable {
       return new StoreNode(config, metrics, opened);
     } catch (RuntimeException e) {
       closeAll(opened);
-      throw e;
+      throw e instanceof DataLossException
+          ? new StoreStartException(String.valueOf(e.getMessage()))
+          : e;
     }
   }
 
@@ -118,6 +121,9 @@ public final class StoreNode implements AutoCloseable {
     StoreIdentityStore directory = StoreIdentityStore.open(config.dataDir());
     opened.push(directory);
     StoreIdentity known = directory.read().orElseGet(() -> newcomer(directory));
+    if (known.joined()) {
+      directory.requireDatabase();
+    }
     DiskSpaceLoop disk = DiskSpaceLoop.open(config.dataDir(), config.space());
     opened.push(disk);
     space = new StoreSpace(disk);
@@ -140,14 +146,15 @@ public final class StoreNode implements AutoCloseable {
         PlacementClient.connect(PartConfigs.placement(config, known), channels);
     opened.push(placement);
     identity = new JoinClient(placement, config).join(known, descriptor(known));
-    if (!identity.equals(known)) {
-      directory.write(identity);
-    }
 
     AddressBook addresses = new AddressBook();
     Announcer announcer = new Announcer();
     engine = openEngine(directory, placement, channels, addresses, announcer, metrics);
     opened.push(engine);
+    if (!identity.equals(known)) {
+      // After the database was created, and before its first vote: from now on it must exist.
+      directory.write(identity);
+    }
     opened.push(space);
     space.bind(metrics);
     health = new StoreHealth(engine.database(), engine::failures);

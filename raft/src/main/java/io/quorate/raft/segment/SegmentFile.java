@@ -3,8 +3,10 @@ package io.quorate.raft.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
@@ -53,6 +55,26 @@ final class SegmentFile implements AutoCloseable {
         AsynchronousFileChannel.open(directory, Set.of(StandardOpenOption.READ), CALLER)) {
       names.force(true);
     }
+  }
+
+  /**
+   * Replaces the file by a synced copy of its first bytes, and closes it. The caller must sync the directory. A write in place
+   * would not do: after a failed write, a file system may keep treating the blocks as unwritten.
+   */
+  SegmentFile rewrite(long length) throws IOException {
+    Path copy = path.resolveSibling("segment.new");
+    Files.deleteIfExists(copy);
+    try (SegmentFile target = open(number, copy)) {
+      ByteBuffer part = ByteBuffer.allocate(EXTENSION.capacity());
+      for (long offset = 0; offset < length; offset += part.capacity()) {
+        read(part.clear().limit((int) Math.min(part.capacity(), length - offset)), offset);
+        target.writeFully(part.flip(), offset);
+      }
+      target.sync();
+    }
+    Files.move(copy, path, StandardCopyOption.ATOMIC_MOVE);
+    close();
+    return open(number, path);
   }
 
   int number() {

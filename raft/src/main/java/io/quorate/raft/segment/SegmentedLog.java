@@ -72,17 +72,24 @@ public final class SegmentedLog implements AutoCloseable {
 
   // Used by writes only.
   private SegmentFile current;
-  private long last;
+
   private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
 
+  /** Position of the last block. */
+  private volatile long last;
+
   private volatile long end;
+
+  /** Segments up to this number must be released. */
+  private volatile int retired;
 
   private SegmentedLog(
       Path directory,
       Config config,
       SyncListener onSynced,
       ConcurrentSkipListMap<Integer, SegmentFile> segments,
-      SegmentRecovery recovered)
+      SegmentRecovery recovered,
+      long synced)
       throws IOException {
     this.directory = directory;
     this.config = config;
@@ -93,13 +100,22 @@ public final class SegmentedLog implements AutoCloseable {
     this.last = recovered.last();
     if (segments.isEmpty()) {
       segments.put(1, SegmentFile.open(1, path(1)));
-      SegmentFile.syncDirectory(directory);
     }
     this.current = segments.lastEntry().getValue();
     this.end = Math.max(recovered.end(), SegmentPosition.of(current.number(), 0));
+    // The sync of the last block may have failed. The kernel then returns the block from its cache
+    // and reports success for later syncs, but does not write it.
+    if (config.sync() && last > synced && SegmentPosition.segment(last) == current.number()) {
+      current = current.rewrite(SegmentPosition.offset(end));
+      segments.put(current.number(), current);
+    }
     // What was read may not be durable yet, and the next blocks follow it.
     for (SegmentFile segment : segments.values()) {
       segment.sync();
+    }
+    SegmentFile.syncDirectory(directory);
+    if (config.sync() && last > synced) {
+      onSynced.synced(last);
     }
   }
 
@@ -125,7 +141,7 @@ public final class SegmentedLog implements AutoCloseable {
       }
       SegmentRecovery recovery = new SegmentRecovery(logStart);
       recovery.read(segments.values(), synced);
-      SegmentedLog log = new SegmentedLog(directory, config, onSynced, segments, recovery);
+      SegmentedLog log = new SegmentedLog(directory, config, onSynced, segments, recovery, synced);
       complete = true;
       return log;
     } finally {
@@ -133,6 +149,11 @@ public final class SegmentedLog implements AutoCloseable {
         closeAll(segments.values());
       }
     }
+  }
+
+  /** Returns the numbers of the segments in a directory, ascending. */
+  public static List<Integer> segmentsIn(Path directory) throws IOException {
+    return list(directory, SEGMENT).stream().map(SegmentedLog::number).toList();
   }
 
   private static List<Path> list(Path directory, String suffix) throws IOException {
@@ -207,7 +228,7 @@ public final class SegmentedLog implements AutoCloseable {
     }
     int bytes = SegmentFormat.blockBytes(length);
     long offset = SegmentPosition.offset(end);
-    if (offset > 0 && offset + bytes > config.segmentBytes()) {
+    if (offset > 0 && (offset + bytes > config.segmentBytes() || current.number() <= retired)) {
       startSegment();
       offset = 0;
     }
@@ -315,9 +336,31 @@ public final class SegmentedLog implements AutoCloseable {
     return segments.size();
   }
 
+  /** Returns the number of the oldest segment. */
+  public int oldestSegment() {
+    return segments.firstKey();
+  }
+
+  /** Returns the number of the segment that is being written. */
+  public int newestSegment() {
+    return SegmentPosition.segment(end);
+  }
+
   /** Returns whether the oldest segment must be released. */
   public boolean isFull() {
-    return segments.size() > config.segments();
+    // The last block must stay: a start looks for it.
+    return segments.size() > config.segments()
+        || (hasRetiredSegments() && oldestSegment() < SegmentPosition.segment(last));
+  }
+
+  /** Makes all segments with blocks due for release. The next write begins a new one. */
+  public synchronized void retireSegments() {
+    retired = SegmentPosition.segment(last);
+  }
+
+  /** Returns whether a {@linkplain #retireSegments retired} segment still exists. */
+  public boolean hasRetiredSegments() {
+    return oldestSegment() <= retired;
   }
 
   /** Returns whether the group's first entry is in the older half of the segments. */

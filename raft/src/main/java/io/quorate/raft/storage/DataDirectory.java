@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.file.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -54,7 +55,7 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(Path path, String identityName, String owner, String option) {
     FileChannel channel = null;
     try {
-      Files.createDirectories(path);
+      DurableFile.createDirectories(path);
       Path identityFile = path.resolve(identityName);
       if (!Files.exists(identityFile)) {
         requireEmpty(path, identityName, owner, option);
@@ -120,6 +121,25 @@ public final class DataDirectory implements AutoCloseable {
 
   public Path path() {
     return path;
+  }
+
+  /** Returns the directory of the process's {@link RaftDatabase}. */
+  public Path database() {
+    return path.resolve("db");
+  }
+
+  /**
+   * Checks that the database exists. The owner calls it if its identity says that the database was created: opening it would
+   * create an empty one.
+   *
+   * @throws DataLossException if it is missing
+   */
+  public void requireDatabase() {
+    try {
+      RocksFiles.requireExisting(database());
+    } catch (IOException e) {
+      throw new UncheckedIOException("database in " + database() + " cannot be read: " + e, e);
+    }
   }
 
   public Path identityFile() {

@@ -111,10 +111,21 @@ final class DatabaseOptions {
   }
 
   /**
+   * Each file of the write-ahead log records where the one before it ends. Otherwise the replay would continue with the
+   * next file after a lost tail. RocksDB's Java API has no setter for this option.
+   */
+  private static DBOptions withChainedLogs() {
+    Properties chained = new Properties();
+    chained.setProperty("track_and_verify_wals", "true");
+    return Objects.requireNonNull(
+        DBOptions.getDBOptionsFromProps(chained), "RocksDB refused the options " + chained);
+  }
+
+  /**
    * @param walBytes size of the write-ahead log at which RocksDB flushes the families with the oldest unflushed data
    */
   DBOptions database(long walBytes) {
-    return keep(new DBOptions())
+    return keep(withChainedLogs())
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         .setParanoidChecks(true)
@@ -132,7 +143,8 @@ final class DatabaseOptions {
         .setBytesPerSync(MB)
         .setStrictBytesPerSync(true)
         // Recovers the records before the first unreadable one. It may be incomplete because of a
-        // crash, or corrupt: refuseLoss distinguishes the two. If a later log file follows the
+        // crash, or corrupt: the synced sequence number distinguishes the two. If a later log file
+        // follows the
         // unreadable record, the database does not open.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

@@ -259,4 +259,12 @@ final class EntryStore {
     Optional<byte[]> record = entries == null ? Optional.empty() : store().read(entries, index);
     return record.or(() -> rows.read(index));
   }
+
+  /** Called when the record of an entry is corrupt. */
+  void foundCorrupt(long index) {
+    GroupEntries entries = inSegments;
+    if (entries != null && entries.position(index) != 0) {
+      store().replaceSegments();
+    }
+  }
 }

@@ -1,30 +1,24 @@
 package io.quorate.raft.storage;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,19 +61,16 @@ public final class RaftDatabase implements AutoCloseable {
 
   private RaftDatabase(
       Path directory,
-      RocksDB db,
-      Map<String, ColumnFamilyHandle> families,
+      OpenedDatabase files,
       Deque<AutoCloseable> opened,
-      RaftDatabaseConfig config,
-      String name,
-      SyncedSequenceFile note) {
+      RaftDatabaseConfig config) {
     this.directory = directory;
-    this.db = db;
-    this.families = families;
+    this.db = files.db();
+    this.families = files.families();
     this.opened = opened;
-    this.note = note;
+    this.note = files.note();
     this.config = config;
-    this.name = name;
+    this.name = Objects.toString(directory.getFileName(), "root");
     this.bypass = new WalBypass(db, families.values(), config.walBypassAfterBytes());
     opened.push(bypass);
     this.writer = new LogWriter(
@@ -97,8 +88,8 @@ public final class RaftDatabase implements AutoCloseable {
    *
    * @param directory created if it does not exist; no other process may use it
    * @param callerFamilies families in addition to those of this class
-   * @throws IllegalStateException with the reason in one line: the database is in use, unreadable, or contains
-   *     unexpected families
+   * @throws IllegalStateException with the reason in one line: the database is in use, contains unexpected families,
+   *     or has lost data ({@link DataLossException})
    */
   public static RaftDatabase open(
       Path directory, List<FamilySpec> callerFamilies, RaftDatabaseConfig config) {
@@ -107,43 +98,14 @@ public final class RaftDatabase implements AutoCloseable {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     boolean complete = false;
     try {
-      Files.createDirectories(directory);
-      NativeLibrary.load(directory);
-      DatabaseOptions sizes = new DatabaseOptions(config, opened);
-      Map<String, ColumnFamilyOptions> specs = sizes.families(callerFamilies);
-      boolean segmented = KnownFamilies.check(directory, specs, opened);
-      long synced = SyncedSequenceFile.read(directory);
-      List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-      specs.forEach((name, spec) ->
-          descriptors.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), spec)));
-      DBOptions dbOptions = sizes.database(
-          SpaceLimits.logBytes(config.walBytes(), DiskSpace.of(directory).capacity()));
-      List<ColumnFamilyHandle> handles = new ArrayList<>();
-      RocksDB db = RocksDB.open(dbOptions, directory.toString(), descriptors, handles);
-      opened.push(db);
-      handles.forEach(opened::push);
-      OpenFailures.refuseLoss(directory, db, synced);
-      SyncedSequenceFile note = SyncedSequenceFile.open(directory, synced);
-      opened.push(note);
-      Map<String, ColumnFamilyHandle> families = new LinkedHashMap<>();
-      int at = 0;
-      for (String name : specs.keySet()) {
-        families.put(name, handles.get(at++));
-      }
-      Path last = directory.getFileName();
-      RaftDatabase database = new RaftDatabase(
-          directory, db, families, opened, config, last == null ? "root" : last.toString(), note);
+      OpenedDatabase files = OpenedDatabase.open(directory, callerFamilies, config, opened);
+      RaftDatabase database = new RaftDatabase(directory, files, opened, config);
       // From here on, closing the database closes them.
       complete = true;
-      if (segmented) {
+      if (files.segmented()) {
         database.openSegmentsOrClose();
       }
       return database;
-    } catch (RocksDBException e) {
-      throw new IllegalStateException(OpenFailures.explain(directory, e), e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(
-          "data directory " + directory + " cannot be created: " + e.getMessage(), e);
     } finally {
       if (!complete) {
         closeAll(opened);
@@ -321,6 +283,16 @@ public final class RaftDatabase implements AutoCloseable {
     }
   }
 
+  /**
+   * Reports a failed call that the application made through {@link #db}. If a file is corrupt, the database fails as a
+   * whole: the file may contain data of any group.
+   */
+  public void reportFailure(RocksDBException cause) {
+    if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+      fail("database read failed, the store stops: " + cause.getMessage());
+    }
+  }
+
   private void note(long synced) {
     try {
       note.synced(synced);
@@ -473,7 +445,7 @@ public final class RaftDatabase implements AutoCloseable {
     }
   }
 
-  private static void closeAll(Deque<AutoCloseable> opened) {
+  static void closeAll(Deque<AutoCloseable> opened) {
     while (!opened.isEmpty()) {
       AutoCloseable next = opened.pop();
       try {

@@ -35,6 +35,7 @@ final class SegmentCleaner implements AutoCloseable {
 
   private final RaftDatabase database;
   private final SegmentedLog log;
+  private final SegmentInventory inventory;
   private final ExecutorService thread;
   private final AtomicBoolean started = new AtomicBoolean();
   private final RepeatedFailureLog failures =
@@ -45,9 +46,10 @@ final class SegmentCleaner implements AutoCloseable {
 
   private volatile boolean closed;
 
-  SegmentCleaner(RaftDatabase database, SegmentedLog log, String name) {
+  SegmentCleaner(RaftDatabase database, SegmentedLog log, SegmentInventory inventory, String name) {
     this.database = database;
     this.log = log;
+    this.inventory = inventory;
     this.thread =
         Executors.newSingleThreadExecutor(DaemonThreads.named("raft-log-cleaner-" + name));
   }
@@ -55,19 +57,34 @@ final class SegmentCleaner implements AutoCloseable {
   /** Starts to clean if it is not already in progress. */
   void start() {
     if (!closed && started.compareAndSet(false, true)) {
-      try {
-        thread.execute(this::run);
-      } catch (RejectedExecutionException e) {
-        LOG.debug("the cleaner is closed", e);
-      }
+      execute(this::run);
     }
+  }
+
+  /** Runs a task on the cleaner's thread, and cleans afterwards. */
+  void startAfter(Runnable task) {
+    execute(task);
+    execute(this::run);
+  }
+
+  private void execute(Runnable task) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the cleaner is closed", e);
+    }
+  }
+
+  /** Retired segments are released even during a close, because they would stop the next start. */
+  private boolean mayContinue() {
+    return !closed || log.hasRetiredSegments();
   }
 
   private void run() {
     started.set(false);
     try {
       boolean released = true;
-      while (released && !closed && log.isFull()) {
+      while (released && mayContinue() && log.isFull()) {
         released = releaseOldest();
       }
       if (!log.isFull()) {
@@ -109,6 +126,7 @@ final class SegmentCleaner implements AutoCloseable {
     }
     // The moved entries, and deletions that made others unnecessary.
     database.syncWal();
+    inventory.release(log.oldestSegment());
     log.releaseOldest();
     released.release();
     return true;
@@ -117,7 +135,7 @@ final class SegmentCleaner implements AutoCloseable {
   private boolean move(GroupEntries entries) throws IOException {
     GroupId group = new GroupId(entries.group());
     EntryRows rows = new EntryRows(database, group);
-    while (!closed) {
+    while (mayContinue()) {
       entries.structure().lock();
       try {
         if (!entries.isUsed()) {
@@ -155,6 +173,7 @@ final class SegmentCleaner implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    execute(this::run);
     thread.shutdown();
     try {
       if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {

@@ -1,13 +1,15 @@
 package io.quorate.raft.storage;
 
+import io.quorate.file.DurableFile;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.segment.GroupEntries;
 import io.quorate.raft.segment.SegmentBatch;
 import io.quorate.raft.segment.SegmentedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,8 +19,8 @@ import java.util.function.Consumer;
  * The cleaner moves entries that are still needed when a segment is to be reused to {@link EntryRows}. Thread-safe.
  */
 final class SegmentStore implements AutoCloseable {
-  private static final String DIRECTORY = "raft-log";
-  private static final int SEGMENTS = 4;
+  static final String DIRECTORY = "raft-log";
+  static final int SEGMENTS = 4;
 
   /** Above this number of segments each write is delayed, so that the cleaner catches up. */
   static final int SEGMENTS_MAX = 16;
@@ -28,6 +30,7 @@ final class SegmentStore implements AutoCloseable {
 
   private final SegmentedLog log;
   private final SyncedSequenceFile note;
+  private final SegmentInventory inventory;
   private final GroupCommitLoop<SegmentBatch> appends;
   private final SegmentCleaner cleaner;
   private final Consumer<String> onFailure;
@@ -36,19 +39,22 @@ final class SegmentStore implements AutoCloseable {
       RaftDatabase database,
       SegmentedLog log,
       SyncedSequenceFile note,
+      SegmentInventory inventory,
       RaftDatabaseConfig config,
       String name,
       Consumer<String> onFailure) {
     this.log = log;
     this.note = note;
+    this.inventory = inventory;
     this.onFailure = onFailure;
-    this.cleaner = new SegmentCleaner(database, log, name);
+    this.cleaner = new SegmentCleaner(database, log, inventory, name);
     this.appends = new GroupCommitLoop<>(
         "raft-log-appender-" + name,
         config,
         SegmentBatch::length,
         batches -> {
           log.write(batches);
+          inventory.extendTo(log.newestSegment());
           if (log.isFull()) {
             cleaner.start();
           }
@@ -62,46 +68,42 @@ final class SegmentStore implements AutoCloseable {
   /**
    * Opens or creates the segments.
    *
-   * @throws IllegalStateException with a one-line message if acknowledged entries are missing
+   * @throws DataLossException if acknowledged entries are missing
    */
   static SegmentStore open(
       RaftDatabase database, RaftDatabaseConfig config, String name, Consumer<String> onFailure) {
     Path directory = database.directory().resolve(DIRECTORY);
+    Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
-      Files.createDirectories(directory);
+      DurableFile.createDirectories(directory);
       // Half of the limit for the database's own write-ahead log.
       long bytes =
           SpaceLimits.logBytes(config.walBytes() / 2, DiskSpace.of(directory).capacity());
       int segmentBytes = (int) Math.max(SEGMENT_MIN, Math.min(SEGMENT_MAX, bytes / SEGMENTS));
       long synced = SyncedSequenceFile.read(directory);
       SyncedSequenceFile note = SyncedSequenceFile.open(directory, synced);
-      SegmentedLog log;
-      boolean complete = false;
-      try {
-        log = SegmentedLog.open(
-            directory,
-            new SegmentedLog.Config(segmentBytes, SEGMENTS, config.syncLog()),
-            group -> LogBounds.read(database, new GroupId(group))
-                .map(LogBounds::start)
-                .orElse(Long.MAX_VALUE),
-            synced,
-            note::synced);
-        complete = true;
-      } finally {
-        if (!complete) {
-          note.close();
-        }
-      }
+      opened.push(note);
+      SegmentedLog log = SegmentedLog.open(
+          directory,
+          new SegmentedLog.Config(segmentBytes, SEGMENTS, config.syncLog()),
+          group -> LogBounds.read(database, new GroupId(group))
+              .map(LogBounds::start)
+              .orElse(Long.MAX_VALUE),
+          synced,
+          note::synced);
+      opened.push(log);
       deleteOutdatedRows(database, log);
-      return new SegmentStore(database, log, note, config, name, onFailure);
+      SegmentInventory inventory =
+          SegmentInventory.create(database.directory(), log, config.syncLog());
+      opened.clear();
+      return new SegmentStore(database, log, note, inventory, config, name, onFailure);
     } catch (SegmentedLog.LossException e) {
-      throw new IllegalStateException(
-          "data directory " + database.directory() + ": " + e.getMessage()
-              + ". Acknowledged writes in between are lost on this disk: do not use this directory again. Start with an empty directory as a new member, which copies the data from the others",
-          e);
+      throw new DataLossException(database.directory(), String.valueOf(e.getMessage()));
     } catch (IOException e) {
       throw new UncheckedIOException(
           "the Raft log in " + directory + " cannot be opened: " + e.getMessage(), e);
+    } finally {
+      RaftDatabase.closeAll(opened);
     }
   }
 
@@ -146,6 +148,16 @@ final class SegmentStore implements AutoCloseable {
     }
   }
 
+  /**
+   * Replaces all present segments after a corrupt entry was found. A start refuses a corrupt block even if none of its
+   * entries is needed any more, and there may be others that were not read. Does not block.
+   */
+  void replaceSegments() {
+    log.retireSegments();
+    // An empty block begins the next segment.
+    cleaner.startAfter(() -> appends.appendAll(List.of()));
+  }
+
   GroupCommitLoop.Totals totals() {
     return appends.totals();
   }
@@ -164,7 +176,7 @@ final class SegmentStore implements AutoCloseable {
   public void close() {
     appends.close();
     log.close();
-    try {
+    try (inventory) {
       note.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

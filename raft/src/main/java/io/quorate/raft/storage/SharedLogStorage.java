@@ -420,6 +420,7 @@ public final class SharedLogStorage implements LogStorage {
     try {
       return record.map(value -> LogRecord.read(RaftKeys.log(group, index), value, peers));
     } catch (IllegalStateException e) {
+      entries.foundCorrupt(index);
       throw damaged(index, String.valueOf(e.getMessage()));
     }
   }

@@ -35,7 +35,7 @@ final class SyncedSequenceFile implements AutoCloseable {
   /**
    * Reads the number from the file in the directory; 0 if there is no file.
    *
-   * @throws IllegalStateException with a one-line message if the file is corrupt
+   * @throws DataLossException if the file is corrupt
    */
   static long read(Path directory) throws IOException {
     Path path = directory.resolve(FILE);
@@ -58,9 +58,7 @@ final class SyncedSequenceFile implements AutoCloseable {
         return 0;
       }
     }
-    throw new IllegalStateException(
-        path
-            + " is corrupt, so the data on this disk may be incomplete. Start with an empty directory as a new member, which copies the data from the others");
+    throw new DataLossException(directory, "the file " + FILE + " is corrupt");
   }
 
   static SyncedSequenceFile open(Path directory, long noted) throws IOException {

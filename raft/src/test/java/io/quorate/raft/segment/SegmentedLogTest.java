@@ -204,6 +204,25 @@ class SegmentedLogTest {
     }
   }
 
+  /** After a failed sync the kernel returns the block from its cache, but never writes it. */
+  @Test
+  void blockWhoseSyncIsNotKnownIsWrittenAgain() throws IOException {
+    Path copy = copy();
+    Path newest = segments(copy).get(segments(copy).size() - 1);
+    Path cached = Files.createLink(directory.resolve("cached"), newest);
+    long last = synced;
+
+    SegmentedLog.open(
+            copy, new SegmentedLog.Config(8 << 10, 4, true), group -> 0, last - 1, position -> {})
+        .close();
+    // The reboot: the block is gone from the file that the failed sync belongs to.
+    damage(cached, (file, size) -> file.setLength(SegmentPosition.offset(last)));
+
+    try (SegmentedLog log = open(copy, last)) {
+      assertWhole(log);
+    }
+  }
+
   @Test
   void releasedSegmentIsReusedAndItsOldBlocksAreIgnored() throws IOException {
     Path copy = copy();

@@ -95,6 +95,13 @@ final class LogFixture {
     return storage;
   }
 
+  /** Returns the files of a directory whose names end with the suffix, in order. */
+  static List<Path> files(Path directory, String suffix) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+    }
+  }
+
   /** Copies the files of an open database that has no writers, as a killed process leaves them. */
   static void copy(RaftDatabase database, Path to) throws Exception {
     SegmentStore segments = database.segments();

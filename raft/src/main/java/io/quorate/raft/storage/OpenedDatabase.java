@@ -1,0 +1,125 @@
+package io.quorate.raft.storage;
+
+import io.quorate.file.DurableFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/**
+ * A RocksDB that was opened and has lost nothing that was synced.
+ *
+ * @param families by name
+ * @param segmented whether the newest log entries are in segments
+ */
+record OpenedDatabase(
+    RocksDB db,
+    Map<String, ColumnFamilyHandle> families,
+    SyncedSequenceFile note,
+    boolean segmented) {
+  /** RocksDB has no status code for a locked directory, only these messages. */
+  private static final List<String> LOCKED =
+      List.of("While lock file", "lock hold by current process");
+
+  /**
+   * Opens or creates the database. Blocks on disk I/O.
+   *
+   * @param opened receives everything that must be closed, also if the method fails
+   * @throws IllegalStateException with the reason in one line
+   */
+  static OpenedDatabase open(
+      Path directory,
+      List<FamilySpec> callerFamilies,
+      RaftDatabaseConfig config,
+      Deque<AutoCloseable> opened) {
+    try {
+      DurableFile.createDirectories(directory);
+      NativeLibrary.load(directory);
+      DatabaseOptions sizes = new DatabaseOptions(config, opened);
+      Map<String, ColumnFamilyOptions> specs = sizes.families(callerFamilies);
+      boolean segmented = checkFiles(directory, specs, opened);
+      long synced = SyncedSequenceFile.read(directory);
+      List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+      specs.forEach((name, spec) ->
+          descriptors.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), spec)));
+      DBOptions dbOptions = sizes.database(
+          SpaceLimits.logBytes(config.walBytes(), DiskSpace.of(directory).capacity()));
+      List<ColumnFamilyHandle> handles = new ArrayList<>();
+      RocksDB db = RocksDB.open(dbOptions, directory.toString(), descriptors, handles);
+      opened.push(db);
+      handles.forEach(opened::push);
+      requireSyncedRecords(directory, db, synced);
+      RocksFiles.requireTables(directory, db);
+      SyncedSequenceFile note = SyncedSequenceFile.open(directory, synced);
+      opened.push(note);
+      Map<String, ColumnFamilyHandle> families = new LinkedHashMap<>();
+      for (String name : specs.keySet()) {
+        families.put(name, handles.get(families.size()));
+      }
+      return new OpenedDatabase(db, families, note, segmented);
+    } catch (RocksDBException e) {
+      throw explain(directory, e);
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "data directory " + directory + " cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Checks the files before RocksDB changes any, so that a missing one can still be put back. Returns whether the database
+   * has segments.
+   */
+  private static boolean checkFiles(
+      Path directory, Map<String, ColumnFamilyOptions> specs, Deque<AutoCloseable> opened)
+      throws IOException, RocksDBException {
+    // Both are created after RocksDB has made its own files durable.
+    if (Files.exists(directory.resolve(SyncedSequenceFile.FILE))
+        || Files.exists(directory.resolve(SegmentStore.DIRECTORY))) {
+      RocksFiles.requireExisting(directory);
+    }
+    boolean segmented = KnownFamilies.check(directory, specs, opened);
+    if (segmented) {
+      SegmentInventory.check(directory);
+    }
+    for (Path wal : RocksFiles.writeAheadLogs(directory)) {
+      WalHoles.truncateAtFirst(wal);
+    }
+    return segmented;
+  }
+
+  /** RocksDB truncates its write-ahead log at the first unreadable record, even if it was synced. */
+  private static void requireSyncedRecords(Path directory, RocksDB db, long synced) {
+    long readable = db.getLatestSequenceNumber();
+    if (readable < synced) {
+      throw new DataLossException(
+          directory,
+          "the write-ahead log is corrupt: it is readable up to record " + readable
+              + ", but was synced up to " + synced);
+    }
+  }
+
+  private static IllegalStateException explain(Path directory, RocksDBException cause) {
+    String message = String.valueOf(cause.getMessage());
+    if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+      return new DataLossException(directory, "the database cannot be opened: " + message);
+    }
+    return new IllegalStateException(
+        LOCKED.stream().anyMatch(message::startsWith)
+            ? "data directory " + directory + " is in use by another process"
+            : "database in " + directory + " cannot be opened: " + message,
+        cause);
+  }
+}
