@@ -501,6 +501,8 @@ class LeaseSimulation {
         int victim = (int) scheduler.pick(1, 3);
         if (land.isUp(1) && land.isUp(2) && land.isUp(3)) {
           land.crash(victim);
+          // The disk may have lost grants.
+          seen.get(victim - 1).clear();
           scheduler.after(scheduler.pick(0, SECOND), () -> {
             if (!land.isUp(victim)) {
               land.start(victim);

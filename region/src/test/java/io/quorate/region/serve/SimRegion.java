@@ -28,7 +28,6 @@ import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.lease.SharedLeaseContext;
 import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import io.quorate.region.storage.SharedStore;
-import io.quorate.region.storage.SharedStoreConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ final class SimRegion {
   /** Content and result of each entry, from the first replica that has applied it. All others must agree. */
   final Map<Long, Effect> effects = new TreeMap<>();
 
-  private final List<RaftDatabase> databases;
+  private final List<SimDisk> disks;
   private final RegionHostConfig config;
   private final Map<Integer, RegionHost> running = new TreeMap<>();
   private final Map<Integer, Integer> lives = new TreeMap<>();
@@ -69,7 +68,7 @@ final class SimRegion {
       RegionHostConfig config) {
     this.scheduler = scheduler;
     this.oracle = oracle;
-    this.databases = databases;
+    this.disks = databases.stream().map(SimDisk::new).toList();
     this.config = config;
     long id = LAST_ID.incrementAndGet();
     this.prefix = Bytes.utf8("run" + id + "/");
@@ -98,26 +97,28 @@ final class SimRegion {
   }
 
   int stores() {
-    return databases.size();
+    return disks.size();
   }
 
   private SharedStore shared(int store) {
-    return SharedStore.on(
-        databases.get(store - 1), SharedStoreConfig.defaults().withCacheBytes(1 << 20));
+    return disks.get(store - 1).open();
   }
 
   private void create(int store) {
     try (WriteBatch batch = new WriteBatch()) {
       shared(store).create(batch, descriptor, 1, 1);
-      databases.get(store - 1).write(batch);
+      disks.get(store - 1).write(batch);
     }
+    disks.get(store - 1).sync();
   }
 
   /** Starts a replica from the data in its database. */
   void start(int store) {
+    SimDisk disk = disks.get(store - 1);
     RegionStateMachine machine = new RegionStateMachine(
         shared(store).open(descriptor.id()),
-        new RegionStateMachine.Parts(ApplyHook.NONE, NoBirths.INSTANCE, scheduler));
+        new RegionStateMachine.Parts(
+            ApplyHook.NONE, NoBirths.INSTANCE, disk.untilCrash(scheduler)));
     int life = lives.merge(store, 1, Integer::sum);
     SimOracle.Port port = oracle.port(machine.lastStamp());
     StoreServices around = new StoreServices(
@@ -125,9 +126,9 @@ final class SimRegion {
         MoveLimits.defaults(),
         port,
         PermissionHook.ALLOW_ALL,
-        scheduler,
-        task -> scheduler.after(scheduler.pick(0, 3_000_000), task),
-        task -> scheduler.after(scheduler.pick(0, 3_000_000), task),
+        disk.untilCrash(scheduler),
+        disk.untilCrash(task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),
+        disk.untilCrash(task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),
         scheduler::nanos,
         scheduler::after,
         new Listener(),
@@ -141,10 +142,11 @@ final class SimRegion {
     assertThat(life).isPositive();
   }
 
-  /** Stops a replica without responses to pending requests. */
+  /** Stops a replica without responses to pending requests. Its disk may lose what was not synced. */
   void crash(int store) {
     group.stop(replica(store));
     running.remove(store);
+    disks.get(store - 1).crash(scheduler);
   }
 
   Optional<RegionHost> host(int store) {

@@ -41,7 +41,6 @@ import io.quorate.region.storage.RegionChecksum;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.region.storage.SharedStore;
-import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.SplitGroupSeeder;
 import io.quorate.region.watch.WatchConnection;
 import io.quorate.region.watch.WatchFactory;
@@ -57,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +76,7 @@ final class SimTerritory {
   final Bytes prefix;
   final RegionDescriptor first;
   private final SimFaults faults;
-  private final List<RaftDatabase> databases;
+  private final List<SimDisk> disks;
   private final RegionHostConfig config;
   final Map<RegionId, SimGroup<EntryResult>> groups = new TreeMap<>();
   private final List<Map<RegionId, RegionHost>> running = new ArrayList<>();
@@ -116,7 +116,7 @@ final class SimTerritory {
     this.scheduler = scheduler;
     this.oracle = oracle;
     this.faults = faults;
-    this.databases = databases;
+    this.disks = databases.stream().map(SimDisk::new).toList();
     this.config = config;
     RegionId id = newId();
     // Short, so that the range also contains lease ids, which have eight bytes.
@@ -141,8 +141,9 @@ final class SimTerritory {
       lives.add(0);
       try (WriteBatch batch = new WriteBatch()) {
         shared(store).create(batch, first, 1, 1);
-        databases.get(store - 1).write(batch);
+        disks.get(store - 1).write(batch);
       }
+      disks.get(store - 1).sync();
       start(store);
     }
     tick();
@@ -153,17 +154,14 @@ final class SimTerritory {
   }
 
   int stores() {
-    return databases.size();
+    return disks.size();
   }
 
   /** One per life of a store. All regions of the store share its cache, as in a real process. */
   private final Map<Integer, SharedStore> caches = new HashMap<>();
 
   private SharedStore shared(int store) {
-    return caches.computeIfAbsent(
-        store,
-        one -> SharedStore.on(
-            databases.get(one - 1), SharedStoreConfig.defaults().withCacheBytes(1 << 20)));
+    return caches.computeIfAbsent(store, one -> disks.get(one - 1).open());
   }
 
   SimGroup<EntryResult> group(RegionId id) {
@@ -184,7 +182,7 @@ final class SimTerritory {
 
   void start(int store) {
     lives.set(store - 1, lives.get(store - 1) + 1);
-    merging.put(store, newLoop(store, lives.get(store - 1)));
+    merging.put(store, newLoop(store));
     shared(store).replicas().forEach((region, record) -> {
       if (record.state() == ReplicaRecord.State.MERGED) {
         endLog(store, region);
@@ -209,7 +207,7 @@ final class SimTerritory {
             ApplyHook.NONE,
             new SimBirths(store),
             new SimEndings(store),
-            task -> scheduler.after(1000, task),
+            inThisLife(store, task -> scheduler.after(1000, task)),
             watchFactory));
     SimOracle.Port port = oracle.port(machine.lastStamp());
     StoreServices around = new StoreServices(
@@ -217,9 +215,9 @@ final class SimTerritory {
         MoveLimits.defaults(),
         port,
         PermissionHook.ALLOW_ALL,
-        scheduler,
-        task -> scheduler.after(scheduler.pick(0, 3_000_000), task),
-        task -> scheduler.after(scheduler.pick(0, 3_000_000), task),
+        inThisLife(store, scheduler),
+        inThisLife(store, task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),
+        inThisLife(store, task -> scheduler.after(scheduler.pick(0, 3_000_000), task)),
         scheduler::nanos,
         scheduler::after,
         new RegionListener() {
@@ -239,6 +237,10 @@ final class SimTerritory {
     RegionHost host = RegionHost.start(around, machine, group.start(self, machine));
     running.get(store - 1).put(descriptor.id(), host);
     machines.put(host, machine);
+  }
+
+  private Executor inThisLife(int store, Executor executor) {
+    return disks.get(store - 1).untilCrash(executor);
   }
 
   /** Returns the transport of a store without followers. */
@@ -325,7 +327,7 @@ final class SimTerritory {
     return List.copyOf(running.get(store - 1).values());
   }
 
-  /** Stops all replicas of a store at once. Its disk stays as it is. */
+  /** Stops all replicas of a store at once. Its disk may lose what was not synced. */
   void crash(int store) {
     running
         .get(store - 1)
@@ -339,6 +341,7 @@ final class SimTerritory {
     loops.remove(store);
     lives.set(store - 1, lives.get(store - 1) + 1);
     caches.remove(store);
+    disks.get(store - 1).crash(scheduler);
   }
 
   Optional<RegionHost> host(int store, RegionId region) {
@@ -349,7 +352,7 @@ final class SimTerritory {
   WatchConnection connect(int store, WatchSink sink) {
     return watchFactory.connect(
         sink,
-        task -> scheduler.after(scheduler.pick(0, 2_000_000), task),
+        inThisLife(store, task -> scheduler.after(scheduler.pick(0, 2_000_000), task)),
         () -> compacted,
         ticket -> host(store, ticket.region())
             .ifPresentOrElse(
@@ -463,7 +466,7 @@ final class SimTerritory {
         .anyMatch(host -> host.mergeState().isUnderWay());
   }
 
-  private MergeLoop newLoop(int store, int life) {
+  private MergeLoop newLoop(int store) {
     MergeLoop.StoreContext storeContext = new MergeLoop.StoreContext() {
       @Override
       public StoreId self() {
@@ -494,24 +497,20 @@ final class SimTerritory {
 
       @Override
       public void sync() {
-        // Everything written survives all crashes in this simulation.
+        disks.get(store - 1).sync();
       }
     };
     return new MergeLoop(
         storeContext,
         new MergeLimits(Duration.ofMillis(300), Duration.ofMillis(20)),
-        task -> scheduler.after(scheduler.pick(0, 2_000_000), () -> {
-          if (lives.get(store - 1) == life) {
-            task.run();
-          }
-        }),
+        inThisLife(store, task -> scheduler.after(scheduler.pick(0, 2_000_000), task)),
         scheduler::nanos);
   }
 
   private void endLog(int store, RegionId region) {
     try (WriteBatch batch = new WriteBatch()) {
       shared(store).endOfLog(batch, region);
-      databases.get(store - 1).write(batch);
+      disks.get(store - 1).write(batch);
     }
   }
 
