@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.soak.LoopDisks;
 import io.quorate.soak.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -24,6 +26,8 @@ public final class LocalClusterHost implements Processes {
 
   private final ClusterHost cluster;
   private final ClusterLayout layout;
+
+  private Optional<LoopDisks> disks = Optional.empty();
 
   private LocalClusterHost(ClusterHost cluster, ClusterLayout layout) {
     this.cluster = cluster;
@@ -61,6 +65,14 @@ public final class LocalClusterHost implements Processes {
     return new LocalClusterHost(cluster, layout);
   }
 
+  /** Puts the data directory of each process on a loop device, until {@link #stop}. Call it before {@link #start}. */
+  void useLoopDisks(long bytes) {
+    LoopDisks opened = new LoopDisks(cluster.directory());
+    opened.open(layout.names(), bytes);
+    Runtime.getRuntime().addShutdownHook(new Thread(opened::thaw, "soak-thaw"));
+    disks = Optional.of(opened);
+  }
+
   /** Starts the processes that are not running, and waits until every region serves requests. */
   public void start() {
     startMissing();
@@ -70,6 +82,7 @@ public final class LocalClusterHost implements Processes {
   /** Stops all processes cleanly. The data is kept. */
   public void stop() {
     cluster.stop(layout, Duration.ofSeconds(20));
+    disks.ifPresent(opened -> opened.unmount(layout.names()));
   }
 
   /** Returns the data directory of a process. */
@@ -121,7 +134,18 @@ public final class LocalClusterHost implements Processes {
 
   @Override
   public void kill(List<String> names) {
+    killAfter(names, () -> {});
+  }
+
+  @Override
+  public Optional<LoopDisks> disks() {
+    return disks;
+  }
+
+  @Override
+  public void killAfter(List<String> names, Runnable action) {
     List<ProcessHandle> running = names.stream().map(this::running).toList();
+    action.run();
     running.forEach(ProcessHandle::destroyForcibly);
     running.forEach(process -> process.onExit().join());
   }

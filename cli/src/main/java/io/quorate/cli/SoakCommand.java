@@ -54,8 +54,23 @@ final class SoakCommand implements Callable<Integer> {
       names = "--kinds",
       split = ",",
       paramLabel = "FAULT",
-      description = "Only these faults: ${COMPLETION-CANDIDATES}. Default: all.")
-  private List<Fault> kinds = List.of(Fault.values());
+      description =
+          "Only these faults: ${COMPLETION-CANDIDATES}. Default: all; power cuts and stalls only with --loop-disks.")
+  private List<Fault> kinds = List.of();
+
+  @Option(
+      names = "--loop-disks",
+      paramLabel = "SIZE",
+      converter = Quantities.Size.class,
+      description =
+          "Gives each process a file system of this size on a loop device, for power cuts and stalled disks. Needs Linux, root, e2fsprogs and xfsprogs.")
+  private long loopDisks;
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Ends after this number of rounds, even before --minutes.")
+  private int rounds = Integer.MAX_VALUE;
 
   @Option(
       names = "--threads",
@@ -134,6 +149,7 @@ final class SoakCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "every region needs a thread: --threads must be at least --regions");
     }
+    List<Fault> selected = selectedFaults();
     LoadKeys keys = new LoadKeys(soak.regions(), 16);
     SoakLoop.Transactions txns = transactions == 0
         ? SoakLoop.Transactions.NONE
@@ -142,16 +158,20 @@ final class SoakCommand implements Callable<Integer> {
     List<String> splitKeys = new ArrayList<>(txns.splitKeys());
     splitKeys.addAll(keys.splitKeys());
     LocalClusterHost cluster = soak.cluster(pds, basePort, splitKeys);
+    if (loopDisks > 0) {
+      cluster.useLoopDisks(loopDisks);
+    }
     cluster.start();
     long end = System.nanoTime() + soak.duration().toNanos();
     long roundSeed = soak.firstSeed();
+    long endSeed = roundSeed + rounds;
     SoakLoop.Pace pace = new SoakLoop.Pace(threads, pause, calm, soak.down(), soak.recovery());
     SoakLoop.Changes shapes = new SoakLoop.Changes(
         changes, changeKinds, changeWorkers, Duration.ofMinutes(CHANGES_MINUTES_MAX));
     SoakLoop loop = new SoakLoop(
         cluster, keys, pace, shapes, txns, System.currentTimeMillis() * VALUES_PER_MILLI);
     do {
-      RoundReport report = loop.round(roundSeed, SoakLoop.faults(roundSeed, faults, kinds));
+      RoundReport report = loop.round(roundSeed, SoakLoop.faults(roundSeed, faults, selected));
       results().append(report.toJson());
       out.println("seed " + roundSeed + ": " + report.counts() + " " + report.strikes());
       out.flush();
@@ -161,10 +181,19 @@ final class SoakCommand implements Callable<Integer> {
         return ExitCode.NO;
       }
       roundSeed++;
-    } while (System.nanoTime() - end < 0);
+    } while (roundSeed < endSeed && System.nanoTime() - end < 0);
     cluster.stop();
     out.println("total: " + sums());
     return ExitCode.OK;
+  }
+
+  private List<Fault> selectedFaults() {
+    List<Fault> possible = loopDisks > 0 ? List.of(Fault.values()) : Fault.ofProcesses();
+    if (!possible.containsAll(kinds)) {
+      throw new ParameterException(
+          spec.commandLine(), "power cuts and stalled disks need --loop-disks SIZE");
+    }
+    return kinds.isEmpty() ? possible : kinds;
   }
 
   private SoakResults results() {

@@ -65,7 +65,7 @@ final class SoakLeaseCommand implements Callable<Integer> {
           new LeaseSoakLoop.Pace(
               leases,
               lives,
-              SoakLoop.faults(seed, rounds.faults(), List.of(Fault.values())),
+              SoakLoop.faults(seed, rounds.faults(), Fault.ofProcesses()),
               rounds.down(),
               kinds,
               changes,

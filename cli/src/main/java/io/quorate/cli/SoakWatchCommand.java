@@ -59,7 +59,7 @@ final class SoakWatchCommand implements Callable<Integer> {
               writers,
               watchers,
               length,
-              SoakLoop.faults(seed, rounds.faults(), List.of(Fault.values())),
+              SoakLoop.faults(seed, rounds.faults(), Fault.ofProcesses()),
               rounds.down(),
               kinds,
               rounds.recovery()));

@@ -1,5 +1,8 @@
 package io.quorate.soak;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /** Faults that the soak test injects under load. */
 public enum Fault {
   /** SIGKILL of a store that leads a region. */
@@ -13,5 +16,34 @@ public enum Fault {
   /** SIGKILL of the PD leader. */
   KILL_PD_LEADER,
   /** SIGSTOP of the PD leader for longer than its election timeout, then SIGCONT. */
-  PAUSE_PD_LEADER
+  PAUSE_PD_LEADER,
+  /** Power cut of a store that leads a region: it loses what it has not synced. */
+  POWER_CUT_STORE,
+  /** Power cut of the PD leader. */
+  POWER_CUT_PD_LEADER,
+  /** Power cut of all stores and placement drivers at once. */
+  POWER_CUT_ALL,
+  /** All writes of a store that leads a region hang. The other stores must take over. */
+  STALL_STORE_DISK,
+  /** All writes of the PD leader hang. */
+  STALL_PD_LEADER_DISK;
+
+  /** Returns the faults that need no {@link LoopDisks}. */
+  public static List<Fault> ofProcesses() {
+    return Stream.of(values())
+        .filter(fault -> !fault.cutsPower() && !fault.stallsDisk())
+        .toList();
+  }
+
+  boolean pauses() {
+    return this == PAUSE_STORE || this == PAUSE_PD_LEADER;
+  }
+
+  boolean cutsPower() {
+    return this == POWER_CUT_STORE || this == POWER_CUT_PD_LEADER || this == POWER_CUT_ALL;
+  }
+
+  boolean stallsDisk() {
+    return this == STALL_STORE_DISK || this == STALL_PD_LEADER_DISK;
+  }
 }

@@ -43,13 +43,19 @@ public final class FaultHost implements AutoCloseable {
    */
   public List<String> strike(Fault fault) {
     List<String> struck = switch (fault) {
-      case KILL_STORE, PAUSE_STORE -> List.of(leadingStore());
+      case KILL_STORE, PAUSE_STORE, POWER_CUT_STORE, STALL_STORE_DISK -> List.of(leadingStore());
       case KILL_STORES -> processes.stores();
-      case KILL_ALL -> all();
-      case KILL_PD_LEADER, PAUSE_PD_LEADER -> List.of("pd-" + pdLeader());
+      case KILL_ALL, POWER_CUT_ALL -> all();
+      case KILL_PD_LEADER, PAUSE_PD_LEADER, POWER_CUT_PD_LEADER, STALL_PD_LEADER_DISK ->
+        List.of("pd-" + pdLeader());
     };
-    if (fault == Fault.PAUSE_STORE || fault == Fault.PAUSE_PD_LEADER) {
+    if (fault.pauses()) {
       struck.forEach(processes::pause);
+    } else if (fault.stallsDisk()) {
+      struck.forEach(disks()::freeze);
+    } else if (fault.cutsPower()) {
+      processes.killAfter(struck, () -> disks().cutPower(struck));
+      disks().restorePower(struck);
     } else {
       processes.kill(struck);
     }
@@ -70,11 +76,19 @@ public final class FaultHost implements AutoCloseable {
 
   /** Resumes or restarts the processes. The cluster needs some more time to recover. */
   public void heal(Fault fault, List<String> struck) {
-    if (fault == Fault.PAUSE_STORE || fault == Fault.PAUSE_PD_LEADER) {
+    if (fault.pauses()) {
       struck.forEach(processes::resume);
+    } else if (fault.stallsDisk()) {
+      disks().thaw();
     } else {
       processes.startMissing();
     }
+  }
+
+  private LoopDisks disks() {
+    return processes
+        .disks()
+        .orElseThrow(() -> new IllegalStateException("this fault needs loop devices"));
   }
 
   private List<String> all() {

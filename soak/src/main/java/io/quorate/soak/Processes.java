@@ -1,6 +1,7 @@
 package io.quorate.soak;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Cluster of processes for fault injection. Each process has a name, and can be killed, paused and restarted. */
 public interface Processes {
@@ -16,6 +17,17 @@ public interface Processes {
 
   /** Kills all the processes at once with SIGKILL, and waits until they have exited. */
   void kill(List<String> names);
+
+  /** Like {@link #kill}, right after an action that may already end some of the processes. */
+  default void killAfter(List<String> names, Runnable action) {
+    action.run();
+    kill(names);
+  }
+
+  /** Returns the disks of the processes; empty if their data is in ordinary directories. */
+  default Optional<LoopDisks> disks() {
+    return Optional.empty();
+  }
 
   /** Pauses the process with SIGSTOP. */
   void pause(String name);

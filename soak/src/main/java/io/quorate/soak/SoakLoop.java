@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class SoakLoop {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
 
+  /** Duration of a stalled disk, and the time within which every region must accept puts again meanwhile. */
+  private static final Duration STALL = Duration.ofSeconds(15);
+
+  private static final Duration STALL_SILENCE_MAX = Duration.ofSeconds(10);
+
   /** Number of values reserved for the oracle requests of a round, between the values of its puts. */
   private static final long ASKS_MAX = 100_000_000;
 
@@ -173,7 +178,18 @@ public final class SoakLoop {
       violations.addAll(sums.wrong());
     }
     violations.addAll(judge(seen));
-    return report(seed, took, seen, changed, silences(strikes, windows, seen.ops()), violations);
+    List<RoundReport.Strike> judged = silences(strikes, windows, seen.ops());
+    violations.addAll(stallsThatStoppedWrites(judged));
+    return report(seed, took, seen, changed, judged, violations);
+  }
+
+  private static List<String> stallsThatStoppedWrites(List<RoundReport.Strike> strikes) {
+    return strikes.stream()
+        .filter(strike ->
+            strike.fault().stallsDisk() && strike.silence().compareTo(STALL_SILENCE_MAX) > 0)
+        .map(strike -> strike.fault() + " of " + strike.struck() + ": a region accepted no put for "
+            + strike.silence())
+        .toList();
   }
 
   private @Nullable TxnLoop transact(long seed) {
@@ -256,7 +272,7 @@ public final class SoakLoop {
       List<String> violations) {
     long struckAt = System.nanoTime();
     List<String> struck = scene.host.strike(fault);
-    park(pace.down());
+    park(fault.stallsDisk() ? STALL : pace.down());
     scene.host.heal(fault, struck);
     long healedAt = System.nanoTime();
     if (!await(() -> scene.inTouch(processes, struck, healedAt), pace.recoveryMax())) {
