@@ -53,6 +53,12 @@ groups:
         annotations:
           summary: "The disk of placement driver {{ $labels.instance }} is full"
           action: "Free disk space on its data directory. It continues by itself (docs/full-disk.md)."
+      - alert: QuorateDiskStalled
+        expr: quorate_disk_stalled > 0 or increase(quorate_disk_stalls_total[10m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs, or did within 10 minutes"
+          action: "Check the disk and the kernel log. The other processes serve meanwhile (docs/disk-faults.md)."
       - alert: QuorateSlowDisk
         expr: rate(quorate_raft_log_syncs_seconds_sum[5m]) / rate(quorate_raft_log_syncs_seconds_count[5m]) > 0.1
         for: 10m

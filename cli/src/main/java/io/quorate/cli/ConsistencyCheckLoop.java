@@ -7,6 +7,7 @@ import io.quorate.proto.CheckRegionsResponse;
 import io.quorate.proto.RegionCheck;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,10 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts consistency checks of regions and waits until their leaders have reported the results. Blocks the command's
+ * Starts consistency checks of regions and waits until their replicas have reported the results. Blocks the command's
  * thread.
  * <p>A command is lost if the region is being split or merged, or changes its leader. So the check is started again for
- * regions without a result. A check in progress continues.
+ * regions with an incomplete result, at doubling intervals: a new check
+ * discards the work of a slow replica.
  *
  * @param placement polled for the results
  * @param before last check of each region before the new one was started, by region id
@@ -33,7 +35,19 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
    * @param regions regions that have reported a result in time
    * @param silent ids of the others
    */
-  public record Told(List<Located> regions, Set<Long> silent) {}
+  public record Told(List<Located> regions, Set<Long> silent) {
+    /** Returns whether every replica of every region has the data of its leader. */
+    boolean passed() {
+      return silent.isEmpty()
+          && regions.stream()
+              .allMatch(region -> region.down().isEmpty()
+                  && region
+                      .check()
+                      .filter(check ->
+                          check.getFailedCount() == 0 && check.getWaitingReplicasCount() == 0)
+                      .isPresent());
+    }
+  }
 
   public static ConsistencyCheckLoop begin(PlacementClient placement) {
     Map<Long, RegionCheck> before = new HashMap<>();
@@ -54,28 +68,39 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
     Set<Long> wanted = new TreeSet<>(ordered.getRegionIdsList());
     wanted.addAll(ordered.getLeaderlessList());
     Set<Long> missing = Set.of();
-    long orderAgain = System.nanoTime() + ORDER_AGAIN.toNanos();
+    // Kept, because a region may later be merged, or report an older check from another leader.
+    Map<Long, Located> told = new LinkedHashMap<>();
+    long interval = ORDER_AGAIN.toNanos();
+    long orderAgain = System.nanoTime() + interval;
     while (true) {
       List<Located> known = RegionListCommand.all(placement).stream()
           .filter(region -> wanted.contains(id(region)))
           .toList();
-      List<Located> told = known.stream().filter(this::isNew).toList();
-      Set<Long> silent = new TreeSet<>(wanted);
-      told.forEach(region -> silent.remove(id(region)));
+      known.stream()
+          .filter(this::isNew)
+          .forEach(
+              region -> told.merge(id(region), region, (old, now) -> isComplete(old) ? old : now));
+      Set<Long> open = new TreeSet<>(wanted);
+      told.values().stream()
+          .filter(ConsistencyCheckLoop::isComplete)
+          .forEach(region -> open.remove(id(region)));
       long now = System.nanoTime();
-      if (silent.isEmpty() || now - deadline >= 0) {
-        return new Told(told, silent);
+      if (open.isEmpty() || now - deadline >= 0) {
+        told.keySet().retainAll(wanted);
+        open.removeAll(told.keySet());
+        return new Told(List.copyOf(told.values()), open);
       }
       if (now - orderAgain >= 0) {
-        Set<Long> unknown = new TreeSet<>(silent);
+        Set<Long> unknown = new TreeSet<>(open);
         known.forEach(region -> unknown.remove(id(region)));
         // A new PD leader may not know a region yet. If it is missing twice, it was merged into its
         // neighbour.
         unknown.stream().filter(missing::contains).forEach(wanted::remove);
         missing = unknown;
-        silent.removeAll(unknown);
-        order(silent, ordered.getRevision());
-        orderAgain = now + ORDER_AGAIN.toNanos();
+        open.removeAll(unknown);
+        order(open, ordered.getRevision());
+        interval *= 2;
+        orderAgain = now + interval;
       }
       new CompletableFuture<Void>()
           .completeOnTimeout(null, LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
@@ -97,6 +122,17 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
   }
 
   private boolean isNew(Located region) {
-    return region.check().filter(check -> !check.equals(before.get(id(region)))).isPresent();
+    long last =
+        before.getOrDefault(id(region), RegionCheck.getDefaultInstance()).getIndex();
+    return region.check().filter(check -> check.getIndex() > last).isPresent();
+  }
+
+  /** Returns whether further waiting cannot change the outcome for the region. */
+  private static boolean isComplete(Located region) {
+    return region
+        .check()
+        .filter(check ->
+            check.getFailedCount() > 0 || region.down().containsAll(check.getWaitingReplicasList()))
+        .isPresent();
   }
 }

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.HostPort;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,8 @@ final class MetricsHost implements AutoCloseable {
   private final String address;
   /** Null if the process is healthy. */
   private volatile @Nullable String trouble = STARTING;
+
+  private volatile Supplier<String> outage = () -> "";
 
   private volatile Supplier<String> remark = () -> "";
 
@@ -93,9 +96,18 @@ final class MetricsHost implements AutoCloseable {
     trouble = reason;
   }
 
+  /**
+   * Sets the source of temporary outages.
+   *
+   * @param reason called for every request; empty while the process serves
+   */
+  void unhealthyWhile(Supplier<String> reason) {
+    outage = reason;
+  }
+
   private void health(HttpExchange exchange) throws IOException {
-    String reason = trouble;
-    if (reason == null) {
+    String reason = Objects.requireNonNullElseGet(trouble, outage);
+    if (reason.isEmpty()) {
       answer(exchange, 200, JSON, health(true, remark.get()));
     } else {
       answer(exchange, 503, JSON, health(false, reason));

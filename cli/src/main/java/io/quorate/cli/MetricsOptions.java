@@ -26,7 +26,24 @@ final class MetricsOptions {
       Function<MeterRegistry, T> start,
       Function<T, CompletableFuture<String>> failure,
       Function<T, String> detail) {
+    return start(start, failure, detail, node -> "");
+  }
+
+  /**
+   * Same, for a process that can be out of service for a while.
+   *
+   * @param outage describes why the process does not serve now; empty if it does
+   */
+  <T extends AutoCloseable> Observed<T> start(
+      Function<MeterRegistry, T> start,
+      Function<T, CompletableFuture<String>> failure,
+      Function<T, String> detail,
+      Function<T, String> outage) {
     return Observed.start(
-        listen == null ? null : HostPort.parse("--metrics-listen", listen), start, failure, detail);
+        listen == null ? null : HostPort.parse("--metrics-listen", listen),
+        start,
+        failure,
+        detail,
+        outage);
   }
 }

@@ -19,13 +19,15 @@ record Observed<T extends AutoCloseable>(T node, Optional<MetricsHost> metrics)
       @Nullable HostPort listen,
       Function<MeterRegistry, T> start,
       Function<T, CompletableFuture<String>> failure,
-      Function<T, String> detail) {
+      Function<T, String> detail,
+      Function<T, String> outage) {
     if (listen == null) {
       return new Observed<>(start.apply(new SimpleMeterRegistry()), Optional.empty());
     }
     MetricsHost metrics = MetricsHost.listen(listen);
     try {
       T node = start.apply(metrics.registry());
+      metrics.unhealthyWhile(() -> outage.apply(node));
       metrics.healthy(() -> detail.apply(node));
       var unused = failure.apply(node).thenAccept(metrics::unhealthy);
       return new Observed<>(node, Optional.of(metrics));

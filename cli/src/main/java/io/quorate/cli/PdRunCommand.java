@@ -96,6 +96,12 @@ final class PdRunCommand implements Callable<Integer> {
       })
   private String rebuild = "";
 
+  @Option(
+      names = "--rejoin",
+      description =
+          "Use this if this placement driver has lost its data and the others have theirs. It starts with an empty --data-dir, copies their data, and votes only afterwards.")
+  private boolean rejoin;
+
   @Mixin
   private RetentionOptions retention = new RetentionOptions();
 
@@ -115,7 +121,7 @@ final class PdRunCommand implements Callable<Integer> {
   public Integer call() {
     MemoryBudget budget =
         MemoryBudget.ofPlacementDriver(memory.total(MemoryBudget.Role.PLACEMENT_DRIVER));
-    PlacementConfig parsed = config().withDatabase(ProcessMemory.database(budget, 1));
+    PlacementConfig parsed = config().withDatabase(raft.database(budget));
     Optional<ClusterKey> shared = server.key().key();
     ServerCredentials listening = ListenerTls.credentials(server.tls().clients());
     boolean certificates = server.tls().clients().map(ListenerTls::namesUsers).orElse(false);
@@ -132,7 +138,8 @@ final class PdRunCommand implements Callable<Integer> {
                             .withCertificates(certificates)
                             .withTokenTtl(authTokenTtl)),
                     PlacementNode::failure,
-                    PlacementNode::trouble),
+                    PlacementNode::trouble,
+                    PlacementNode::diskStall),
             pd ->
                 "placement driver " + id + " listens on " + pd.node().address() + pd.metricsText(),
             pd -> pd.node().failure());
@@ -159,6 +166,7 @@ final class PdRunCommand implements Callable<Integer> {
         .withTracer(ConfiguredTracer.get())
         .withMember(id, listen, advertise, members)
         .withRebuild(rebuild)
+        .withRejoin(rejoin)
         .withTimings(raft.electionTimeout(), defaults.tick())
         .withBootstrap(bootstrapStores, shape.shape().keys(), shape.shape().replicas());
   }

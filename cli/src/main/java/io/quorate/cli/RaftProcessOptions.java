@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import io.quorate.memory.MemoryBudget;
+import io.quorate.raft.storage.RaftDatabaseConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -29,6 +31,19 @@ final class RaftProcessOptions {
       description =
           "Time without a response to Raft messages after which a new connection is opened, 1s to 10m. Default: ${DEFAULT-VALUE}.")
   private Duration silence = Duration.ZERO;
+
+  @Option(
+      names = "--disk-stall-timeout",
+      paramLabel = "TIME",
+      defaultValue = "4s",
+      description =
+          "Time for a write or sync after which the process gives up its leaderships until the disk responds, at least 1s. A flush may take twice as long. Default: ${DEFAULT-VALUE}.")
+  private Duration diskStallTimeout = Duration.ZERO;
+
+  /** Returns the configuration of the process's database. */
+  RaftDatabaseConfig database(MemoryBudget budget) {
+    return ProcessMemory.database(budget, 1).withDiskStallTimeout(diskStallTimeout);
+  }
 
   /** How long a Raft connection may owe responses. */
   Duration silence() {

@@ -201,7 +201,7 @@ final class RegionCommand implements Runnable {
       description = {
         "Starts a consistency check: all replicas of a region compute a checksum of their data at the same log index.",
         "A replica that differs from its leader stops and is reported as down.",
-        "With --wait: prints the result of each region."
+        "With --wait: prints the result of each region, and exits with 1 unless every replica has compared its data and found no difference."
       })
   int check(
       @Mixin ClientOptions cluster,
@@ -242,8 +242,7 @@ final class RegionCommand implements Runnable {
         out.println("no result within " + cluster.timeout().toSeconds() + " s: " + told.silent());
       }
     });
-    boolean whole = told.regions().stream().allMatch(region -> region.down().isEmpty());
-    return told.silent().isEmpty() && whole ? ExitCode.OK : ExitCode.NO;
+    return told.passed() ? ExitCode.OK : ExitCode.NO;
   }
 
   private static int orderChecks(

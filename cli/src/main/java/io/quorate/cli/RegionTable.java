@@ -54,6 +54,16 @@ final class RegionTable {
             check.getCount(),
             Instant.ofEpochMilli(check.getAtMs()),
             each.down().isEmpty() ? "-" : each.down())));
+    regions.forEach(each -> each.check().ifPresent(check -> {
+      String region = "region " + each.region().id();
+      check
+          .getFailedList()
+          .forEach(failed -> out.println(
+              region + ", replica " + failed.getReplicaId() + ": " + failed.getFailure()));
+      if (check.getWaitingReplicasCount() > 0) {
+        out.println(region + ": no result from replicas " + check.getWaitingReplicasList());
+      }
+    }));
   }
 
   private String keys(KeyRange range) {

@@ -7,11 +7,13 @@ import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,7 +21,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "status",
     description =
-        "Prints the health of the cluster. Exits with 1 if a store is not up, a region has no leader or rejects writes, or a process is out of disk space.")
+        "Prints the health of the cluster. Exits with 1 if a store is not up, a region has no leader or rejects writes, a disk is full or stalled, or a placement driver does not vote.")
 final class StatusCommand implements Callable<Integer> {
   @Mixin
   private ClientOptions cluster = new ClientOptions();
@@ -50,20 +52,26 @@ final class StatusCommand implements Callable<Integer> {
 
     /** Returns the ids of the live stores without free disk space. */
     List<Long> full() {
+      return liveStores(StoreStats::getOutOfSpace);
+    }
+
+    /** Returns the ids of the live stores whose disk hangs. */
+    List<Long> stalled() {
+      return liveStores(StoreStats::getDiskStalled);
+    }
+
+    private List<Long> liveStores(Predicate<StoreStats> affected) {
       return stores.stream()
           .filter(each -> each.getStore().getState() != StoreState.DISCONNECTED
               && each.getStore().getState() != StoreState.DOWN)
-          .filter(each -> each.getStats().getOutOfSpace())
+          .filter(each -> affected.test(each.getStats()))
           .map(each -> each.getStore().getStoreId())
           .toList();
     }
 
-    /** Placement drivers without disk space, by id. */
-    List<Long> fullPds() {
-      return disks.stream()
-          .filter(MemberDisk::getFull)
-          .map(MemberDisk::getMemberId)
-          .toList();
+    /** Returns the ids of the affected placement drivers. */
+    List<Long> pds(Predicate<MemberDisk> affected) {
+      return disks.stream().filter(affected).map(MemberDisk::getMemberId).toList();
     }
 
     boolean bootstrapped() {
@@ -77,7 +85,9 @@ final class StatusCommand implements Callable<Integer> {
           && led() == regions.size()
           && readOnly() == 0
           && full().isEmpty()
-          && fullPds().isEmpty();
+          && stalled().isEmpty()
+          && pds(disk -> disk.getFull() || disk.getStalled() || disk.getJoining())
+              .isEmpty();
     }
   }
 
@@ -102,7 +112,8 @@ final class StatusCommand implements Callable<Integer> {
             + members.getBootstrapStores() + " joined");
       }
       out.println("stores    " + state.up() + " of " + state.stores.size() + " up"
-          + (state.full().isEmpty() ? "" : ", out of disk space: " + state.full()));
+          + (state.full().isEmpty() ? "" : ", out of disk space: " + state.full())
+          + (state.stalled().isEmpty() ? "" : ", disk stalled: " + state.stalled()));
       out.println("regions   " + state.led() + " of " + state.regions.size() + " with a leader"
           + (state.readOnly() == 0
               ? ""
@@ -118,7 +129,9 @@ final class StatusCommand implements Callable<Integer> {
         .filter(disk -> disk.getMemberId() == pd.getMemberId())
         .findFirst()
         .map(disk -> ", " + (disk.getAvailable() >> 20) + " MiB free"
-            + (disk.getFull() ? ", out of disk space" : ""))
+            + (disk.getFull() ? ", out of disk space" : "")
+            + (disk.getStalled() ? ", disk stalled" : "")
+            + (disk.getJoining() ? ", does not vote before it has caught up" : ""))
         .orElse("");
   }
 
@@ -153,13 +166,16 @@ final class StatusCommand implements Callable<Integer> {
     Map<String, Long> free = new LinkedHashMap<>();
     state.disks.forEach(disk -> free.put(Long.toString(disk.getMemberId()), disk.getAvailable()));
     json.put("pds_available_bytes", free);
-    json.put("pds_out_of_space", state.fullPds());
+    json.put("pds_out_of_space", state.pds(MemberDisk::getFull));
+    json.put("pds_disk_stalled", state.pds(MemberDisk::getStalled));
+    json.put("pds_joining", state.pds(MemberDisk::getJoining));
     json.put("stores", state.stores.size());
     json.put("stores_up", state.up());
     json.put("regions", state.regions.size());
     json.put("regions_led", state.led());
     json.put("regions_read_only", state.readOnly());
     json.put("stores_out_of_space", state.full());
+    json.put("stores_disk_stalled", state.stalled());
     json.put("revision", state.oracle.revision());
     json.put("compacted", state.oracle.compacted());
     return json;

@@ -43,6 +43,7 @@ final class StoreListCommand implements Callable<Integer> {
         each.getStats().getLeaderCount(),
         each.getStats().getUsedBytes(),
         new TreeMap<>(each.getStore().getLabelsMap())
-            + (each.getStats().getOutOfSpace() ? " out of disk space: refuses writes" : "")));
+            + (each.getStats().getOutOfSpace() ? " out of disk space: refuses writes" : "")
+            + (each.getStats().getDiskStalled() ? " disk stalled: serves no region" : "")));
   }
 }

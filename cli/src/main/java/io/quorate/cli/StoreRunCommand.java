@@ -188,8 +188,8 @@ final class StoreRunCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
-    StoreConfig parsed = config()
-        .withDatabase(ProcessMemory.database(budget, 1).withWalBypassAfterBytes(walBypassAfter));
+    StoreConfig parsed =
+        config().withDatabase(raft.database(budget).withWalBypassAfterBytes(walBypassAfter));
     return new ProcessLoop(spec.commandLine())
         .run(
             "store",
@@ -198,7 +198,8 @@ final class StoreRunCommand implements Callable<Integer> {
                 .start(
                     registry -> StoreNode.start(parsed, registry),
                     StoreNode::failure,
-                    StoreNode::trouble),
+                    StoreNode::trouble,
+                    StoreNode::diskStall),
             store -> "store " + store.node().identity().store() + " serves clients on "
                 + store.node().clientAddress() + ", stores on " + store.node().peerAddress()
                 + store.metricsText(),

@@ -51,6 +51,13 @@ class MetricsHostIT {
         .isEqualTo(
             "{\"health\":\"true\",\"reason\":\"region 7 stopped on this store: \\\"entry\\\\3\\\" is damaged\"}");
 
+    AtomicReference<String> outage = new AtomicReference<>("the disk is stalled");
+    host.unhealthyWhile(() -> String.valueOf(outage.get()));
+    assertThat(get("/health").statusCode()).isEqualTo(503);
+    assertThat(get("/health").body()).contains("\"health\":\"false\"", "the disk is stalled");
+    outage.set("");
+    assertThat(get("/health").statusCode()).isEqualTo(200);
+
     host.unhealthy("the disk has failed");
     assertThat(get("/health").statusCode()).isEqualTo(503);
     assertThat(get("/health").body()).contains("\"health\":\"false\"", "the disk has failed");

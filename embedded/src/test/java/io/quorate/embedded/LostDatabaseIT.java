@@ -30,8 +30,7 @@ class LostDatabaseIT {
       Path away = Files.move(database, directory.resolve("away"));
 
       assertRefused(cluster);
-      // A volume that was not mounted.
-      Files.createDirectory(database);
+      // The first refusal must not have created a database.
       assertRefused(cluster);
 
       Files.move(away, database, StandardCopyOption.REPLACE_EXISTING);

@@ -21,6 +21,14 @@ public interface ReplicatedLog<R> {
 
   Membership membership();
 
+  /**
+   * Returns whether this replica takes no part in its group for now, because the disk of its store is stalled. It is not the
+   * leader meanwhile, and its proposals and callbacks may wait as long as the disk does.
+   */
+  default boolean isSuspended() {
+    return false;
+  }
+
   /** Returns the progress of the other replicas; empty unless this replica is the leader. */
   default List<ReplicaProgress> progress() {
     return List.of();

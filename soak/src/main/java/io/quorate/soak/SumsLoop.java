@@ -32,11 +32,8 @@ import java.util.concurrent.locks.LockSupport;
 record SumsLoop(Processes processes, Duration patience) {
   private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /**
-   * Time for the followers. A leader reports the check when it is in its log, but a follower compares only after it has
-   * applied that entry.
-   */
-  private static final Duration FOLLOWERS = Duration.ofSeconds(2);
+  /** Time for a check before it is requested again. */
+  private static final Duration CHECK_TIME = Duration.ofSeconds(2);
 
   /** Differences found, and the number of compared regions. */
   record Sums(long regions, List<String> wrong) {
@@ -58,7 +55,7 @@ record SumsLoop(Processes processes, Duration patience) {
         lacking = await(() -> {
           // Request the check again each time: a new leader does not know the earlier request.
           placement.admin().check(untold(all(placement), before), 0).join();
-          pause(FOLLOWERS);
+          pause(CHECK_TIME);
           List<Located> now = all(placement);
           compared[0] = now.size();
           List<RegionId> untold = untold(now, before);
@@ -144,7 +141,11 @@ record SumsLoop(Processes processes, Duration patience) {
     return regions.stream()
         .filter(region -> region
             .check()
-            .filter(check -> !check.equals(before.get(region.region().id())))
+            .filter(check -> check.getIndex()
+                > before
+                    .getOrDefault(region.region().id(), RegionCheck.getDefaultInstance())
+                    .getIndex())
+            .filter(check -> check.getWaitingReplicasCount() == 0 && check.getFailedCount() == 0)
             .isEmpty())
         .map(region -> region.region().id())
         .toList();

@@ -5,7 +5,6 @@ import io.quorate.client.placement.HeartbeatStream;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.DamagedReplica;
@@ -23,7 +22,6 @@ import io.quorate.region.history.CleaningProgress;
 import io.quorate.region.membership.ReplicaHealth;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,6 +56,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final RecoveryOrders recovery;
   private final IdleProcessors processors;
   private final CommitLatency latency;
+  private final DiskUseLoop disk;
   private final Consumer<HeartbeatResponse> onAnswer;
   private final Consumer<String> onDisbelief;
   private final ScheduledExecutorService thread;
@@ -68,7 +67,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final Set<RegionId> partsByLoad = ConcurrentHashMap.newKeySet();
   private volatile boolean full = true;
   private volatile boolean stopping;
-  private volatile long featureLevel;
+
   private volatile @Nullable HeartbeatStream stream;
   private volatile long answeredNanos = System.nanoTime();
 
@@ -80,7 +79,9 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   // Confined to the thread.
   private final HeartbeatSchedule plan;
   private final RemovedReplicaTracker removedReplicaTracker = new RemovedReplicaTracker();
+  private final CheckReports checkReports = new CheckReports();
   private final Map<RegionId, Told> told = new HashMap<>();
+
   /** Last reported health of the other replicas, by region. */
   private final Map<RegionId, ReplicaHealth> health = new HashMap<>();
   /** Last reported range version on this stream, by region. */
@@ -116,6 +117,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.recovery = recovery;
     this.processors = processors;
     this.latency = latency;
+    this.disk = new DiskUseLoop(self.store(), engine.database());
     this.onAnswer = onAnswer;
     this.onDisbelief = onDisbelief;
     this.clock = new ClockComparison(config.key(), System::currentTimeMillis);
@@ -130,6 +132,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   void start(PlacementClient placement) {
+    disk.start(config.storeBeat());
     stream = placement.heartbeatStream(config.keepAlive().timeout(), this);
     long period = config.storeBeat().toNanos();
     var unused =
@@ -181,7 +184,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     clock.heard(response.getClockMs());
     if (response.getError().getCode() == PlacementError.Code.OK) {
       answeredNanos = System.nanoTime();
-      featureLevel = response.getFeatureLevel();
+      disk.setFeatureLevel(response.getFeatureLevel());
       onAnswer.accept(response);
     } else {
       LOG.error(
@@ -207,9 +210,6 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private void beatOrSayWhyNot() {
     try {
       beat();
-      if (featureLevel >= Protocol.SEGMENTED_LOG) {
-        engine.database().useSegments();
-      }
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed heartbeat must not stop the loop.
       failures.failed(e);
@@ -266,6 +266,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
             .setRegionId(damaged.getKey().value())
             .setReplicaId(damaged.getValue())));
     recovery.addReports(beat);
+    checkReports.addTo(beat, engine.regions());
     // After the removed regions were selected: a region created during this heartbeat is not in
     // {@code held}.
     beat.getRegionsList()
@@ -357,6 +358,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private StoreStats stats(int leaders, Map<RegionId, Long> held) {
     StoreStats.Builder stats = StoreStats.newBuilder()
         .setStopping(stopping)
+        .setDiskStalled(!engine.raft().diskStall().isEmpty())
         .setRegionCount(engine.regions().size())
         .setLeaderCount(leaders)
         .setHighestRevision(engine.highestRevision());
@@ -380,22 +382,14 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .measure()
         .ifPresent(idle -> stats.setIdleProcessors(1 + (int) Math.round(1000 * idle)));
     latency.addTo(stats);
-    try {
-      DiskUse use = engine.database().diskUse();
-      stats.setUsedBytes(use.files()).setLiveBytes(use.live());
-    } catch (IOException e) {
-      LOG.warn(
-          "measuring the disk space failed: store={} data={} cause={}",
-          self.store(),
-          config.dataDir(),
-          e.toString());
-    }
-    return stats.build();
+    DiskUse use = disk.use();
+    return stats.setUsedBytes(use.files()).setLiveBytes(use.live()).build();
   }
 
   @Override
   public void close() {
     thread.shutdownNow();
+    disk.close();
     HeartbeatStream open = stream;
     if (open != null) {
       open.close();

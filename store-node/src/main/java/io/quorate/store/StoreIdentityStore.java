@@ -5,6 +5,7 @@ import io.quorate.raft.storage.DataLossException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -40,12 +41,28 @@ final class StoreIdentityStore implements AutoCloseable {
   }
 
   /**
-   * Checks that the database of a store that has joined its cluster exists.
+   * Returns the stored identity, or stores that of a new store.
    *
-   * @throws DataLossException if it is lost
+   * @throws DataLossException if the store has joined its cluster and its database is missing
    */
-  void requireDatabase() {
-    directory.requireDatabase();
+  StoreIdentity readOrCreate() {
+    StoreIdentity identity = read().orElseGet(this::create);
+    if (identity.joined()) {
+      directory.requireDatabase();
+    }
+    return identity;
+  }
+
+  private StoreIdentity create() {
+    long incarnation;
+    do {
+      incarnation = new SecureRandom().nextLong();
+    } while (incarnation == 0);
+    StoreIdentity identity = StoreIdentity.unjoined(incarnation);
+    // Write the identity before PD receives it. After a crash in between, the process registers
+    // with the same identity again.
+    write(identity);
+    return identity;
   }
 
   /** Returns the stored identity; empty for a new store. */

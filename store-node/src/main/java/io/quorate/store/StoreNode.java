@@ -29,7 +29,6 @@ import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
-import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -120,10 +119,7 @@ public final class StoreNode implements AutoCloseable {
     this.memory = config.limits().memory();
     StoreIdentityStore directory = StoreIdentityStore.open(config.dataDir());
     opened.push(directory);
-    StoreIdentity known = directory.read().orElseGet(() -> newcomer(directory));
-    if (known.joined()) {
-      directory.requireDatabase();
-    }
+    StoreIdentity known = directory.readOrCreate();
     DiskSpaceLoop disk = DiskSpaceLoop.open(config.dataDir(), config.space());
     opened.push(disk);
     space = new StoreSpace(disk);
@@ -216,18 +212,6 @@ public final class StoreNode implements AutoCloseable {
         config.keepAlive(),
         new NetworkBytes(metrics, "peers"),
         AuthInterceptors.ofPeers(config.key()));
-  }
-
-  private static StoreIdentity newcomer(StoreIdentityStore directory) {
-    long incarnation;
-    do {
-      incarnation = new SecureRandom().nextLong();
-    } while (incarnation == 0);
-    StoreIdentity identity = StoreIdentity.unjoined(incarnation);
-    // Write the identity before PD receives it. After a crash in between, the process registers
-    // with the same identity again.
-    directory.write(identity);
-    return identity;
   }
 
   private StoreDescriptor descriptor(StoreIdentity known) {
@@ -346,7 +330,7 @@ public final class StoreNode implements AutoCloseable {
             config.security().clients().isPresent(),
             config.key(),
             config.watchProgress(),
-            health::detail,
+            this::failedParts,
             scrape,
             Optional.of(space::alarm),
             memory));
@@ -403,8 +387,18 @@ public final class StoreNode implements AutoCloseable {
 
   /** Describes in one line a failure with which the store continues; empty if there is none. */
   public String trouble() {
-    String stopped = health.detail();
-    return stopped.isEmpty() ? space.alarm() : stopped;
+    String failed = failedParts();
+    return failed.isEmpty() ? space.alarm() : failed;
+  }
+
+  private String failedParts() {
+    String stall = diskStall();
+    return stall.isEmpty() ? health.detail() : stall;
+  }
+
+  /** Describes in one line that the disk is stalled, so that the store serves no region; empty if it is not. */
+  public String diskStall() {
+    return engine.raft().diskStall();
   }
 
   /** Returns the number of regions that the store leads. */

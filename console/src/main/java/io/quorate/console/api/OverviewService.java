@@ -9,6 +9,7 @@ import io.quorate.console.cluster.Problem;
 import io.quorate.console.http.ApiRequest;
 import io.quorate.console.json.OperatorJson;
 import io.quorate.console.json.StoreJson;
+import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
@@ -27,6 +28,7 @@ final class OverviewService {
     MembersResponse members = placement.members().join();
     boolean ready = members.getBootstrapped();
     CompletableFuture<List<StoreStatus>> stores = placement.listStores();
+    CompletableFuture<List<MemberDisk>> disks = placement.listMemberDisks();
     CompletableFuture<List<Located>> regions =
         ready ? placement.listRegions() : CompletableFuture.completedFuture(List.of());
     OracleState oracle = ready ? placement.oracle().current().join() : OracleState.NONE;
@@ -35,7 +37,8 @@ final class OverviewService {
     json.put("feature_level", members.getFeatureLevel());
     json.put("revision", oracle.revision());
     json.put("compacted", oracle.compacted());
-    json.put("health", health(ClusterHealth.of(members, stores.join(), regions.join())));
+    json.put(
+        "health", health(ClusterHealth.of(members, disks.join(), stores.join(), regions.join())));
     json.put("pds", pds(members));
     json.put(
         "stores",

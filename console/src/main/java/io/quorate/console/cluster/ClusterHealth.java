@@ -1,8 +1,10 @@
 package io.quorate.console.cluster;
 
 import io.quorate.client.placement.Located;
+import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +29,15 @@ public record ClusterHealth(String summary, List<Problem> problems) {
   /** Judges what the placement driver reports. */
   public static ClusterHealth of(
       MembersResponse members, List<StoreStatus> stores, List<Located> regions) {
+    return of(members, List.of(), stores, regions);
+  }
+
+  /** Same, with the disks of the placement drivers. */
+  public static ClusterHealth of(
+      MembersResponse members,
+      List<MemberDisk> pds,
+      List<StoreStatus> stores,
+      List<Located> regions) {
     if (!members.getBootstrapped()) {
       return new ClusterHealth(
           "The cluster is starting.",
@@ -39,6 +50,7 @@ public record ClusterHealth(String summary, List<Problem> problems) {
     List<Problem> problems = new ArrayList<>();
     addRegions(problems, regions);
     stores.forEach(store -> addStore(problems, store));
+    pds.forEach(pd -> addPd(problems, pd));
     problems.sort(Comparator.comparing(Problem::severity));
     return new ClusterHealth(summary(stores, regions), problems);
   }
@@ -131,9 +143,35 @@ public record ClusterHealth(String summary, List<Problem> problems) {
     if (isSilent(store) || store.getStore().getState() == StoreState.RETIRED) {
       return;
     }
-    long available = store.getStats().getAvailableBytes();
-    long reserve = store.getStats().getReserveBytes();
-    if (store.getStats().getOutOfSpace()) {
+    addDisk(problems, id, store.getStats());
+  }
+
+  private static void addPd(List<Problem> problems, MemberDisk pd) {
+    String name = "placement driver " + pd.getMemberId();
+    if (pd.getStalled()) {
+      problems.add(new Problem(
+          Problem.Severity.WARNING,
+          name + " has a stalled disk and does not vote: check the disk",
+          "quorate status"));
+    } else if (pd.getJoining()) {
+      problems.add(new Problem(
+          Problem.Severity.WARNING,
+          name + " has a new data directory and does not vote yet",
+          "quorate status"));
+    }
+  }
+
+  private static void addDisk(List<Problem> problems, long id, StoreStats stats) {
+    String name = "store " + id;
+    if (stats.getDiskStalled()) {
+      problems.add(new Problem(
+          Problem.Severity.WARNING,
+          name + " has a stalled disk and serves no region: check the disk",
+          "quorate store why " + id));
+    }
+    long available = stats.getAvailableBytes();
+    long reserve = stats.getReserveBytes();
+    if (stats.getOutOfSpace()) {
       problems.add(new Problem(
           Problem.Severity.CRITICAL,
           name + " is out of disk space and refuses writes: free space, or move its replicas away",

@@ -89,6 +89,13 @@ public final class RegionJson {
     json.put("sum", Long.toHexString(check.getSum()));
     json.put("versions", check.getCount());
     json.put("at", Instant.ofEpochMilli(check.getAtMs()).toString());
+    json.put("waiting_replicas", List.copyOf(check.getWaitingReplicasList()));
+    Map<String, String> failed = new LinkedHashMap<>();
+    check
+        .getFailedList()
+        .forEach(
+            replica -> failed.put(Long.toString(replica.getReplicaId()), replica.getFailure()));
+    json.put("failed_replicas", failed);
     return json;
   }
 }

@@ -21,6 +21,7 @@ public final class StoreJson {
     json.put("available_bytes", status.getStats().getAvailableBytes());
     json.put("reserve_bytes", status.getStats().getReserveBytes());
     json.put("out_of_space", status.getStats().getOutOfSpace());
+    json.put("disk_stalled", status.getStats().getDiskStalled());
     json.put("highest_revision", status.getStats().getHighestRevision());
     json.put("silence_ms", status.getSilenceMs());
     return json;

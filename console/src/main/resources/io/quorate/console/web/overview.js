@@ -28,7 +28,14 @@ function space(store) {
 
 const STORES = [
   { title: 'Store', align: 'right', cell: store => String(store.store) },
-  { title: 'State', cell: store => [state(store.state), store.out_of_space && el('span.state.bad', {}, 'disk full')] },
+  {
+    title: 'State',
+    cell: store => [
+      state(store.state),
+      store.out_of_space && el('span.state.bad', {}, 'disk full'),
+      store.disk_stalled && el('span.state.bad', {}, 'disk stalled'),
+    ],
+  },
   { title: 'Address', cell: store => el('span.key', {}, store.clients) },
   { title: 'Leaders', align: 'right', cell: store => count(store.leaders) },
   { title: 'Replicas', align: 'right', cell: store => count(store.regions) },

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.placement.Located;
 import io.quorate.proto.LocatedRegion;
+import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.Peer;
 import io.quorate.proto.RegionAvailability;
@@ -82,6 +83,21 @@ class ClusterHealthTest {
     assertThat(ClusterHealth.of(READY, List.of(store(1, StoreState.UP, full)), List.of())
             .state())
         .isEqualTo("critical");
+  }
+
+  @Test
+  void stalledDisksAreNamed() {
+    StoreStats stalled = SPACIOUS.toBuilder().setDiskStalled(true).build();
+    MemberDisk pd = MemberDisk.newBuilder().setMemberId(2).setStalled(true).build();
+
+    ClusterHealth health =
+        ClusterHealth.of(READY, List.of(pd), List.of(store(1, StoreState.UP, stalled)), List.of());
+
+    assertThat(health.problems())
+        .extracting(Problem::message)
+        .satisfiesExactly(
+            message -> assertThat(message).startsWith("store 1 has a stalled disk"),
+            message -> assertThat(message).startsWith("placement driver 2 has a stalled disk"));
   }
 
   @Test

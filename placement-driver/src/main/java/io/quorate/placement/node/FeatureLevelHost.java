@@ -1,7 +1,5 @@
 package io.quorate.placement.node;
 
-import io.grpc.ManagedChannel;
-import io.grpc.stub.StreamObserver;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ClusterImage;
@@ -9,10 +7,7 @@ import io.quorate.placement.cluster.FeatureLevelRule;
 import io.quorate.placement.cluster.RaiseFeatureLevel;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.MembersRequest;
-import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementError;
-import io.quorate.proto.PlacementServiceGrpc;
-import io.quorate.raft.transport.ChannelFactory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +15,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +26,12 @@ import org.slf4j.LoggerFactory;
 final class FeatureLevelHost {
   private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelHost.class);
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long CALL_SECONDS_MAX = 5;
 
   /** A process that has been silent for longer may return with an older build. */
   private static final long REPORT_AGE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final PlacementGroup group;
-  private final ChannelFactory channels;
+  private final MemberClient client;
   private final LongSupplier nanoTime;
 
   private final Map<StoreId, Report> stores = new HashMap<>();
@@ -48,9 +41,9 @@ final class FeatureLevelHost {
 
   private record Report(long level, long atNanos) {}
 
-  FeatureLevelHost(PlacementGroup group, ChannelFactory channels, LongSupplier nanoTime) {
+  FeatureLevelHost(PlacementGroup group, MemberClient client, LongSupplier nanoTime) {
     this.group = group;
-    this.channels = channels;
+    this.client = client;
     this.nanoTime = nanoTime;
     this.roundAt = nanoTime.getAsLong() - ROUND_NANOS;
   }
@@ -141,28 +134,17 @@ final class FeatureLevelHost {
   }
 
   private void ask(long member, String address) {
-    ManagedChannel channel = channels.open(address);
-    PlacementServiceGrpc.newStub(channel)
-        .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
-        .members(MembersRequest.getDefaultInstance(), new StreamObserver<>() {
-          @Override
-          public void onNext(MembersResponse response) {
-            synchronized (FeatureLevelHost.this) {
-              members.put(
-                  member, new Report(supported(response.getEnvelope()), nanoTime.getAsLong()));
-            }
-          }
-
-          @Override
-          public void onError(Throwable failure) {
+    var unused = client
+        .members(address, MembersRequest.getDefaultInstance())
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
             LOG.debug(
                 "a placement driver did not report its feature level: pd={}", member, failure);
-            channel.shutdown();
+            return;
           }
-
-          @Override
-          public void onCompleted() {
-            channel.shutdown();
+          synchronized (this) {
+            members.put(
+                member, new Report(supported(response.getEnvelope()), nanoTime.getAsLong()));
           }
         });
   }

@@ -1,10 +1,13 @@
 package io.quorate.placement.node;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,6 +22,8 @@ import java.util.zip.CRC32C;
  * @param seeded whether the initial Raft state was written; if it is missing afterwards, data was lost
  * @param cluster cluster id; empty until this member has learned it
  * @param rebuild name of the rebuild for which the directory was created; empty for a new cluster
+ * @param joining whether the member must not vote yet, see {@link JoinRule}
+ * @param knownVoters other members that this one has seen as voters
  */
 record Identity(
     long member,
@@ -27,20 +32,45 @@ record Identity(
     SortedSet<Long> members,
     boolean seeded,
     Optional<Long> cluster,
-    String rebuild) {
+    String rebuild,
+    boolean joining,
+    SortedSet<Long> knownVoters) {
   private static final String KIND = "placement-driver";
   private static final int FORMAT = 1;
 
   Identity {
-    members = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(members));
+    members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
+    knownVoters = Collections.unmodifiableSortedSet(new TreeSet<>(knownVoters));
   }
 
   Identity withSeeded() {
-    return new Identity(member, incarnation, groupName, members, true, cluster, rebuild);
+    return new Identity(
+        member, incarnation, groupName, members, true, cluster, rebuild, joining, knownVoters);
   }
 
   Identity withCluster(long id) {
-    return new Identity(member, incarnation, groupName, members, seeded, Optional.of(id), rebuild);
+    return new Identity(
+        member,
+        incarnation,
+        groupName,
+        members,
+        seeded,
+        Optional.of(id),
+        rebuild,
+        joining,
+        knownVoters);
+  }
+
+  Identity withJoined() {
+    return new Identity(
+        member, incarnation, groupName, members, seeded, cluster, rebuild, false, knownVoters);
+  }
+
+  Identity withVoter(long id) {
+    SortedSet<Long> voters = new TreeSet<>(knownVoters);
+    voters.add(id);
+    return new Identity(
+        member, incarnation, groupName, members, seeded, cluster, rebuild, joining, voters);
   }
 
   Properties toProperties() {
@@ -56,6 +86,8 @@ record Identity(
     if (!rebuild.isEmpty()) {
       properties.setProperty("rebuild", rebuild);
     }
+    properties.setProperty("joining", Boolean.toString(joining));
+    properties.setProperty("voters", joined(knownVoters));
     properties.setProperty("checksum", checksum(properties));
     return properties;
   }
@@ -80,21 +112,26 @@ record Identity(
     summed.remove("checksum");
     if (!sum.equals(checksum(summed))) {
       throw new PlacementStartException(
-          file + " is corrupt (checksum mismatch): restore it, or replace this member");
-    }
-    SortedSet<Long> members = new TreeSet<>();
-    for (String id : properties.getProperty("members").split(",", -1)) {
-      members.add(Long.parseLong(id));
+          file + " is corrupt (checksum mismatch). " + MemberJoinLoop.WAY_BACK);
     }
     return new Identity(
         Long.parseLong(properties.getProperty("member")),
         Long.parseUnsignedLong(properties.getProperty("incarnation"), 16),
         Long.parseUnsignedLong(properties.getProperty("group"), 16),
-        members,
+        ids(properties.getProperty("members")),
         Boolean.parseBoolean(properties.getProperty("seeded")),
         Optional.ofNullable(properties.getProperty("cluster"))
             .map(id -> Long.parseUnsignedLong(id, 16)),
-        properties.getProperty("rebuild", ""));
+        properties.getProperty("rebuild", ""),
+        Boolean.parseBoolean(properties.getProperty("joining")),
+        ids(properties.getProperty("voters", "")));
+  }
+
+  private static SortedSet<Long> ids(String joined) {
+    return Stream.of(joined.split(",", -1))
+        .filter(id -> !id.isEmpty())
+        .map(Long::valueOf)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   static String joined(Collection<Long> ids) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports this member's free disk space to the other PD members, and transfers the leadership while the disk is full. Owned by the
+ * Reports the state of this member's disk to the other PD members, and transfers the leadership while the disk is full. Owned by the
  * node. Uses its own thread; {@link #disks} is thread-safe.
  */
 final class MemberDiskLoop implements AutoCloseable {
@@ -37,6 +38,7 @@ final class MemberDiskLoop implements AutoCloseable {
   private final long self;
   private final DiskSpaceLoop space;
   private final Supplier<Set<Long>> members;
+  private final BooleanSupplier joining;
   private final RaftHost host;
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
   private final ScheduledExecutorService thread;
@@ -45,11 +47,18 @@ final class MemberDiskLoop implements AutoCloseable {
    * For one member.
    *
    * @param members ids of all members
+   * @param joining whether this member does not vote yet
    */
-  MemberDiskLoop(long self, DiskSpaceLoop space, Supplier<Set<Long>> members, RaftHost host) {
+  MemberDiskLoop(
+      long self,
+      DiskSpaceLoop space,
+      Supplier<Set<Long>> members,
+      BooleanSupplier joining,
+      RaftHost host) {
     this.self = self;
     this.space = space;
     this.members = members;
+    this.joining = joining;
     this.host = host;
     this.thread = Executors.newSingleThreadScheduledExecutor(
         DaemonThreads.named("pd-" + self + "-member-disks"));
@@ -79,15 +88,9 @@ final class MemberDiskLoop implements AutoCloseable {
 
   private void beat(Consumer<Set<Long>> moveLeadership) {
     try {
-      MemberDisk own = own();
-      byte[] message = own.toByteArray();
-      for (long member : members.get()) {
-        if (member != self) {
-          host.sendStoreMessage(member, message);
-        }
-      }
+      reportNow();
       Set<Long> roomy = withRoom(disks());
-      if (own.getFull() && !roomy.isEmpty()) {
+      if (space.isFull() && !roomy.isEmpty()) {
         moveLeadership.accept(roomy);
       }
     } catch (RuntimeException e) {
@@ -96,9 +99,19 @@ final class MemberDiskLoop implements AutoCloseable {
     }
   }
 
+  /** Sends this member's state to the others. Thread-safe. */
+  void reportNow() {
+    byte[] message = own().toByteArray();
+    for (long member : members.get()) {
+      if (member != self) {
+        host.sendStoreMessage(member, message);
+      }
+    }
+  }
+
   static Set<Long> withRoom(Collection<MemberDisk> disks) {
     return disks.stream()
-        .filter(disk -> !disk.getFull())
+        .filter(disk -> !disk.getFull() && !disk.getStalled() && !disk.getJoining())
         .map(MemberDisk::getMemberId)
         .collect(Collectors.toSet());
   }
@@ -110,6 +123,8 @@ final class MemberDiskLoop implements AutoCloseable {
         .setAvailable(space.space().available())
         .setReserve(space.reserve())
         .setFull(space.isFull())
+        .setStalled(!host.diskStall().isEmpty())
+        .setJoining(joining.getAsBoolean())
         .build();
   }
 

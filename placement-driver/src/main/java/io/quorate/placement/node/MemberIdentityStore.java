@@ -1,6 +1,8 @@
 package io.quorate.placement.node;
 
 import io.quorate.raft.storage.DataDirectory;
+import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.raft.storage.RaftDatabaseConfig;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -9,25 +11,27 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores the identity of a PD member in its data directory, and locks the directory against a second process. Blocks on
- * disk I/O. Only one thread at a time may change the identity.
+ * disk I/O. Thread-safe.
  */
 final class MemberIdentityStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberIdentityStore.class);
   private static final String IDENTITY_FILE = "IDENTITY";
 
   private final DataDirectory directory;
-  private Identity identity;
+  private volatile Identity identity;
 
   private MemberIdentityStore(DataDirectory directory, Identity identity) {
     this.directory = directory;
@@ -72,7 +76,9 @@ final class MemberIdentityStore implements AutoCloseable {
           members,
           false,
           Optional.empty(),
-          config.rebuild());
+          config.rebuild(),
+          /* joining= */ members.size() > 1,
+          new TreeSet<>());
       write(directory, made);
       if (!made.rebuild().isEmpty()) {
         LOG.warn(
@@ -125,14 +131,28 @@ final class MemberIdentityStore implements AutoCloseable {
     }
   }
 
-  synchronized Identity identity() {
+  /** Does not block. */
+  Identity identity() {
     return identity;
   }
 
-  /** Writes the identity. It is durable when the method returns. */
-  synchronized void replace(Identity changed) {
+  /** Changes the identity. The change is durable when the method returns. */
+  synchronized void update(UnaryOperator<Identity> change) {
+    Identity changed = change.apply(identity);
     write(directory, changed);
     identity = changed;
+  }
+
+  /**
+   * Opens the member's database, or creates it for a new member.
+   *
+   * @throws DataLossException if the member has lost it, or a part of it
+   */
+  RaftDatabase openDatabase(RaftDatabaseConfig config) {
+    if (identity.seeded()) {
+      directory.requireDatabase();
+    }
+    return RaftDatabase.open(directory.database(), List.of(), config);
   }
 
   private static void write(DataDirectory directory, Identity identity) {

@@ -47,6 +47,7 @@ import java.util.function.Consumer;
  * @param raftSilence time without a response after which the Raft connection to another member is replaced; 1 s to 10 min
  * @param load bounds of the load history
  * @param tracer makes a span of each request that its caller traces
+ * @param rejoin whether a new data directory replaces the lost one of this member
  */
 public record PlacementConfig(
     long memberId,
@@ -69,7 +70,8 @@ public record PlacementConfig(
     String rebuild,
     Duration raftSilence,
     LoadLimits load,
-    RequestTracer tracer) {
+    RequestTracer tracer,
+    boolean rejoin) {
   private static final long MB = 1 << 20;
 
   /** Default port of PD. */
@@ -107,6 +109,57 @@ public record PlacementConfig(
         tick.toMillis() >= 10 && tick.toMillis() <= 10_000, "tick must be 10 ms to 10 s: " + tick);
     BootstrapPlan.checkSplitKeys(splitKeys);
     TransportConfig.checkSilence(raftSilence);
+    require(
+        !rejoin || members.size() >= 3,
+        "--rejoin needs at least three members in --peers: without a majority of the others, use --rebuild");
+  }
+
+  /** Creates the configuration of a member that has not lost its data. */
+  public PlacementConfig(
+      long memberId,
+      String listen,
+      String advertise,
+      Map<Long, String> members,
+      Path dataDir,
+      int bootstrapStores,
+      List<Bytes> splitKeys,
+      long featureLevel,
+      Duration electionTimeout,
+      Duration tick,
+      OracleLimits oracle,
+      RegistryLimits registry,
+      ScheduleConfig scheduleConfig,
+      HistoryLimits history,
+      RaftDatabaseConfig database,
+      KeepAlive keepAlive,
+      SpaceConfig space,
+      String rebuild,
+      Duration raftSilence,
+      LoadLimits load,
+      RequestTracer tracer) {
+    this(
+        memberId,
+        listen,
+        advertise,
+        members,
+        dataDir,
+        bootstrapStores,
+        splitKeys,
+        featureLevel,
+        electionTimeout,
+        tick,
+        oracle,
+        registry,
+        scheduleConfig,
+        history,
+        database,
+        keepAlive,
+        space,
+        rebuild,
+        raftSilence,
+        load,
+        tracer,
+        false);
   }
 
   /** Creates a configuration with defaults for the other components. */
@@ -252,6 +305,11 @@ public record PlacementConfig(
     return with(builder -> builder.rebuild = name);
   }
 
+  /** Allows a member that has lost its data to start with a new data directory. */
+  public PlacementConfig withRejoin(boolean lostData) {
+    return with(builder -> builder.rejoin = lostData);
+  }
+
   public PlacementConfig withRaftSilence(Duration limit) {
     return with(builder -> builder.raftSilence = limit);
   }
@@ -292,6 +350,7 @@ public record PlacementConfig(
     private Duration raftSilence = PlacementConfig.this.raftSilence;
     private LoadLimits load = PlacementConfig.this.load;
     private RequestTracer tracer = PlacementConfig.this.tracer;
+    private boolean rejoin = PlacementConfig.this.rejoin;
 
     PlacementConfig finish() {
       return new PlacementConfig(
@@ -315,7 +374,8 @@ public record PlacementConfig(
           rebuild,
           raftSilence,
           load,
-          tracer);
+          tracer,
+          rejoin);
     }
   }
 

@@ -124,7 +124,7 @@ final class PlacementLoop implements AutoCloseable {
     }
     Identity known = identity.identity();
     if (known.cluster().isEmpty()) {
-      identity.replace(known.withCluster(image.clusterId()));
+      identity.update(now -> now.withCluster(image.clusterId()));
     } else if (known.cluster().get() != image.clusterId()) {
       throw new IllegalStateException("the data directory belongs to cluster "
           + Long.toHexString(known.cluster().get()) + ", but its log belongs to cluster "

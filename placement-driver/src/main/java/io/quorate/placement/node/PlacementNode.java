@@ -5,7 +5,9 @@ import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.UpdateSchedulerOverrides;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DiskSpaceLoop;
+import io.quorate.raft.storage.RaftDatabase;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,7 +31,11 @@ public final class PlacementNode implements AutoCloseable {
   private final CompletableFuture<String> failure;
   private final Deque<AutoCloseable> parts;
   private final String address;
-  private final DiskSpaceLoop space;
+  private final Storage storage;
+
+  /** The parts that keep the member's state on its disk. */
+  record Storage(
+      MemberIdentityStore identity, DiskSpaceLoop space, RaftDatabase database, RaftHost host) {}
 
   PlacementNode(
       PlacementConfig config,
@@ -37,8 +43,8 @@ public final class PlacementNode implements AutoCloseable {
       CompletableFuture<String> failure,
       Deque<AutoCloseable> parts,
       String address,
-      DiskSpaceLoop space) {
-    this.space = space;
+      Storage storage) {
+    this.storage = storage;
     this.config = config;
     this.group = group;
     this.failure = failure;
@@ -48,9 +54,25 @@ public final class PlacementNode implements AutoCloseable {
 
   /** Describes a problem that does not stop the node; empty if there is none. */
   public String trouble() {
-    return space.isFull()
+    String stall = diskStall();
+    if (!stall.isEmpty()) {
+      return stall;
+    }
+    if (storage.identity().identity().joining()) {
+      return "this member has a new data directory and does not vote before it has caught up: start all other members";
+    }
+    return storage.space().isFull()
         ? "the disk of " + config.dataDir() + " is nearly full: free space, see --disk-reserve"
         : "";
+  }
+
+  /** Describes in one line that the disk is stalled, so that the member takes no part in its group; empty if it is not. */
+  public String diskStall() {
+    return storage.host().diskStall();
+  }
+
+  RaftDatabase database() {
+    return storage.database();
   }
 
   /** Starts a member without TLS; see {@link #start(PlacementConfig, PlacementParts)}. */

@@ -19,6 +19,7 @@ import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.host.RaftConfig;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.host.Snapshots;
+import io.quorate.raft.storage.DataLossException;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import io.quorate.raft.storage.MemtableFlush;
 import io.quorate.raft.storage.RaftDatabase;
@@ -53,8 +54,8 @@ final class PlacementNodeAssembly {
   private static final Logger AUDIT = LoggerFactory.getLogger("io.quorate.audit");
 
   private static final GroupId GROUP = new GroupId(1);
-  private static final long SEED_INDEX = 1;
-  private static final long SEED_TERM = 1;
+  static final long SEED_INDEX = 1;
+  static final long SEED_TERM = 1;
   private static final int CALL_THREADS = 2;
   /**
    * Half of a client's shortest probe interval, since probes may arrive closer together than they
@@ -90,21 +91,10 @@ final class PlacementNodeAssembly {
     requireFreePort();
     DiskSpaceLoop space = DiskSpaceLoop.open(config.dataDir(), config.space());
     open.push(space);
-    RaftDatabase db = database(space);
+    RaftDatabase db = database(identity, space);
     RaftConfig raftConfig = raftConfig(identity.identity());
-    RaftHost host = RaftHost.open(
-        raftConfig,
-        db,
-        member -> Optional.ofNullable(members.get(member)),
-        parts.channels(),
-        parts.metrics());
-    open.push(host);
-    seedOnce(identity, host, db);
-    ReplicatedLog<ProposalResult> log = host.start(
-        GROUP,
-        new ReplicaId(config.memberId(), config.memberId()),
-        machine,
-        Snapshots.smallState(machine));
+    RaftHost host = openHost(raftConfig, db);
+    ReplicatedLog<ProposalResult> log = startGroup(identity, host, db);
     PlacementMetrics metrics = new PlacementMetrics(parts.metrics());
     RebuildHost rebuild = new RebuildHost(!identity.identity().rebuild().isEmpty(), machine::image);
     PlacementGroup group = group(log, rebuild, metrics);
@@ -115,13 +105,23 @@ final class PlacementNodeAssembly {
     HistoryHost history =
         new HistoryHost(group, config.history(), System::nanoTime, System::currentTimeMillis);
     RecoveryHost recovery = new RecoveryHost(group, System::nanoTime);
-    FeatureLevelHost levels = new FeatureLevelHost(group, parts.channels(), System::nanoTime);
-    MemberDiskLoop disks =
-        new MemberDiskLoop(config.memberId(), space, () -> members.keySet(), host);
+    MemberClient others = new MemberClient(parts.channels());
+    FeatureLevelHost levels = new FeatureLevelHost(group, others, System::nanoTime);
+    MemberDiskLoop disks = new MemberDiskLoop(
+        config.memberId(),
+        space,
+        () -> members.keySet(),
+        () -> identity.identity().joining(),
+        host);
     open.push(disks);
+    MemberJoinLoop join = new MemberJoinLoop(config, identity, host, log, others);
+    open.push(join);
+    join.start(disks, failure::complete);
     LoadHost loads = new LoadHost(group.registry(), config.load(), System::nanoTime);
+    PlacementService service =
+        new PlacementService(config, group, recovery, levels, disks::disks, join::state);
     String address =
-        serve(host, group, schedules, history, recovery, levels, loads, disks, raftConfig);
+        serve(host, group, schedules, history, recovery, levels, loads, service, raftConfig);
     PlacementLoop loop =
         new PlacementLoop(config, group, history, recovery, levels, loads, identity, draw);
     open.push(loop);
@@ -131,15 +131,49 @@ final class PlacementNodeAssembly {
     machine.attach(new Events(group, schedules, loop, failure));
     loop.start();
     scheduling.start();
+    logStart(address);
+    PlacementNode node = new PlacementNode(
+        config,
+        group,
+        failure,
+        open,
+        address,
+        new PlacementNode.Storage(identity, space, db, host));
+    disks.start(node::leaveLeadershipTo);
+    return node;
+  }
+
+  private RaftHost openHost(RaftConfig raftConfig, RaftDatabase db) {
+    RaftHost host = RaftHost.open(
+        raftConfig,
+        db,
+        member -> Optional.ofNullable(members.get(member)),
+        parts.channels(),
+        parts.metrics());
+    open.push(host);
+    return host;
+  }
+
+  private void logStart(String address) {
     LOG.info(
         "PD started: pd={} address={} data={} members={}",
         config.memberId(),
         address,
         config.dataDir(),
         members);
-    PlacementNode node = new PlacementNode(config, group, failure, open, address, space);
-    disks.start(node::leaveLeadershipTo);
-    return node;
+  }
+
+  private ReplicatedLog<ProposalResult> startGroup(
+      MemberIdentityStore identity, RaftHost host, RaftDatabase db) {
+    seedOnce(identity, host, db);
+    if (identity.identity().joining()) {
+      host.abstain(Long.MAX_VALUE);
+    }
+    return host.start(
+        GROUP,
+        new ReplicaId(config.memberId(), config.memberId()),
+        machine,
+        Snapshots.smallState(machine));
   }
 
   private void requireFreePort() {
@@ -159,15 +193,18 @@ final class PlacementNodeAssembly {
         + "): stop the process that uses the port, or choose another --listen");
   }
 
-  private RaftDatabase database(DiskSpaceLoop space) {
+  private RaftDatabase database(MemberIdentityStore identity, DiskSpaceLoop space) {
     RaftDatabase db;
     try {
-      db = RaftDatabase.open(config.dataDir().resolve("db"), List.of(), config.database());
+      db = identity.openDatabase(config.database());
+    } catch (DataLossException e) {
+      throw lostData(e.finding());
     } catch (IllegalStateException e) {
       throw new PlacementStartException(
           "the database in " + config.dataDir() + " cannot be opened: " + rootMessage(e));
     }
     open.push(db);
+    db.onFailure(failure::complete);
     space.onChange(full -> {
       if (full) {
         MemtableFlush.begin(db);
@@ -175,6 +212,11 @@ final class PlacementNodeAssembly {
     });
     open.push(space::removeListener);
     return db;
+  }
+
+  private PlacementStartException lostData(String finding) {
+    return new PlacementStartException(finding + ". PD member " + config.memberId()
+        + " has lost data and must not use this directory again. " + MemberJoinLoop.WAY_BACK);
   }
 
   private RaftConfig raftConfig(Identity identity) {
@@ -196,9 +238,7 @@ final class PlacementNodeAssembly {
     Identity known = identity.identity();
     if (known.seeded()) {
       if (!host.hasState(GROUP)) {
-        throw new PlacementStartException(
-            "the log of PD member " + config.memberId() + " is missing in " + config.dataDir()
-                + ": restore the directory, or replace this member by a new one");
+        throw lostData("data directory " + config.dataDir() + ": the Raft log is missing");
       }
       return;
     }
@@ -211,7 +251,7 @@ final class PlacementNodeAssembly {
         db.sync();
       }
     }
-    identity.replace(known.withSeeded());
+    identity.update(Identity::withSeeded);
   }
 
   private PlacementGroup group(
@@ -244,7 +284,7 @@ final class PlacementNodeAssembly {
       RecoveryHost recovery,
       FeatureLevelHost levels,
       LoadHost loads,
-      MemberDiskLoop disks,
+      PlacementService service,
       RaftConfig raftConfig) {
     ExecutorService calls = Executors.newFixedThreadPool(
         CALL_THREADS, DaemonThreads.named("pd-" + config.memberId() + "-call"));
@@ -264,7 +304,7 @@ final class PlacementNodeAssembly {
         .permitKeepAliveTime(KEEP_ALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true)
         .addService(host.transportService())
-        .addService(new PlacementService(config, group, recovery, levels, disks::disks))
+        .addService(service)
         .addService(new RecoveryService(
             group,
             recovery,

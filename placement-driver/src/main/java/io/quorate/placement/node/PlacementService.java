@@ -26,6 +26,7 @@ import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.LookupRegionsRequest;
 import io.quorate.proto.LookupRegionsResponse;
 import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberState;
 import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.NewRegionIds;
@@ -58,15 +59,21 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
   private final RecoveryHost recovery;
   private final FeatureLevelHost levels;
   private final Supplier<List<MemberDisk>> disks;
+  private final Supplier<MemberState> state;
 
-  /** @param disks those of the members, as far as they reported lately */
+  /**
+   * @param disks those of the members, as far as they reported lately
+   * @param state of this member, for one that is joining
+   */
   PlacementService(
       PlacementConfig config,
       PlacementGroup group,
       RecoveryHost recovery,
       FeatureLevelHost levels,
-      Supplier<List<MemberDisk>> disks) {
+      Supplier<List<MemberDisk>> disks,
+      Supplier<MemberState> state) {
     this.disks = disks;
+    this.state = state;
     this.config = config;
     this.recovery = recovery;
     this.levels = levels;
@@ -97,6 +104,9 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
         .setBootstrapped(image.isBootstrapped())
         .setBootstrapStores(config.bootstrapStores())
         .setJoinedStores(image.stores().size());
+    if (request.getWithState()) {
+      response.setState(state.get());
+    }
     leadership.leader().ifPresent(leader -> response.setLeaderId(leader.store()));
     new TreeMap<>(group.addresses())
         .forEach((id, address) ->

@@ -68,7 +68,20 @@ final class ClusterHealth {
   }
 
   LocatedRegion located(RegionInfo region) {
-    return region.toWire().toBuilder().setAvailability(of(region)).build();
+    LocatedRegion.Builder located = region.toWire().toBuilder().setAvailability(of(region));
+    region
+        .health()
+        .check()
+        .ifPresent(check -> located.setCheck(book.checks().complete(region.descriptor(), check)));
+    return located.build();
+  }
+
+  /** Returns the liveness for scheduling. A store whose disk stays stalled becomes DOWN like a silent one. */
+  StoreDescriptor.State liveness(StoreId store) {
+    if (limits.judge(book.outage(store, nowNanos)) == StoreDescriptor.State.DOWN) {
+      return StoreDescriptor.State.DOWN;
+    }
+    return isUp(store) ? StoreDescriptor.State.UP : StoreDescriptor.State.DISCONNECTED;
   }
 
   /** Returns all stores ordered by id, with their state according to the last heartbeat. */

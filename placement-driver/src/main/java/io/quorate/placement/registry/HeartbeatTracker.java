@@ -28,8 +28,13 @@ import java.util.TreeMap;
  * RegistryHost} uses it under its lock.
  */
 public final class HeartbeatTracker {
-  /** Last report of a store. */
-  private record HeardStore(long heardNanos, StoreStats stats, Map<RegionId, Held> held) {}
+  /**
+   * Last report of a store.
+   *
+   * @param workingNanos time of its last report without a stalled disk, or of its first report
+   */
+  private record HeardStore(
+      long heardNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held) {}
 
   /** A replica on a store. The id is 0 if the store did not report it. */
   private record Held(long replica, long sinceNanos) {}
@@ -74,6 +79,7 @@ public final class HeartbeatTracker {
   private final TreeMap<Bytes, RegionInfo> byStart = new TreeMap<>();
   private final Map<RegionId, RegionInfo> byId = new HashMap<>();
   private final Map<StoreId, HeardStore> stores = new HashMap<>();
+  private final ReplicaChecks checks = new ReplicaChecks();
   private final PendingRegionUpdates waiting = new PendingRegionUpdates();
   /** Replicas of each store whose data differs from their leaders', as last reported. */
   private final Map<StoreId, Map<RegionId, Long>> damaged = new HashMap<>();
@@ -239,7 +245,8 @@ public final class HeartbeatTracker {
       boolean sameReplica = same != null && (replica == 0 || same.replica() == replica);
       all.put(region, sameReplica ? same : new Held(replica, nowNanos));
     });
-    stores.put(store, new HeardStore(nowNanos, stats, all));
+    long working = known != null && stats.getDiskStalled() ? known.workingNanos() : nowNanos;
+    stores.put(store, new HeardStore(nowNanos, working, stats, all));
   }
 
   /** Replaces the list of damaged replicas of the store, by region. */
@@ -414,6 +421,16 @@ public final class HeartbeatTracker {
     return Duration.ofNanos(nowNanos - (heard == null ? openedNanos : heard.heardNanos()));
   }
 
+  /** Like {@link #silence}, but heartbeats with a stalled disk do not count. */
+  Duration outage(StoreId store, long nowNanos) {
+    HeardStore heard = stores.get(store);
+    return Duration.ofNanos(nowNanos - (heard == null ? openedNanos : heard.workingNanos()));
+  }
+
+  ReplicaChecks checks() {
+    return checks;
+  }
+
   /** Returns the stores that are in service and sent a heartbeat recently, ordered by id. */
   public List<StoreId> alive(ClusterImage image, LivenessLimits limits, long nowNanos) {
     return image.stores().values().stream()
@@ -443,6 +460,7 @@ public final class HeartbeatTracker {
         byStart.remove(gone.descriptor().range().start());
         if (!rival.id().equals(region.descriptor().id())) {
           leaderHeard.remove(rival.id());
+          checks.remove(rival.id());
         }
       }
     }

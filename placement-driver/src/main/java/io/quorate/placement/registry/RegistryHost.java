@@ -16,6 +16,7 @@ import io.quorate.proto.PlacementCommand;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RegionHeartbeat;
 import io.quorate.proto.RegionsChanged;
+import io.quorate.proto.ReplicaCheck;
 import io.quorate.proto.StoreStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,6 +178,11 @@ public final class RegistryHost {
         LOG.debug("store heartbeat rejected: pd={} store={}", stale.why(), store);
       }
     }
+    for (ReplicaCheck check : request.getChecksList()) {
+      if (book.region(new RegionId(check.getRegionId())).isPresent()) {
+        book.checks().add(check);
+      }
+    }
     metrics.regionBeats(request.getRegionsCount() - refused, refused);
     StoreLine line = lines.get(store);
     if (line == null || line.sink != sink) {
@@ -305,13 +311,12 @@ public final class RegistryHost {
       return Optional.empty();
     }
     long now = nanoTime.getAsLong();
-    List<ClusterInfo.StoreInfo> stores = new ArrayList<>();
-    image.get().stores().values().forEach(store -> {
-      StoreDescriptor.State silent = limits.liveness().judge(open.silence(store.id(), now));
-      boolean unheard = silent == StoreDescriptor.State.UP && !open.wasHeard(store.id());
-      stores.add(new ClusterInfo.StoreInfo(
-          store, unheard ? StoreDescriptor.State.DISCONNECTED : silent, open.stats(store.id())));
-    });
+    ClusterHealth health = health(open);
+    List<ClusterInfo.StoreInfo> stores = image.get().stores().values().stream()
+        .map(store ->
+            new ClusterInfo.StoreInfo(store, health.liveness(store.id()), open.stats(store.id())))
+        .toList();
+
     return Optional.of(
         new ClusterInfo(stores, open.regions(), open.damaged(), open.openedNanos(), now));
   }

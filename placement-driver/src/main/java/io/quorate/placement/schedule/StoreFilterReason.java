@@ -18,7 +18,8 @@ public enum StoreFilterReason {
   REMOVE_LIMIT("it reached the limit of removed replicas per minute (store-limit-remove-peer)"),
   HOLDS("it already holds a replica of the region"),
   ISOLATION("the replicas would be spread less (location-labels)"),
-  NO_BETTER("the replicas would not be spread better");
+  NO_BETTER("the replicas would not be spread better"),
+  DISK_STALLED("its disk is stalled (--disk-stall-timeout)");
 
   /**
    * With fewer regions, a fixed amount of free space is sufficient regardless of the ratio. This helps small clusters
@@ -75,6 +76,10 @@ public enum StoreFilterReason {
       case DRAINING -> DRAINING;
       case MAINTENANCE -> MAINTENANCE;
       case UP, DISCONNECTED, DOWN -> {
+        if (store.liveness() != StoreDescriptor.State.DISCONNECTED
+            && store.disk().isStalled()) {
+          yield DISK_STALLED;
+        }
         if (store.liveness() != StoreDescriptor.State.UP) {
           yield SILENT;
         }

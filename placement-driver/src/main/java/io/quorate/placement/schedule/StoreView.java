@@ -26,8 +26,13 @@ public record StoreView(
    * Size of the disk in bytes; all values are 0 before the first report.
    *
    * @param isFull whether the store refuses writes because of a lack of space
+   * @param isStalled whether the store takes no part in its regions because its disk hangs
    */
-  public record Disk(long capacity, long available, long used, boolean isFull) {
+  public record Disk(long capacity, long available, long used, boolean isFull, boolean isStalled) {
+    public Disk(long capacity, long available, long used, boolean isFull) {
+      this(capacity, available, used, isFull, false);
+    }
+
     public Disk(long capacity, long available, long used) {
       this(capacity, available, used, false);
     }
@@ -96,7 +101,9 @@ public record StoreView(
   }
 
   public boolean isUp() {
-    return liveness == StoreDescriptor.State.UP && store.state() != StoreDescriptor.State.RETIRED;
+    return liveness == StoreDescriptor.State.UP
+        && !disk.isStalled()
+        && store.state() != StoreDescriptor.State.RETIRED;
   }
 
   /** Returns whether the replicas of the store must be replaced on other stores. */

@@ -25,9 +25,11 @@ import io.quorate.proto.PlacementError;
 import io.quorate.proto.RegionHeartbeat;
 import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStats;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class RegistryHostTest {
@@ -82,6 +84,26 @@ class RegistryHostTest {
 
   private RegionDescriptor first() {
     return image.founding().get(0).descriptor();
+  }
+
+  @Test
+  void storeWhoseDiskStaysStalledBecomesDown() {
+    cluster();
+    SimSink<HeartbeatResponse> sink = new SimSink<>();
+    HeartbeatRequest stalled =
+        beat(1).setStore(StoreStats.newBuilder().setDiskStalled(true)).build();
+    Supplier<StoreDescriptor.State> liveness =
+        () -> registry.heard().orElseThrow().stores().get(0).liveness();
+    registry.beat(sink, beat(1).build());
+
+    now += Duration.ofSeconds(59).toNanos();
+    registry.beat(sink, stalled);
+    assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.UP);
+    now += Duration.ofSeconds(2).toNanos();
+    registry.beat(sink, stalled);
+    assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.DOWN);
+    registry.beat(sink, beat(1).build());
+    assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.UP);
   }
 
   @Test

@@ -22,18 +22,20 @@ final class CampaignTrigger {
   private final GroupNode node;
   private final SharedMetaStorage meta;
   private final HostTimers timers;
+  private final Participation participation;
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  CampaignTrigger(Group group, GroupNode node, SharedMetaStorage meta, HostTimers timers) {
+  CampaignTrigger(Group group, GroupNode node, SharedMetaStorage meta, HostParts host) {
     this.group = group;
     this.node = node;
     this.meta = meta;
-    this.timers = timers;
+    this.timers = host.timers();
+    this.participation = host.participation();
   }
 
   /** Starts an election immediately, without a pre-vote. Blocks on disk I/O. */
   void campaign() {
-    if (!group.ready() || !node.getNodeState().isActive()) {
+    if (!group.ready() || !node.getNodeState().isActive() || !participation.isFull()) {
       return;
     }
     TimeoutNowRequest now = TimeoutNowRequest.newBuilder()

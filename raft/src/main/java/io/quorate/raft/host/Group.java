@@ -101,7 +101,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         host.pendingProposals(),
         host.metrics());
     this.followers = new Followers(this, host);
-    this.campaignTrigger = new CampaignTrigger(this, node, meta, host.timers());
+    this.campaignTrigger = new CampaignTrigger(this, node, meta, host);
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
   }
 

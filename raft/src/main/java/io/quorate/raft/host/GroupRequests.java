@@ -70,7 +70,9 @@ final class GroupRequests {
 
     guarded(callId, answers, () -> {
       Message request = parse(message);
-      if (request instanceof AppendEntriesRequest append) {
+      if (!isAdmitted(request)) {
+        answers.refuse(callId, host.participation().reason());
+      } else if (request instanceof AppendEntriesRequest append) {
         enqueue(new Append(callId, append, message.getPayload().size(), answers));
       } else if (request instanceof InstallSnapshotRequest install) {
         host.installs()
@@ -80,6 +82,16 @@ final class GroupRequests {
             .execute(() -> guarded(callId, answers, () -> elect(callId, request, answers)));
       }
     });
+  }
+
+  private boolean isAdmitted(Message request) {
+    if (request instanceof AppendEntriesRequest append) {
+      return host.participation().follows(append.getTerm());
+    }
+    if (request instanceof InstallSnapshotRequest install) {
+      return host.participation().follows(install.getTerm());
+    }
+    return host.participation().isFull();
   }
 
   private void enqueue(Append append) {

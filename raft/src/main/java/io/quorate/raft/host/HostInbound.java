@@ -33,6 +33,7 @@ final class HostInbound implements Inbound {
 
   private final long store;
   private final Map<Long, Group> groups;
+  private final Participation participation;
   private final StateSnapshotTransfer states;
   private final PendingVotes votes;
   private final Executor compute = MailboxThreads.shared().compute();
@@ -45,12 +46,14 @@ final class HostInbound implements Inbound {
       long store,
       TransportConfig config,
       Map<Long, Group> groups,
+      Participation participation,
       StateSnapshotTransfer states,
       Supplier<RangeSnapshotTransfer> ranges) {
     this.store = store;
     this.votes =
         new PendingVotes(config.earlyVotes(), config.earlyVotePatience().toNanos());
     this.groups = groups;
+    this.participation = participation;
     this.states = states;
     this.ranges = ranges;
   }
@@ -154,6 +157,9 @@ final class HostInbound implements Inbound {
       tellMissing(raftHeartbeat.getGroupId(), group, raftHeartbeat.getToReplica());
       return GroupRequests.refused(raftHeartbeat.getCallId(), "replica is not on this store");
     }
+    if (!participation.follows(raftHeartbeat.getTerm())) {
+      return GroupRequests.refused(raftHeartbeat.getCallId(), participation.reason());
+    }
     try {
       return group.requests().pulse(raftHeartbeat, fromStore);
     } catch (RuntimeException e) {
@@ -165,7 +171,7 @@ final class HostInbound implements Inbound {
   @Override
   public boolean refuses(GroupTerm asked) {
     Group group = groups.get(asked.getGroupId());
-    return group == null || group.refuses(asked);
+    return group == null || !participation.follows(asked.getTerm()) || group.refuses(asked);
   }
 
   @Override

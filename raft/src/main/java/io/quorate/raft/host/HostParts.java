@@ -23,6 +23,7 @@ final class HostParts {
   private final RangeSnapshotTransfer ranges;
   private final RaftTransport transport;
   private final Map<Long, Group> groups;
+  private final Participation participation;
   private final RaftMetrics metrics;
   private final MemoryPool entries;
   private final AtomicInteger pendingProposals = new AtomicInteger();
@@ -38,6 +39,7 @@ final class HostParts {
       RangeSnapshotTransfer ranges,
       RaftTransport transport,
       Map<Long, Group> groups,
+      Participation participation,
       RaftMetrics metrics) {
     this.config = config;
     this.database = database;
@@ -49,6 +51,7 @@ final class HostParts {
     this.ranges = ranges;
     this.transport = transport;
     this.groups = groups;
+    this.participation = participation;
     this.metrics = metrics;
     this.entries = new MemoryPool("Raft log entries", config.maxLogBytesInMemory(), Duration.ZERO);
   }
@@ -87,6 +90,10 @@ final class HostParts {
 
   Map<Long, Group> groups() {
     return groups;
+  }
+
+  Participation participation() {
+    return participation;
   }
 
   RaftMetrics metrics() {

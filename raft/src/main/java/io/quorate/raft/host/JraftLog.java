@@ -30,13 +30,15 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   private final Executor waiting;
 
   private final GroupChanges changes;
+  private final Participation participation;
 
-  JraftLog(Group group, RaftConfig config, Executor waiting, HostTimers timers) {
+  JraftLog(Group group, HostParts host) {
     this.group = group;
     this.node = group.node();
-    this.config = config;
-    this.waiting = waiting;
-    this.changes = new GroupChanges(group, waiting, timers);
+    this.config = host.config();
+    this.waiting = host.elections();
+    this.participation = host.participation();
+    this.changes = new GroupChanges(group, waiting, host.timers());
   }
 
   @Override
@@ -51,7 +53,15 @@ final class JraftLog<R> implements ReplicatedLog<R> {
 
   @Override
   public Leadership leadership() {
-    return group.leadership().now();
+    return isSuspended()
+        ? new Leadership(group.promisedTerm(), Optional.empty(), false)
+        : group.leadership().now();
+  }
+
+  @Override
+  public boolean isSuspended() {
+    // The only voter of a group continues as far as it can, since no other can take over.
+    return participation.isStalled() && !membership().voters().equals(List.of(self()));
   }
 
   @Override

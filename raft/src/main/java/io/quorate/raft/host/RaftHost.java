@@ -14,6 +14,7 @@ import io.quorate.raft.mailbox.DisruptorGuard;
 import io.quorate.raft.mailbox.MailboxConfig;
 import io.quorate.raft.mailbox.MailboxThreads;
 import io.quorate.raft.storage.DatabaseMetrics;
+import io.quorate.raft.storage.DiskWatchdogLoop;
 import io.quorate.raft.storage.GroupSeeds;
 import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.RaftDatabase;
@@ -62,6 +63,8 @@ public final class RaftHost implements AutoCloseable {
   private final GroupSeeds seeds;
   private final RangeSnapshotTransfer ranges;
   private final HostInbound inbound;
+  private final Participation participation = new Participation();
+  private final DiskWatchdogLoop watchdog;
   /**
    * Distinguishes this host's nodes from those of other hosts in jraft's node registry, which is
    * one per process.
@@ -93,8 +96,8 @@ public final class RaftHost implements AutoCloseable {
         database.directory().resolve("snapshots"),
         threads.senders(),
         made::get);
-    this.inbound =
-        new HostInbound(config.storeId(), config.transport(), groups, states, () -> ranges);
+    this.inbound = new HostInbound(
+        config.storeId(), config.transport(), groups, participation, states, () -> ranges);
     this.transport = new RaftTransport(
         new StoreIdentity(config.clusterId(), config.storeId(), config.incarnation()),
         config.transport(),
@@ -106,9 +109,20 @@ public final class RaftHost implements AutoCloseable {
     RaftMetrics meters = new RaftMetrics(metrics, groups);
     RaftMetrics.bindLeaderChecks(metrics, transport);
     ranges.bind(metrics);
-    this.parts =
-        new HostParts(config, database, threads, timers, states, ranges, transport, groups, meters);
+    this.parts = new HostParts(
+        config,
+        database,
+        threads,
+        timers,
+        states,
+        ranges,
+        transport,
+        groups,
+        participation,
+        meters);
     RaftMetrics.bindLoops(metrics, parts.loops());
+    transport.sendWhile(participation::isFull);
+    this.watchdog = DiskWatchdogLoop.start(database, metrics, participation::setStalled);
   }
 
   /**
@@ -284,7 +298,7 @@ public final class RaftHost implements AutoCloseable {
       }
     }
     inbound.started(group);
-    return new JraftLog<>(started, config, threads.elections(), timers);
+    return new JraftLog<>(started, parts);
   }
 
   /**
@@ -343,6 +357,40 @@ public final class RaftHost implements AutoCloseable {
         store -> messages.computeIfAbsent(store, id -> new ArrayList<>()).add(bound));
   }
 
+  /**
+   * Describes in one line that the disk is stalled; empty if it is not. During a stall the replicas of this host neither
+   * lead, vote nor acknowledge entries, so that the others elect new leaders.
+   */
+  public String diskStall() {
+    return watchdog.describe();
+  }
+
+  /**
+   * Keeps all replicas from voting and from starting elections, for a store that may have lost votes and entries.
+   *
+   * @param minTerm at least 1; messages from leaders of lower terms are refused
+   */
+  public void abstain(long minTerm) {
+    if (minTerm < 1) {
+      throw new IllegalArgumentException("the lowest term must be at least 1: " + minTerm);
+    }
+    participation.abstain(minTerm);
+  }
+
+  /** Returns when the entries that a running group has received so far are durable. Blocks on disk I/O. */
+  public void awaitLogSync(GroupId group) {
+    Group running = groups.get(group.value());
+    if (running == null) {
+      throw new IllegalStateException("group=" + group + " is not running");
+    }
+    var unused = JraftFields.log(running.node()).getLastLogId(/* isFlush= */ true);
+  }
+
+  /** Ends the effect of {@link #abstain}. */
+  public void endAbstention() {
+    participation.endAbstention();
+  }
+
   /** Closes the connections to other stores at once, so that they elect other leaders. The host can only be closed then. */
   public void disconnect() {
     transport.close();
@@ -355,6 +403,7 @@ public final class RaftHost implements AutoCloseable {
       return;
     }
     closed = true;
+    watchdog.close();
     ExecutorService stopping = Executors.newFixedThreadPool(STOPPED_AT_ONCE);
     List<Future<?>> stops = new ArrayList<>();
     for (GroupId group : groups.values().stream().map(Group::id).toList()) {

@@ -77,6 +77,11 @@ final class SegmentFile implements AutoCloseable {
     return open(number, path);
   }
 
+  void truncate(long length) throws IOException {
+    channel.truncate(length);
+    size = channel.size();
+  }
+
   int number() {
     return number;
   }

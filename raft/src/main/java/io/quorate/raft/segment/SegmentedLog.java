@@ -103,11 +103,8 @@ public final class SegmentedLog implements AutoCloseable {
     }
     this.current = segments.lastEntry().getValue();
     this.end = Math.max(recovered.end(), SegmentPosition.of(current.number(), 0));
-    // The sync of the last block may have failed. The kernel then returns the block from its cache
-    // and reports success for later syncs, but does not write it.
-    if (config.sync() && last > synced && SegmentPosition.segment(last) == current.number()) {
-      current = current.rewrite(SegmentPosition.offset(end));
-      segments.put(current.number(), current);
+    if (config.sync()) {
+      discardFailedWrites(synced);
     }
     // What was read may not be durable yet, and the next blocks follow it.
     for (SegmentFile segment : segments.values()) {
@@ -116,6 +113,19 @@ public final class SegmentedLog implements AutoCloseable {
     SegmentFile.syncDirectory(directory);
     if (config.sync() && last > synced) {
       onSynced.synced(last);
+    }
+  }
+
+  /**
+   * The last sync of the previous process may have failed. The kernel then returns the pages from its cache and reports
+   * success for later syncs, but does not write them.
+   */
+  private void discardFailedWrites(long synced) throws IOException {
+    if (last > synced && SegmentPosition.segment(last) == current.number()) {
+      current = current.rewrite(SegmentPosition.offset(end));
+      segments.put(current.number(), current);
+    } else {
+      current.truncate(SegmentPosition.offset(end));
     }
   }
 

@@ -129,13 +129,14 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Checks that the database exists. The owner calls it if its identity says that the database was created: opening it would
+   * Checks that the directory of the database contains one. The owner calls it if its identity says that the database was created: opening it would
    * create an empty one.
    *
    * @throws DataLossException if it is missing
    */
   public void requireDatabase() {
     try {
+      DurableFile.createDirectories(database());
       RocksFiles.requireExisting(database());
     } catch (IOException e) {
       throw new UncheckedIOException("database in " + database() + " cannot be read: " + e, e);

@@ -67,6 +67,7 @@ final class GroupCommitLoop<T> {
     }
   }
 
+  private final DiskOperations operations;
   private final Sink<T> sink;
   private final ToIntFunction<T> size;
   private final int batchBytes;
@@ -96,9 +97,11 @@ final class GroupCommitLoop<T> {
   GroupCommitLoop(
       String name,
       RaftDatabaseConfig config,
+      DiskOperations operations,
       ToIntFunction<T> size,
       Sink<T> sink,
       Consumer<String> onFailure) {
+    this.operations = operations;
     this.size = size;
     this.sink = sink;
     this.batchBytes = config.commitBatchBytes();
@@ -271,7 +274,9 @@ final class GroupCommitLoop<T> {
       bytes += ticket.bytes;
     }
     long begun = System.nanoTime();
-    sink.write(batch);
+    try (var unused = operations.begin()) {
+      sink.write(batch);
+    }
     totals = totals.plus(new Totals(batch.size(), 1, bytes, System.nanoTime() - begun));
   }
 

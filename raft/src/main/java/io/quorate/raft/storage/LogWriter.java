@@ -30,11 +30,13 @@ public final class LogWriter {
    * @param suspendBypass makes replayable writes durable; throws {@link IllegalStateException} if it cannot
    * @param onFailure receives the reason when a write has failed
    * @param segments returns the totals of the appends to the segmented log
+   * @param operations receives each write
    */
   record Owner(
       Runnable suspendBypass,
       Consumer<String> onFailure,
-      Supplier<GroupCommitLoop.Totals> segments) {}
+      Supplier<GroupCommitLoop.Totals> segments,
+      DiskOperations operations) {}
 
   private final RocksDB db;
   private final WalBypass bypass;
@@ -59,6 +61,7 @@ public final class LogWriter {
     this.commits = new GroupCommitLoop<>(
         "raft-log-writer-" + name,
         config,
+        owner.operations(),
         WriteBatchEncoder::length,
         this::write,
         owner.onFailure());

@@ -55,6 +55,7 @@ public final class RaftDatabase implements AutoCloseable {
    */
   private final ReentrantReadWriteLock gate = new ReentrantReadWriteLock();
 
+  private final DiskOperations operations = new DiskOperations();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
   private volatile Consumer<String> onFailure = reason -> {};
@@ -80,7 +81,7 @@ public final class RaftDatabase implements AutoCloseable {
         config,
         name,
         new LogWriter.Owner(
-            () -> run("flush failed", bypass::suspend), this::fail, this::segmentTotals));
+            () -> runFlush(bypass::suspend), this::fail, this::segmentTotals, operations));
   }
 
   /**
@@ -199,6 +200,14 @@ public final class RaftDatabase implements AutoCloseable {
     return writer;
   }
 
+  RaftDatabaseConfig config() {
+    return config;
+  }
+
+  DiskOperations operations() {
+    return operations;
+  }
+
   WalBypass bypass() {
     return bypass;
   }
@@ -211,7 +220,7 @@ public final class RaftDatabase implements AutoCloseable {
    * @throws IllegalStateException if the disk has failed
    */
   public void write(WriteBatch batch) {
-    run("flush failed", bypass::suspend);
+    runFlush(bypass::suspend);
     writeIndependent(batch);
   }
 
@@ -249,7 +258,7 @@ public final class RaftDatabase implements AutoCloseable {
 
   /** Makes all earlier writes durable. */
   public void sync() {
-    run("flush failed", bypass::suspend);
+    runFlush(bypass::suspend);
     syncWal();
   }
 
@@ -258,13 +267,13 @@ public final class RaftDatabase implements AutoCloseable {
     run("sync failed", () -> {
       long written = bypass.recoverableSequence();
       db.flushWal(true);
-      note(written);
+      note.synced(written);
     });
   }
 
   /** Writes the memtables of all families to files. Blocks on disk I/O. */
   public void flush() {
-    run("flush failed", bypass::flush);
+    runFlush(bypass::flush);
   }
 
   /**
@@ -293,15 +302,21 @@ public final class RaftDatabase implements AutoCloseable {
     }
   }
 
-  private void note(long synced) {
-    try {
-      note.synced(synced);
-    } catch (IOException e) {
-      String reason =
-          "writing the synced sequence number failed, the store stops: " + e.getMessage();
-      fail(reason);
-      throw new IllegalStateException(reason, e);
-    }
+  /**
+   * Writes to the disk and syncs. It syncs the files with the synced positions, which a power failure can otherwise set back
+   * by the system's write-back delay.
+   */
+  void probe() {
+    run("sync failed", () -> {
+      note.rewrite();
+      SegmentStore store = segments;
+      if (config.syncLog()) {
+        note.sync();
+        if (store != null) {
+          store.syncNote();
+        }
+      }
+    });
   }
 
   /** Returns the value of a key; empty if it does not exist. */
@@ -396,26 +411,38 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   private interface NativeCall<T> {
-    T run() throws RocksDBException;
+    T run() throws RocksDBException, IOException;
   }
 
   private interface NativeAction {
-    void run() throws RocksDBException;
+    void run() throws RocksDBException, IOException;
   }
 
   private void run(String failed, NativeAction action) {
-    call(failed, () -> {
+    run(failed, operations.begin(), action);
+  }
+
+  private void runFlush(NativeAction action) {
+    run("flush failed", operations.beginFlush(), action);
+  }
+
+  private void run(String failed, DiskOperations.Operation watched, NativeAction action) {
+    call(failed, watched, () -> {
       action.run();
       return true;
     });
   }
 
   private <T> T call(String failed, NativeCall<T> call) {
+    return call(failed, operations.begin(), call);
+  }
+
+  private <T> T call(String failed, DiskOperations.Operation watched, NativeCall<T> call) {
     gate.readLock().lock();
-    try {
+    try (watched) {
       checkUsable();
       return call.run();
-    } catch (RocksDBException e) {
+    } catch (RocksDBException | IOException e) {
       throw broken(failed, e);
     } finally {
       gate.readLock().unlock();
@@ -432,7 +459,7 @@ public final class RaftDatabase implements AutoCloseable {
     }
   }
 
-  private IllegalStateException broken(String what, RocksDBException cause) {
+  private IllegalStateException broken(String what, Exception cause) {
     String reason = "database " + what + ", the store stops: " + cause.getMessage();
     fail(reason);
     return new IllegalStateException(reason, cause);

@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import io.quorate.memory.MemoryBudget;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +21,8 @@ import java.util.function.Consumer;
  * @param walBypassAfterBytes size of the {@linkplain RaftDatabase#writeReplayable replayable writes} that are still
  *     logged after any other write. It limits how often other writes force a flush. With {@link #NO_WAL_BYPASS} all are
  *     logged; otherwise the application must not write or flush through {@link RaftDatabase#db}
+ * @param diskStallTimeout time for a write or a sync after which the disk counts as stalled; twice as long for a flush. At
+ *     least 1 s
  */
 public record RaftDatabaseConfig(
     long blockCacheBytes,
@@ -31,11 +34,13 @@ public record RaftDatabaseConfig(
     long commitQueueBytes,
     boolean syncLog,
     int openFiles,
-    long walBypassAfterBytes) {
+    long walBypassAfterBytes,
+    Duration diskStallTimeout) {
   public static final int ALL_FILES = -1;
   public static final long NO_WAL_BYPASS = Long.MAX_VALUE;
   private static final int OPEN_FILES_MIN = 64;
   private static final long MB = 1 << 20;
+  private static final Duration DISK_STALL_TIMEOUT = Duration.ofSeconds(4);
 
   public RaftDatabaseConfig {
     if (blockCacheBytes < 0
@@ -54,6 +59,36 @@ public record RaftDatabaseConfig(
               + ", commit batch " + commitBatchBytes + ", commit queue " + commitQueueBytes
               + ", open files " + openFiles + ", WAL bypass " + walBypassAfterBytes);
     }
+    if (diskStallTimeout.compareTo(Duration.ofSeconds(1)) < 0 || diskStallTimeout.toDays() > 0) {
+      throw new IllegalArgumentException(
+          "the disk stall timeout must be at least 1 s and below 24 h: " + diskStallTimeout);
+    }
+  }
+
+  /** Creates a configuration with the default timeout for a stalled disk. */
+  public RaftDatabaseConfig(
+      long blockCacheBytes,
+      long writeBufferBytes,
+      long logWriteBufferBytes,
+      long walBytes,
+      int backgroundJobs,
+      int commitBatchBytes,
+      long commitQueueBytes,
+      boolean syncLog,
+      int openFiles,
+      long walBypassAfterBytes) {
+    this(
+        blockCacheBytes,
+        writeBufferBytes,
+        logWriteBufferBytes,
+        walBytes,
+        backgroundJobs,
+        commitBatchBytes,
+        commitQueueBytes,
+        syncLog,
+        openFiles,
+        walBypassAfterBytes,
+        DISK_STALL_TIMEOUT);
   }
 
   /** Creates a configuration with which all writes use the write-ahead log. */
@@ -156,6 +191,10 @@ public record RaftDatabaseConfig(
     return with(draft -> draft.walBypassAfterBytes = bytes);
   }
 
+  public RaftDatabaseConfig withDiskStallTimeout(Duration timeout) {
+    return with(draft -> draft.diskStallTimeout = timeout);
+  }
+
   private RaftDatabaseConfig with(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -174,6 +213,7 @@ public record RaftDatabaseConfig(
     private boolean syncLog = RaftDatabaseConfig.this.syncLog;
     private int openFiles = RaftDatabaseConfig.this.openFiles;
     private long walBypassAfterBytes = RaftDatabaseConfig.this.walBypassAfterBytes;
+    private Duration diskStallTimeout = RaftDatabaseConfig.this.diskStallTimeout;
 
     RaftDatabaseConfig finish() {
       return new RaftDatabaseConfig(
@@ -186,7 +226,8 @@ public record RaftDatabaseConfig(
           commitQueueBytes,
           syncLog,
           openFiles,
-          walBypassAfterBytes);
+          walBypassAfterBytes,
+          diskStallTimeout);
     }
   }
 }

@@ -42,11 +42,9 @@ final class RocksFiles {
    * @throws DataLossException if a file is missing
    */
   static void requireExisting(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      throw new DataLossException(directory, "it is missing");
-    }
     if (!Files.exists(directory.resolve(CURRENT))) {
-      throw new DataLossException(directory, "the file " + CURRENT + " is missing");
+      throw new DataLossException(
+          directory, "the database, or its file " + CURRENT + ", is missing");
     }
     String manifest = manifest(directory);
     if (!manifest.matches("MANIFEST-\\d+")) {

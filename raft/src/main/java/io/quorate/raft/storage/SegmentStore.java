@@ -51,6 +51,7 @@ final class SegmentStore implements AutoCloseable {
     this.appends = new GroupCommitLoop<>(
         "raft-log-appender-" + name,
         config,
+        database.operations(),
         SegmentBatch::length,
         batches -> {
           log.write(batches);
@@ -156,6 +157,11 @@ final class SegmentStore implements AutoCloseable {
     log.retireSegments();
     // An empty block begins the next segment.
     cleaner.startAfter(() -> appends.appendAll(List.of()));
+  }
+
+  /** Makes the recorded position of the last synced block durable. */
+  void syncNote() throws IOException {
+    note.sync();
   }
 
   GroupCommitLoop.Totals totals() {

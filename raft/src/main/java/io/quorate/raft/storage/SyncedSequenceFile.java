@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>RocksDB cannot distinguish a record that is incomplete after a crash from one that was corrupted later. It
  * truncates its write-ahead log at both. Acknowledged records after a corrupt one would be lost silently. This file
- * reveals such a loss. It is written after each sync and is never synced itself. After a power failure it may contain
+ * reveals such a loss. It is written after each sync and synced only once a second. After a power failure it may contain
  * an older number, which is still correct.
  */
 final class SyncedSequenceFile implements AutoCloseable {
@@ -71,14 +71,33 @@ final class SyncedSequenceFile implements AutoCloseable {
     lock.lock();
     try {
       if (sequence > noted) {
-        ByteBuffer.wrap(bytes).putLong(sequence).putLong(sequence ^ TURNED);
-        file.seek(0);
-        file.write(bytes);
-        noted = sequence;
+        write(sequence);
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Writes the present number again. */
+  void rewrite() throws IOException {
+    lock.lock();
+    try {
+      write(noted);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void write(long sequence) throws IOException {
+    ByteBuffer.wrap(bytes).putLong(sequence).putLong(sequence ^ TURNED);
+    file.seek(0);
+    file.write(bytes);
+    noted = sequence;
+  }
+
+  /** Makes the number durable. An interrupt of the calling thread would close the file. */
+  void sync() throws IOException {
+    file.getChannel().force(false);
   }
 
   @Override

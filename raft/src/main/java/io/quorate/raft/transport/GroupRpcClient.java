@@ -91,6 +91,11 @@ final class GroupRpcClient implements RpcClient {
       return;
     }
     PeerLink link = links.computeIfAbsent(endpoint, to -> rpc.transport().link(rpc.store(to)));
+    // A follower fetches the pieces of a snapshot.
+    if (!rpc.transport().isSending() && !(request instanceof GetFileRequest)) {
+      link.fail(callback, "this store takes no part in its groups for now");
+      return;
+    }
     if (request instanceof AppendEntriesRequest append
         && append.getEntriesCount() == 0
         && !append.hasData()) {

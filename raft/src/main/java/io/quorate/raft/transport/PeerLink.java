@@ -191,7 +191,8 @@ public final class PeerLink {
     return lanes.get((int) Long.remainderUnsigned(group, LANES));
   }
 
-  private void fail(InvokeCallback callback, String why) {
+  /** Fails a call without sending it. The callback does not run on the calling thread. */
+  void fail(InvokeCallback callback, String why) {
     executor.execute(() -> callback.complete(null, Calls.failed(why)));
   }
 

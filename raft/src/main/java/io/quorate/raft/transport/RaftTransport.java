@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +31,7 @@ public final class RaftTransport implements AutoCloseable {
   private final RaftTransportService service;
   private final BatchCounter leaderChecks = new BatchCounter();
   private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
+  private volatile BooleanSupplier sending = () -> true;
   private volatile boolean closed;
   private long expiredAtNanos = System.nanoTime();
 
@@ -53,6 +55,15 @@ public final class RaftTransport implements AutoCloseable {
   /** Returns the service that the application must add to its gRPC server. */
   public BindableService service() {
     return service;
+  }
+
+  /** Sets the condition under which groups may send votes, entries and heartbeats. Otherwise their calls fail. */
+  public void sendWhile(BooleanSupplier condition) {
+    sending = condition;
+  }
+
+  boolean isSending() {
+    return sending.getAsBoolean();
   }
 
   /** Leadership checks sent to other stores, and the groups in them. */

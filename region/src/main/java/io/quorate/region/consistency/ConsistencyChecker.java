@@ -34,6 +34,14 @@ public final class ConsistencyChecker {
     }
   }
 
+  /**
+   * What this replica reports about a check.
+   *
+   * @param index index of the log entry at which the checksum was requested
+   * @param failure the difference from the leader, or why the data cannot be read; empty if the checksums are equal
+   */
+  public record Result(long index, String failure) {}
+
   private final RegionStore store;
   private final Executor readers;
   private final Consumer<String> onDamage;
@@ -42,6 +50,7 @@ public final class ConsistencyChecker {
   private long newest;
   private CompletableFuture<RegionChecksum.Sum> sum = new CompletableFuture<>();
   private @Nullable Verdict last;
+  private @Nullable Result reported;
   private @Nullable String damage;
 
   public ConsistencyChecker(RegionStore store, Executor readers, Consumer<String> onDamage) {
@@ -77,7 +86,7 @@ public final class ConsistencyChecker {
       return;
     }
     try {
-      readers.execute(() -> run(walk, result));
+      readers.execute(() -> run(index, walk, result));
     } catch (RejectedExecutionException e) {
       walk.close();
       result.completeExceptionally(new LogException(
@@ -85,11 +94,14 @@ public final class ConsistencyChecker {
     }
   }
 
-  private static void run(RegionChecksum walk, CompletableFuture<RegionChecksum.Sum> result) {
+  private void run(long index, RegionChecksum walk, CompletableFuture<RegionChecksum.Sum> result) {
     try (walk) {
       result.complete(walk.run());
     } catch (RuntimeException e) {
       // Catch all exceptions: without a checksum there is no comparison.
+      log.error(
+          "consistency check failed: region={} index={}", store.descriptor().id(), index, e);
+      report(new Result(index, "replica data cannot be read: " + e.getMessage()));
       result.completeExceptionally(new LogException(LogException.Kind.REFUSED, String.valueOf(e)));
     }
   }
@@ -125,6 +137,8 @@ public final class ConsistencyChecker {
         damage = "replica data differs from the leader's: " + words;
       }
     }
+    report(
+        new Result(mine.index(), equal ? "" : "replica data differs from the leader's: " + words));
     if (equal) {
       log.debug("consistency check passed: region={} {}", store.descriptor().id(), words);
     } else {
@@ -134,5 +148,16 @@ public final class ConsistencyChecker {
 
   public synchronized Optional<Verdict> last() {
     return Optional.ofNullable(last);
+  }
+
+  private synchronized void report(Result result) {
+    if (reported == null || reported.index() < result.index()) {
+      reported = result;
+    }
+  }
+
+  /** Returns the result of the newest check that this replica has finished since it started. */
+  public synchronized Optional<Result> result() {
+    return Optional.ofNullable(reported);
   }
 }

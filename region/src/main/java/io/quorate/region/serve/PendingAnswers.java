@@ -20,7 +20,7 @@ final class PendingAnswers {
 
   /** A pending response. Ending a completed one has no effect. */
   private interface Pending {
-    void end();
+    void end(String reason);
   }
 
   private final Set<Pending> pending = ConcurrentHashMap.newKeySet();
@@ -48,8 +48,8 @@ final class PendingAnswers {
   <T> CompletableFuture<T> run(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> future = new CompletableFuture<>();
     mailbox.accept(() -> task.accept(future));
-    Pending open = add(() ->
-        future.completeExceptionally(new LogException(LogException.Kind.INDETERMINATE, CLOSED)));
+    Pending open = add(reason ->
+        future.completeExceptionally(new LogException(LogException.Kind.INDETERMINATE, reason)));
     var unused = future.whenComplete((value, failure) -> pending.remove(open));
     return future;
   }
@@ -58,7 +58,7 @@ final class PendingAnswers {
     pending.add(open);
     if (closed) {
       // The closing thread may already have copied the set.
-      open.end();
+      open.end(CLOSED);
     }
     return open;
   }
@@ -66,7 +66,12 @@ final class PendingAnswers {
   /** Ends all pending responses, and every response that is added later. */
   void close() {
     closed = true;
-    List.copyOf(pending).forEach(Pending::end);
+    endAll(CLOSED);
+  }
+
+  /** Ends the responses that are pending now. Their requests may still take effect. */
+  void endAll(String reason) {
+    List.copyOf(pending).forEach(open -> open.end(reason));
   }
 
   /** Response of one request. Removal from the tracker's set decides which of two responses is sent. */
@@ -87,11 +92,11 @@ final class PendingAnswers {
     }
 
     @Override
-    public void end() {
+    public void end(String reason) {
       // A read has changed nothing. Any other request may have reached the log.
       RegionError error = request.hasGet() || request.hasRange()
-          ? new RegionError.Unavailable(CLOSED)
-          : new RegionError.Indeterminate(CLOSED);
+          ? new RegionError.Unavailable(reason)
+          : new RegionError.Indeterminate(reason);
       accept(Responses.of(error).setRequestId(request.getRequestId()).build());
     }
   }

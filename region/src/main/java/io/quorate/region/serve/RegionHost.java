@@ -3,6 +3,7 @@ package io.quorate.region.serve;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
+import io.quorate.model.RegionError;
 import io.quorate.model.StoreId;
 import io.quorate.proto.Response;
 import io.quorate.raft.Leadership;
@@ -57,6 +58,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RegionHost implements MergingRegion, WatchedRegion {
   private static final Logger log = LoggerFactory.getLogger(RegionHost.class);
+
+  private static final String STALLED = "the disk of this store is stalled";
 
   private final StoreServices services;
   private final RegionStateMachine machine;
@@ -130,6 +133,10 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
    * written.
    */
   public void handle(RegionRequest request, Consumer<Response> sink) {
+    if (raft.isSuspended()) {
+      Call.reject(request, sink, new RegionError.Unavailable(STALLED));
+      return;
+    }
     Consumer<Response> answer = pending.sink(request.message(), sink);
     Runnable admit = () -> admission.admit(request, answer);
     boolean queued = AdmissionController.mayReadDisk(request.message())
@@ -269,6 +276,11 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return machine.sums().last();
   }
 
+  /** Returns this replica's result of the last consistency check, also if it could not compute a checksum. */
+  public Optional<ConsistencyChecker.Result> checkResult() {
+    return machine.sums().result();
+  }
+
   /** Measures the data by a scan without values. Blocks on disk I/O. */
   public KeySizeHistogram measure(long maxVersions) {
     KeySizeHistogram size = machine.store().measure(maxVersions);
@@ -311,6 +323,14 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Checks deadlines; called by the engine every tick. */
   public void tick() {
+    if (raft.isSuspended()) {
+      // Clients continue on other replicas. The loss of a leadership is reported by the apply
+      // stage,
+      // which may be waiting for the disk.
+      pending.endAll(STALLED);
+      var unused =
+          mailbox.offerBlocking(() -> watches().onLeadershipLost(/* servesNobody= */ true));
+    }
     watches().tick();
     if (paths.isDue(context.now())) {
       post(paths::tick);

@@ -18,12 +18,14 @@ public final class ChangeScan implements AutoCloseable {
 
   /** Iterator over the changes of one region id. */
   private static final class Lane {
+    private final SharedStore store;
     private final Slice upper;
     private final ReadOptions options;
     private final RocksIterator entries;
     private @Nullable NotedChange head;
 
     Lane(SharedStore store, RegionId region, ChangeRevision after, long upTo) {
+      this.store = store;
       this.upper = new Slice(ChangeRecord.key(region, upTo + 1, 0));
       this.options = new ReadOptions().setIterateUpperBound(upper);
       this.entries = store.db().newIterator(store.family(SharedStore.CHANGES), options);
@@ -44,7 +46,7 @@ public final class ChangeScan implements AutoCloseable {
       try {
         entries.status();
       } catch (RocksDBException e) {
-        throw SharedStore.failed("reading changes", e);
+        throw store.readFailed("reading changes", e);
       }
     }
 

@@ -106,7 +106,7 @@ final class DedupeStore {
       versions.status();
       return OptionalLong.empty();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading an idempotency record", e);
+      throw store.readFailed("reading an idempotency record", e);
     }
   }
 

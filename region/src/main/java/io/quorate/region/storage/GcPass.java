@@ -126,7 +126,7 @@ public final class GcPass {
       }
       return over;
     } catch (RocksDBException e) {
-      throw SharedStore.failed("removing old versions of " + began.descriptor(), e);
+      throw store.readFailed("removing old versions of " + began.descriptor(), e);
     }
   }
 
@@ -151,7 +151,7 @@ public final class GcPass {
       // Do not delete whole files: a snapshot that is being written may still need them.
       batch.deleteRange(store.family(SharedStore.CHANGES), lower, upper);
     } catch (RocksDBException e) {
-      throw SharedStore.failed("removing the change index of region " + id, e);
+      throw store.readFailed("removing the change index of region " + id, e);
     }
   }
 

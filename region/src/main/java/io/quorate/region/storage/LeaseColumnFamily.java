@@ -86,7 +86,7 @@ final class LeaseColumnFamily {
       }
       entry.status();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading leases", e);
+      throw store.readFailed("reading leases", e);
     }
     return found;
   }
@@ -99,7 +99,7 @@ final class LeaseColumnFamily {
       collect(entry, lease, range, limit, found);
       entry.status();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading the keys of a lease", e);
+      throw store.readFailed("reading the keys of a lease", e);
     }
     return found;
   }

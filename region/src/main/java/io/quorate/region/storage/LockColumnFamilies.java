@@ -130,7 +130,7 @@ final class LockColumnFamilies {
       }
       entry.status();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading locks", e);
+      throw store.readFailed("reading locks", e);
     }
   }
 

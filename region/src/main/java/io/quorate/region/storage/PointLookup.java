@@ -13,9 +13,11 @@ import org.rocksdb.RocksIterator;
  * Must be closed.
  */
 final class PointLookup implements AutoCloseable {
+  private final SharedStore store;
   private final RocksIterator versions;
 
   PointLookup(SharedStore store) {
+    this.store = store;
     versions = store.db().newIterator(store.data(), store.pointOptions());
   }
 
@@ -36,7 +38,7 @@ final class PointLookup implements AutoCloseable {
     try {
       versions.status();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading key " + key, e);
+      throw store.readFailed("reading key " + key, e);
     }
     return Version.NONE;
   }

@@ -46,7 +46,7 @@ public final class RangeCompactor {
         running.remove(options);
       }
     } catch (RocksDBException e) {
-      throw SharedStore.failed("file compaction", e);
+      throw store.readFailed("file compaction", e);
     }
   }
 

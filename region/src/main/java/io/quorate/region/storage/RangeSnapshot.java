@@ -71,7 +71,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
           records.put(kind, Bytes.wrap(record));
         }
       } catch (RocksDBException e) {
-        throw SharedStore.failed("reading meta of region " + region, e);
+        throw store.readFailed("reading meta of region " + region, e);
       }
     }
     return new SnapshotDescription(records);
@@ -117,6 +117,8 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
           RegionColumnRanges.of(descriptor.id(), descriptor.range()).get(0),
           env,
           options);
+    } catch (RocksDBException e) {
+      throw store.readFailed("writing a snapshot of region " + descriptor.id(), e);
     }
   }
 

@@ -65,7 +65,7 @@ public final class RegionChecksum implements AutoCloseable {
       sumAll(SharedStore.LOCK, options);
       sumAll(SharedStore.TXN, options);
     } catch (RocksDBException e) {
-      throw SharedStore.failed("computing the region checksum", e);
+      throw store.readFailed("computing the region checksum", e);
     }
     return new Sum(index, revision, sum, count);
   }

@@ -23,6 +23,7 @@ final class RocksWalk implements KeyWalk {
 
   private static final byte[] BEFORE_ALL = new byte[VersionKey.SUFFIX_BYTES];
 
+  private final SharedStore store;
   private final long revision;
   private final boolean values;
   private final Slice lower;
@@ -36,6 +37,7 @@ final class RocksWalk implements KeyWalk {
   private boolean started;
 
   RocksWalk(SharedStore store, KeyRange range, long revision, boolean values) {
+    this.store = store;
     this.revision = revision;
     this.values = values;
     lower = new Slice(DataRange.lower(range));
@@ -67,7 +69,7 @@ final class RocksWalk implements KeyWalk {
     try {
       versions.status();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading a range", e);
+      throw store.readFailed("reading a range", e);
     }
     return false;
   }

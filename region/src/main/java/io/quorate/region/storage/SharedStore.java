@@ -42,6 +42,7 @@ public final class SharedStore implements AutoCloseable {
   private final Consumer<WriteBatch> writer;
   private final Consumer<WriteBatch> replayableWriter;
   private final Function<String, ColumnFamilyHandle> families;
+  private final Consumer<RocksDBException> onReadFailure;
   private final ColumnFamilyHandle data;
   private final ColumnFamilyHandle meta;
   private final int dataId;
@@ -67,7 +68,7 @@ public final class SharedStore implements AutoCloseable {
       Function<String, ColumnFamilyHandle> family,
       Consumer<WriteBatch> writer,
       SharedStoreConfig config) {
-    this(db, family, writer, writer, config);
+    this(db, family, writer, writer, failure -> {}, config);
   }
 
   private SharedStore(
@@ -75,10 +76,12 @@ public final class SharedStore implements AutoCloseable {
       Function<String, ColumnFamilyHandle> family,
       Consumer<WriteBatch> writer,
       Consumer<WriteBatch> replayableWriter,
+      Consumer<RocksDBException> onReadFailure,
       SharedStoreConfig config) {
     this.db = db;
     this.writer = writer;
     this.replayableWriter = replayableWriter;
+    this.onReadFailure = onReadFailure;
     this.families = family;
     this.data = family.apply(DATA);
     this.meta = family.apply(META);
@@ -94,7 +97,12 @@ public final class SharedStore implements AutoCloseable {
 
   public static SharedStore on(RaftDatabase database, SharedStoreConfig config) {
     return new SharedStore(
-        database.db(), database::family, database::write, database::writeReplayable, config);
+        database.db(),
+        database::family,
+        database::write,
+        database::writeReplayable,
+        database::reportFailure,
+        config);
   }
 
   /** Returns whether the regions may remember the key count of another block. */
@@ -217,7 +225,7 @@ public final class SharedStore implements AutoCloseable {
       }
       entry.status();
     } catch (RocksDBException e) {
-      throw failed("reading meta", e);
+      throw readFailed("reading meta", e);
     }
   }
 
@@ -338,7 +346,7 @@ public final class SharedStore implements AutoCloseable {
     try {
       return db.get(meta, RegionMeta.key(kind, region));
     } catch (RocksDBException e) {
-      throw failed("reading meta of region " + region, e);
+      throw readFailed("reading meta of region " + region, e);
     }
   }
 
@@ -362,7 +370,7 @@ public final class SharedStore implements AutoCloseable {
     try {
       return db.get(families.apply(family), key);
     } catch (RocksDBException e) {
-      throw failed("reading column family " + family, e);
+      throw readFailed("reading column family " + family, e);
     }
   }
 
@@ -418,6 +426,12 @@ public final class SharedStore implements AutoCloseable {
   /** Writes what a replay of the region's log, or the next GC pass, writes again after a crash. */
   void writeReplayable(WriteBatch batch) {
     replayableWriter.accept(batch);
+  }
+
+  /** Like {@link #failed}, for a read. A corrupt file stops the store. */
+  IllegalStateException readFailed(String doing, RocksDBException cause) {
+    onReadFailure.accept(cause);
+    return failed(doing, cause);
   }
 
   /** Creates the exception for a failure of the disk or the database. No region can continue after it. */

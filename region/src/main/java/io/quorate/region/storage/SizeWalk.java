@@ -45,7 +45,7 @@ final class SizeWalk {
       whole = !versions.isValid();
       versions.status();
     } catch (RocksDBException e) {
-      throw SharedStore.failed("estimating the size of a range", e);
+      throw store.readFailed("estimating the size of a range", e);
     }
     return marks.build(whole);
   }

@@ -75,7 +75,7 @@ public final class VersionScan {
       versions.status();
       from = versions.isValid() ? versions.key() : null;
     } catch (RocksDBException e) {
-      throw SharedStore.failed("reading a range's versions", e);
+      throw store.readFailed("reading a range's versions", e);
     }
     changes.sort(Comparator.comparing(NotedChange::place));
     return changes;

@@ -1,0 +1,85 @@
+package io.quorate.placement.node;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides how a PD member with a new data directory becomes a voter. Pure.
+ *
+ * <p>The directory may replace one that has voted and acknowledged entries. Each majority that included it also included
+ * one of any {@code size - majority + 1} other voters. So these know its highest term, and one of them has each entry that it
+ * helped to commit.
+ *
+ * @param self id of the member
+ * @param size number of members of the group
+ * @param rejoin whether the administrator has confirmed that the member's data is lost
+ */
+record JoinRule(long self, int size, boolean rejoin) {
+  /**
+   * The state of one member.
+   *
+   * @param voter whether it has joined
+   * @param logTerm term of its last entry; 0 if it has only the initial state
+   * @param logIndex index of its last entry
+   * @param knownVoters members that it has ever seen as voters
+   */
+  record Report(boolean voter, long term, long logTerm, long logIndex, Set<Long> knownVoters) {
+    Report {
+      knownVoters = Set.copyOf(knownVoters);
+    }
+  }
+
+  /** What the member does next. */
+  sealed interface Step {
+    /** Too few members have responded. */
+    record Wait() implements Step {}
+
+    /** The member has voted before, as the witness knows. It must stop. */
+    record Refuse(long witness) implements Step {}
+
+    /** The group is new. The member votes at once. */
+    record Vote() implements Step {}
+
+    /** The member follows leaders from this term on, and votes when its log has reached this position. */
+    record CatchUp(long term, long index) implements Step {
+      /** An entry of the term also rules out a second vote in it: no candidate of that term has one. */
+      boolean isReachedBy(Report own) {
+        return own.logTerm() > term || (own.logTerm() == term && own.logIndex() >= index);
+      }
+    }
+  }
+
+  /**
+   * Decides from reports that were requested after the directory was created.
+   *
+   * @param others the members that have responded, by id
+   */
+  Step decide(Report own, Map<Long, Report> others) {
+    Optional<Long> witness = others.entrySet().stream()
+        .filter(other -> other.getValue().knownVoters().contains(self))
+        .map(Map.Entry::getKey)
+        .min(Long::compare);
+    if (witness.isPresent() && !rejoin) {
+      return new Step.Refuse(witness.get());
+    }
+    int majority = size / 2 + 1;
+    if (!rejoin
+        && own.logTerm() == 0
+        && others.values().stream().allMatch(other -> other.logTerm() == 0)) {
+      return others.size() + 1 >= majority ? new Step.Vote() : new Step.Wait();
+    }
+    List<Report> voters = others.values().stream().filter(Report::voter).toList();
+    if (voters.size() <= size - majority) {
+      return new Step.Wait();
+    }
+    long term = voters.stream().mapToLong(Report::term).max().orElseThrow();
+    long index = voters.stream()
+        .filter(voter -> voter.logTerm() >= term)
+        .mapToLong(Report::logIndex)
+        .max()
+        .orElse(0);
+    return new Step.CatchUp(term, index);
+  }
+}

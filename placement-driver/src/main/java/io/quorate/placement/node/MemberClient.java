@@ -1,0 +1,47 @@
+package io.quorate.placement.node;
+
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import io.quorate.proto.MembersRequest;
+import io.quorate.proto.MembersResponse;
+import io.quorate.proto.PlacementServiceGrpc;
+import io.quorate.raft.transport.ChannelFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Requests the state of another PD member, each time on a new connection. Thread-safe; never blocks. */
+final class MemberClient {
+  private static final long DEADLINE_SECONDS = 5;
+
+  private final ChannelFactory channels;
+
+  MemberClient(ChannelFactory channels) {
+    this.channels = channels;
+  }
+
+  /** The future fails if the member does not respond in time. */
+  CompletableFuture<MembersResponse> members(String address, MembersRequest request) {
+    CompletableFuture<MembersResponse> result = new CompletableFuture<>();
+    ManagedChannel channel = channels.open(address);
+    PlacementServiceGrpc.newStub(channel)
+        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+        .members(request, new StreamObserver<>() {
+          @Override
+          public void onNext(MembersResponse response) {
+            result.complete(response);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            result.completeExceptionally(failure);
+            channel.shutdown();
+          }
+
+          @Override
+          public void onCompleted() {
+            channel.shutdown();
+          }
+        });
+    return result;
+  }
+}

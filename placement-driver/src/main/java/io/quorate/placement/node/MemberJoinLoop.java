@@ -1,0 +1,213 @@
+package io.quorate.placement.node;
+
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberState;
+import io.quorate.proto.MembersRequest;
+import io.quorate.proto.MembersResponse;
+import io.quorate.raft.LogEnd;
+import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.host.RaftHost;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and records which other members
+ * are voters. Owned by the node. Has its own thread, which waits for the other members and the disk. Thread-safe.
+ */
+final class MemberJoinLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberJoinLoop.class);
+
+  /** The solution for a member of a group that has lost its data. */
+  static final String WAY_BACK =
+      "Start it with an empty --data-dir and --rejoin while the other members run. If the majority has lost its data, use --rebuild";
+
+  private static final long PERIOD_MILLIS = 100;
+  private static final long STOP_SECONDS = 10;
+  private static final MembersRequest WITH_STATE =
+      MembersRequest.newBuilder().setWithState(true).build();
+
+  private final PlacementConfig config;
+  private final MemberIdentityStore identity;
+  private final RaftHost host;
+  private final ReplicatedLog<?> log;
+  private final MemberClient client;
+  private final JoinRule rule;
+  private final ScheduledExecutorService thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("joining the PD group failed", LOG::error);
+
+  /** Confined to the thread after its start. */
+  private JoinRule.Step step = new JoinRule.Step.Wait();
+
+  /** The host of a joining member must abstain since before the start of its group. */
+  MemberJoinLoop(
+      PlacementConfig config,
+      MemberIdentityStore identity,
+      RaftHost host,
+      ReplicatedLog<?> log,
+      MemberClient client) {
+    this.config = config;
+    this.identity = identity;
+    this.host = host;
+    this.log = log;
+    this.client = client;
+    this.rule =
+        new JoinRule(config.memberId(), identity.identity().members().size(), config.rejoin());
+    this.thread = Executors.newSingleThreadScheduledExecutor(
+        DaemonThreads.named("pd-" + config.memberId() + "-join"));
+  }
+
+  /**
+   * Makes the first attempt on the calling thread, and starts the loop.
+   *
+   * @param disks tells which members are voters
+   * @param onRefusal receives the reason if a later attempt finds that this member must stop
+   * @throws PlacementStartException if the first attempt finds that
+   */
+  void start(MemberDiskLoop disks, Consumer<String> onRefusal) {
+    join(disks);
+    var unused = thread.scheduleWithFixedDelay(
+        () -> tick(disks, onRefusal), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void tick(MemberDiskLoop disks, Consumer<String> onRefusal) {
+    try {
+      join(disks);
+      recordVoters(disks.disks());
+    } catch (PlacementStartException refusal) {
+      onRefusal.accept(String.valueOf(refusal.getMessage()));
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed attempt must not stop the loop.
+      failures.failed(e);
+    }
+  }
+
+  private void join(MemberDiskLoop disks) {
+    if (!identity.identity().joining()) {
+      return;
+    }
+    if (step instanceof JoinRule.Step.Wait) {
+      step = rule.decide(own(), others());
+      if (step instanceof JoinRule.Step.Refuse refuse) {
+        throw new PlacementStartException(
+            "PD member " + config.memberId() + " has voted before, as member "
+                + refuse.witness() + " knows, but " + config.dataDir()
+                + " does not contain its data. Check that the right disk is mounted. If the data is lost: "
+                + WAY_BACK);
+      }
+      if (step instanceof JoinRule.Step.CatchUp target) {
+        LOG.info(
+            "PD member catches up before it votes: pd={} term={} index={}",
+            config.memberId(),
+            target.term(),
+            target.index());
+        host.abstain(target.term());
+      }
+    }
+    if (step instanceof JoinRule.Step.Vote
+        || (step instanceof JoinRule.Step.CatchUp target && target.isReachedBy(own()))) {
+      host.awaitLogSync(log.group());
+      identity.update(Identity::withJoined);
+      host.endAbstention();
+      disks.reportNow();
+      LOG.info("PD member is a voter: pd={}", config.memberId());
+    }
+  }
+
+  private void recordVoters(List<MemberDisk> members) {
+    for (MemberDisk member : members) {
+      long id = member.getMemberId();
+      if (!member.getJoining()
+          && id != config.memberId()
+          && !identity.identity().knownVoters().contains(id)) {
+        identity.update(known -> known.withVoter(id));
+      }
+    }
+  }
+
+  /** Returns the reports of the members of this group that respond. Blocks until the others have failed. */
+  private Map<Long, JoinRule.Report> others() {
+    Map<Long, CompletableFuture<MembersResponse>> calls = new HashMap<>();
+    config.members().forEach((id, address) -> {
+      if (id != config.memberId()) {
+        calls.put(id, client.members(address, WITH_STATE));
+      }
+    });
+    Map<Long, JoinRule.Report> reports = new HashMap<>();
+    calls.forEach((id, call) -> call.handle((response, failure) -> Optional.ofNullable(response))
+        .join()
+        .flatMap(this::report)
+        .ifPresent(report -> reports.put(id, report)));
+    return reports;
+  }
+
+  private Optional<JoinRule.Report> report(MembersResponse response) {
+    long term = response.getTerm();
+    if (!response.hasState()) {
+      // An older version reports only its term.
+      long logTerm = term > PlacementNodeAssembly.SEED_TERM ? term : 0;
+      return Optional.of(new JoinRule.Report(true, term, logTerm, 0, Set.of()));
+    }
+    return Optional.of(response.getState())
+        .filter(state -> state.getGroup() == identity.identity().groupName())
+        .map(state -> report(state, term));
+  }
+
+  private static JoinRule.Report report(MemberState state, long term) {
+    return new JoinRule.Report(
+        !state.getJoining(),
+        Math.max(term, state.getLogTerm()),
+        state.getLogIndex() > PlacementNodeAssembly.SEED_INDEX ? state.getLogTerm() : 0,
+        state.getLogIndex(),
+        Set.copyOf(state.getKnownVotersList()));
+  }
+
+  private JoinRule.Report own() {
+    return report(state(), log.leadership().term());
+  }
+
+  /**
+   * Returns this member's state for another one. May read the last log entry from disk.
+   *
+   * @throws IllegalStateException if its Raft group has failed
+   */
+  MemberState state() {
+    Identity known = identity.identity();
+    LogEnd end = host.recovery()
+        .logEnd(log.group())
+        .orElseThrow(
+            () -> new IllegalStateException("the Raft group of this PD member has stopped"));
+    return MemberState.newBuilder()
+        .setGroup(known.groupName())
+        .setJoining(known.joining())
+        .setLogTerm(end.term())
+        .setLogIndex(end.index())
+        .addAllKnownVoters(known.knownVoters())
+        .build();
+  }
+
+  @Override
+  public void close() {
+    // Not interrupted, and awaited: the thread writes the identity file.
+    thread.shutdown();
+    try {
+      if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn("PD join loop is still running: pd={}", config.memberId());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.quorate.raft.storage;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.concurrent.DaemonThreads;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that the disk of a database hangs, and that it works again. One thread checks the operations in progress and never
+ * touches the disk. A second one syncs a small write every second, so that the stall of an idle disk is found too.
+ * Thread-safe.
+ */
+public final class DiskWatchdogLoop implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(DiskWatchdogLoop.class);
+
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final RaftDatabase database;
+  private final Duration timeout;
+  private final Consumer<Boolean> listener;
+  private final ScheduledExecutorService threads =
+      Executors.newScheduledThreadPool(2, DaemonThreads.named("disk-watchdog"));
+  private final AtomicLong probesBegun = new AtomicLong();
+  private final AtomicLong probesFinished = new AtomicLong();
+  private final AtomicLong stalls = new AtomicLong();
+
+  private volatile DiskStall stall = DiskStall.NONE;
+
+  private DiskWatchdogLoop(RaftDatabase database, Consumer<Boolean> listener) {
+    this.database = database;
+    this.timeout = database.config().diskStallTimeout();
+    this.listener = listener;
+  }
+
+  /**
+   * Starts the threads. A database must have only one watchdog at a time.
+   *
+   * @param listener receives true when a stall begins and false when it ends; must not block
+   */
+  public static DiskWatchdogLoop start(
+      RaftDatabase database, MeterRegistry metrics, Consumer<Boolean> listener) {
+    DiskWatchdogLoop loop = new DiskWatchdogLoop(database, listener);
+    Gauge.builder("quorate.disk.stalled", loop, watchdog -> watchdog.stall.isStalled() ? 1 : 0)
+        .description("1 while a write, sync or flush exceeds --disk-stall-timeout")
+        .register(metrics);
+    FunctionCounter.builder("quorate.disk.stalls", loop.stalls, AtomicLong::get)
+        .description("stalls of the disk")
+        .register(metrics);
+    // Each check counts as one period, however late it runs: a pause of the process is no stall.
+    var unusedChecks = loop.threads.scheduleWithFixedDelay(
+        loop::check, CHECK_NANOS, CHECK_NANOS, TimeUnit.NANOSECONDS);
+    var unusedProbes = loop.threads.scheduleWithFixedDelay(
+        loop::probe, PROBE_NANOS, PROBE_NANOS, TimeUnit.NANOSECONDS);
+    return loop;
+  }
+
+  private void check() {
+    long finished = probesFinished.get();
+    boolean overdue = database.operations().advance(CHECK_NANOS) > timeout.toNanos();
+    DiskStall before = stall;
+    stall = before.next(overdue, probesBegun.get(), finished);
+    if (stall.isStalled() == before.isStalled()) {
+      return;
+    }
+    // Before the log line: the log may be on the same disk.
+    listener.accept(stall.isStalled());
+    if (stall.isStalled()) {
+      stalls.incrementAndGet();
+      log.error("disk is stalled: data={} timeout_ms={}", database.directory(), timeout.toMillis());
+    } else {
+      log.warn("disk responds again: data={}", database.directory());
+    }
+  }
+
+  private void probe() {
+    probesBegun.incrementAndGet();
+    try {
+      database.probe();
+      probesFinished.incrementAndGet();
+    } catch (IllegalStateException failedOrClosed) {
+      // The database has reported a failure to its owner.
+      log.debug("disk probe failed: cause={}", failedOrClosed.getMessage());
+    }
+  }
+
+  /** Describes the stall in one line; empty if there is none. */
+  public String describe() {
+    return stall.isStalled()
+        ? "the disk of " + database.directory() + " is stalled: a write, sync or flush exceeded "
+            + timeout.toMillis()
+            + " ms (--disk-stall-timeout). Check the disk; the process continues when it responds"
+        : "";
+  }
+
+  @Override
+  public void close() {
+    // Not interrupted: that would close the file that a probe is syncing.
+    threads.shutdown();
+  }
+}

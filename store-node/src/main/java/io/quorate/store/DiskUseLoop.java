@@ -1,0 +1,71 @@
+package io.quorate.store;
+
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.model.Protocol;
+import io.quorate.model.StoreId;
+import io.quorate.raft.storage.DiskUse;
+import io.quorate.raft.storage.RaftDatabase;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the disk I/O that goes with heartbeats: measures the database, and begins with segments when the cluster allows them.
+ * The heartbeats must continue while the disk hangs, since they report the stall.
+ * <p>Owner: {@link HeartbeatLoop}. Has its own thread. Thread-safe.
+ */
+final class DiskUseLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskUseLoop.class);
+
+  private final RaftDatabase database;
+  private final ScheduledExecutorService thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("measuring the database or creating its segments failed", LOG::error);
+
+  private volatile DiskUse use = new DiskUse(0, 0);
+  private volatile long featureLevel;
+
+  DiskUseLoop(StoreId store, RaftDatabase database) {
+    this.database = database;
+    this.thread =
+        Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("store-" + store + "-disk"));
+  }
+
+  /** Measures once on the calling thread, and then once per period. */
+  void start(Duration period) {
+    run();
+    var unused = thread.scheduleWithFixedDelay(
+        this::run, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  void setFeatureLevel(long level) {
+    featureLevel = level;
+  }
+
+  /** Returns the last measurement. */
+  DiskUse use() {
+    return use;
+  }
+
+  private void run() {
+    try {
+      use = database.diskUse();
+      if (featureLevel >= Protocol.SEGMENTED_LOG) {
+        database.useSegments();
+      }
+    } catch (IOException | RuntimeException e) {
+      // Catch all exceptions: one failed round must not stop the loop.
+      failures.failed(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
