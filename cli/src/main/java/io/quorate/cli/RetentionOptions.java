@@ -29,8 +29,14 @@ final class RetentionOptions {
       })
   private String retention = "";
 
+  @Option(
+      names = "--users-may-compact",
+      description =
+          "Let every authenticated user compact the history of the whole cluster. Default: only root.")
+  private boolean usersMayCompact;
+
   HistoryLimits limits() {
-    return HistoryLimits.of(Retention.parse(mode, retention));
+    return HistoryLimits.of(Retention.parse(mode, retention)).withUsersMayCompact(usersMayCompact);
   }
 
   /** Returns the options as settings of a cluster's placement drivers. Defaults are omitted. */
@@ -43,6 +49,9 @@ final class RetentionOptions {
     }
     if (!retention.equals(RETENTION)) {
       settings.put("pd.auto-compaction-retention", retention);
+    }
+    if (usersMayCompact) {
+      settings.put("pd.users-may-compact", "true");
     }
     return settings;
   }

@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 
 /**
@@ -62,9 +63,12 @@ final class Disturbance {
     if (whole.range().start().equals(at)) {
       return true;
     }
-    long last = cluster.client().placement().allocateIds(4).join();
-    Split.NewRegion newRegion =
-        new Split.NewRegion(at, new RegionId(last), List.of(last - 1, last - 2, last - 3));
+    int replicas = whole.peers().size();
+    long last = cluster.client().placement().allocateIds(replicas + 1).join();
+    List<Long> replicaIds =
+        LongStream.rangeClosed(1, replicas).mapToObj(i -> last - i).toList();
+    Split.NewRegion newRegion = new Split.NewRegion(at, new RegionId(last), replicaIds);
+
     return done(region.split(new Split(whole.epoch(), List.of(newRegion))));
   }
 

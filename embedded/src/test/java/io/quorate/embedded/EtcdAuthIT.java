@@ -17,9 +17,13 @@ import io.quorate.auth.Principal;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
+import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
@@ -41,11 +45,15 @@ import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.AuthUserListRequest;
 import io.quorate.proto.etcd.AuthUserRevokeRoleRequest;
 import io.quorate.proto.etcd.AuthenticateRequest;
+import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrpc;
+import io.quorate.proto.etcd.LeaseKeepAliveRequest;
+import io.quorate.proto.etcd.LeaseKeepAliveResponse;
+import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.MaintenanceGrpc;
 import io.quorate.proto.etcd.PutRequest;
@@ -64,8 +72,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -83,14 +93,20 @@ class EtcdAuthIT {
       "INVALID_ARGUMENT: etcdserver: authentication failed, invalid user ID or password";
   private static final Duration BRIEF = Duration.ofSeconds(5);
 
+  private static final AtomicBoolean USERS_MAY_COMPACT = new AtomicBoolean();
+
   private static EmbeddedCluster cluster;
   private static ManagedChannel first;
   private static ManagedChannel second;
 
   @BeforeAll
   static void start() {
-    cluster =
-        EmbeddedCluster.builder().splitKeys("m").clusterKey(ClusterKey.random()).start();
+    cluster = EmbeddedCluster.builder()
+        .splitKeys("m")
+        .clusterKey(ClusterKey.random())
+        .configurePds(config ->
+            config.withHistory(config.history().withUsersMayCompact(USERS_MAY_COMPACT.get())))
+        .start();
     first =
         NettyChannelBuilder.forTarget(cluster.storeAddress(1)).usePlaintext().build();
     second =
@@ -338,6 +354,161 @@ class EtcdAuthIT {
     }
     var unused = LeaseGrpc.newBlockingStub(root).leaseRevoke(revoke);
     assertThat(count(root, "b/roots", "b/roots0")).isZero();
+  }
+
+  @Test
+  void leasesNeedThePermissionsForTheirKeys() throws Exception {
+    Channel alice = as(first, "alice", "secret");
+    try (QuorateClient root = nativeClient("root", "r00t");
+        QuorateClient direct = nativeClient("alice", "secret")) {
+      long own = direct.leases().grant(600).join().id();
+      long readable = root.leases().grant(600).join().id();
+      direct
+          .put(Bytes.utf8("a/w1"), Bytes.EMPTY, PutOptions.DEFAULT.withLease(own))
+          .join();
+      root.put(Bytes.utf8("a/r1"), Bytes.EMPTY, PutOptions.DEFAULT.withLease(readable))
+          .join();
+
+      assertThat(keepAlive(alice, own).next().getTTL()).isPositive();
+      assertThat(direct.leases().keepAliveOnce(own).join()).isPositive();
+      assertThat(keepAlive(alice, readable).failure()).hasMessage(DENIED);
+      denied(() -> direct.leases().keepAliveOnce(readable).join());
+
+      // Her key on another user's lease would end that user's keep-alives.
+      PutRequest attach =
+          PutRequest.newBuilder().setKey(utf8("a/w2")).setLease(readable).build();
+      refused(() -> KVGrpc.newBlockingStub(alice).put(attach), DENIED);
+      refused(
+          () -> KVGrpc.newBlockingStub(alice)
+              .txn(nested(RequestOp.newBuilder().setRequestPut(attach))),
+          DENIED);
+      PutOptions leased = PutOptions.DEFAULT.withLease(readable);
+      denied(() -> direct.put(Bytes.utf8("a/w2"), Bytes.EMPTY, leased).join());
+      denied(() -> direct
+          .txn()
+          .then(nested(TxnOp.put(Bytes.utf8("a/w2"), Bytes.EMPTY, leased)))
+          .commit()
+          .join());
+
+      LeaseLeasesRequest list = LeaseLeasesRequest.getDefaultInstance();
+      assertThat(LeaseGrpc.newBlockingStub(alice).leaseLeases(list).getLeasesCount())
+          .isEqualTo(2);
+      assertThat(direct.leases().list().join()).containsExactlyInAnyOrder(own, readable);
+      root.put(Bytes.utf8("n/other-region"), Bytes.EMPTY, leased).join();
+      refused(() -> LeaseGrpc.newBlockingStub(alice).leaseLeases(list), DENIED);
+      denied(() -> direct.leases().list().join());
+
+      root.leases().revoke(own).join();
+      root.leases().revoke(readable).join();
+    }
+  }
+
+  private static HeardAnswers<LeaseKeepAliveResponse> keepAlive(Channel channel, long lease) {
+    HeardAnswers<LeaseKeepAliveResponse> responses = new HeardAnswers<>();
+    StreamObserver<LeaseKeepAliveRequest> stream =
+        LeaseGrpc.newStub(channel).leaseKeepAlive(responses);
+    stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+    stream.onCompleted();
+    return responses;
+  }
+
+  /** Returns a transaction with the operation two levels down, in a branch that does not run. */
+  private static TxnRequest nested(RequestOp.Builder operation) {
+    RequestOp.Builder inner =
+        RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addFailure(operation));
+    return TxnRequest.newBuilder()
+        .addSuccess(RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(inner)))
+        .build();
+  }
+
+  private static TxnOp nested(TxnOp operation) {
+    TxnOp inner = TxnOp.txn(new Txn(List.of(), List.of(), List.of(operation)));
+    return TxnOp.txn(new Txn(List.of(), List.of(inner), List.of()));
+  }
+
+  @Test
+  void permissionForOneKeyOpensNoOtherKey() throws Exception {
+    grant(auth(as(first, "root", "r00t")), Permission.Type.READ, "b", "");
+    Channel alice = as(second, "alice", "secret");
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(alice);
+    RangeRequest one = RangeRequest.newBuilder().setKey(utf8("b")).build();
+    assertThat(kv.txn(nested(RequestOp.newBuilder().setRequestRange(one))).getSucceeded())
+        .isTrue();
+    HeardAnswers<WatchResponse> responses = new HeardAnswers<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(alice).watch(responses);
+    for (String end : List.of("\0", "b\0\0", "c")) {
+      RangeRequest more = one.toBuilder().setRangeEnd(utf8(end)).build();
+      refused(() -> kv.range(more), DENIED);
+      refused(() -> kv.range(more.toBuilder().setCountOnly(true).build()), DENIED);
+      refused(() -> kv.rangeStream(more).hasNext(), DENIED);
+      refused(() -> kv.txn(nested(RequestOp.newBuilder().setRequestRange(more))), DENIED);
+      TxnRequest.Builder compare = TxnRequest.newBuilder()
+          .addCompare(
+              io.quorate.proto.etcd.Compare.newBuilder().setKey(utf8("b")).setRangeEnd(utf8(end)));
+      refused(() -> kv.txn(nested(RequestOp.newBuilder().setRequestTxn(compare))), DENIED);
+      stream.onNext(WatchRequest.newBuilder()
+          .setCreateRequest(
+              WatchCreateRequest.newBuilder().setKey(utf8("b")).setRangeEnd(utf8(end)))
+          .build());
+      assertThat(responses.next().getCancelReason()).isEqualTo("etcdserver: permission denied");
+    }
+    stream.onCompleted();
+    refused(
+        () -> kv.txn(nested(
+            RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(utf8("b"))))),
+        DENIED);
+    refused(
+        () -> kv.txn(nested(RequestOp.newBuilder()
+            .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(utf8("b"))))),
+        DENIED);
+    try (QuorateClient direct = nativeClient("alice", "secret")) {
+      Bytes key = Bytes.utf8("b");
+      assertThat(direct.txn().then(nested(TxnOp.get(key))).commit().join().succeeded())
+          .isTrue();
+      KeyRange toEnd = KeyRange.of(key, Bytes.EMPTY);
+      denied(() -> direct.range(toEnd).join());
+      denied(
+          () -> direct.watch(toEnd, WatchOptions.DEFAULT, update -> {}).done().join());
+      denied(() -> direct
+          .txn()
+          .then(nested(TxnOp.range(KeyRange.prefix(key), RangeOptions.DEFAULT)))
+          .commit()
+          .join());
+      denied(
+          () -> direct.txn().then(nested(TxnOp.put(key, Bytes.EMPTY))).commit().join());
+    }
+  }
+
+  @Test
+  void onlyRootCompactsUnlessThePlacementDriversAllowIt() {
+    try (QuorateClient root = nativeClient("root", "r00t");
+        QuorateClient direct = nativeClient("alice", "secret")) {
+      long revision = root.put(Bytes.utf8("b"), Bytes.EMPTY).join().revision();
+      CompactionRequest compact =
+          CompactionRequest.newBuilder().setRevision(revision).build();
+      KVGrpc.KVBlockingStub alice = KVGrpc.newBlockingStub(as(first, "alice", "secret"));
+      refused(() -> alice.compact(compact), DENIED);
+      assertThatThrownBy(() -> direct.compact(revision).join())
+          .hasRootCauseMessage("etcdserver: permission denied");
+      var unused = KVGrpc.newBlockingStub(as(first, "root", "r00t")).compact(compact);
+
+      restartPd(/* usersMayCompact= */ true);
+      try {
+        long next = root.put(Bytes.utf8("b"), Bytes.EMPTY).join().revision();
+        unused = alice.compact(compact.toBuilder().setRevision(next).build());
+        long last = root.put(Bytes.utf8("b"), Bytes.EMPTY).join().revision();
+        direct.compact(last).join();
+        assertThat(root.placement().history().show().join().getCompacted()).isEqualTo(last);
+      } finally {
+        restartPd(/* usersMayCompact= */ false);
+      }
+    }
+  }
+
+  private static void restartPd(boolean usersMayCompact) {
+    cluster.stopPd(1);
+    USERS_MAY_COMPACT.set(usersMayCompact);
+    cluster.startPd(1);
   }
 
   private static QuorateClient nativeClient(String user, String password) {

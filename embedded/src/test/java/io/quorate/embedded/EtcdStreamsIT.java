@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -28,9 +29,15 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.mvcc.Event;
 import io.quorate.testing.HeardAnswers;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests etcd's watches and leases with three stores and four regions. */
 class EtcdStreamsIT {
@@ -152,6 +159,50 @@ class EtcdStreamsIT {
     assertThat(progress.getEventsCount()).isZero();
     assertThat(progress.getHeader().getRevision()).isGreaterThanOrEqualTo(written);
     stream.onCompleted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void progressLiesBetweenTheEventsBeforeAndAfterIt(int watches) throws Exception {
+    List<String> prefixes = List.of("a/p", "g/p", "n/p", "u/p").subList(0, watches);
+    HeardAnswers<WatchResponse> responses = new HeardAnswers<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(responses);
+    for (String prefix : prefixes) {
+      stream.onNext(create(
+          WatchCreateRequest.newBuilder().setKey(utf8(prefix)).setRangeEnd(utf8(prefix + "~"))));
+      assertThat(responses.next().getCreated()).isTrue();
+    }
+    AtomicBoolean writing = new AtomicBoolean(true);
+    List<CompletableFuture<Void>> writers = IntStream.range(0, 4)
+        .mapToObj(writer -> CompletableFuture.runAsync(
+            () -> {
+              while (writing.get()) {
+                put(prefixes.get(writer % watches) + writer, "v", 0);
+              }
+            },
+            task -> new Thread(task).start()))
+        .toList();
+    try {
+      long newestEvent = 0;
+      long progress = 0;
+      for (int i = 0; i < 50; i++) {
+        stream.onNext(WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build());
+        WatchResponse response = responses.next();
+        for (; response.getWatchId() != -1; response = responses.next()) {
+          assertThat(response.getEvents(0).getKv().getModRevision()).isGreaterThan(progress);
+          newestEvent = Math.max(newestEvent, response.getHeader().getRevision());
+        }
+        progress = response.getHeader().getRevision();
+        assertThat(progress).isGreaterThanOrEqualTo(newestEvent);
+      }
+      assertThat(newestEvent).isPositive();
+    } finally {
+      writing.set(false);
+      writers.forEach(CompletableFuture::join);
+      stream.onError(Status.CANCELLED.asException());
+    }
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
@@ -30,6 +31,7 @@ import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RangeStreamResponse;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
@@ -42,6 +44,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,13 +119,20 @@ class RequestLimitsIT {
     List<CompletableFuture<PutResult>> puts = new ArrayList<>();
     for (int i = 0; i < keys; i++) {
       Bytes key = Bytes.utf8(prefix + Integer.toString(100_000 + i).substring(1));
-      puts.add(client.put(key, Bytes.wrap(new byte[valueBytes])));
+      puts.add(client.put(key, value(i, valueBytes)));
       if (puts.size() == 1_000_000 / Math.max(valueBytes, 500)) {
         puts.forEach(CompletableFuture::join);
         puts.clear();
       }
     }
     puts.forEach(CompletableFuture::join);
+  }
+
+  /** Returns values that differ only in their last byte, and not in key order. */
+  private static Bytes value(int number, int bytes) {
+    byte[] value = new byte[bytes];
+    value[bytes - 1] = (byte) (number * 37);
+    return Bytes.wrap(value);
   }
 
   private static RangeRequest.Builder prefix(String prefix) {
@@ -185,24 +195,92 @@ class RequestLimitsIT {
   }
 
   @Test
-  void anAnswerThatNeverFitsIsRefusedWithTheWayOut() throws Exception {
-    RangeRequest request = prefix("many/").build();
-    assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).range(request))
-        .isInstanceOfSatisfying(
-            StatusRuntimeException.class,
-            refused ->
-                assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED))
-        .hasMessageContaining("--request-memory")
-        .hasMessageContaining("use a limit");
-    HttpResponse<String> text = json(request);
-    assertThat(text.statusCode()).isEqualTo(429);
-    assertThat(text.body()).contains("use a limit");
+  void rangeAboveTheMemoryIsServedInEveryOrder() throws Exception {
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+    List<KeyValue> all = new ArrayList<>();
+    kv.rangeStream(prefix("many/").build())
+        .forEachRemaining(part -> all.addAll(part.getRangeResponse().getKvsList()));
+    assertThat(all).hasSize(TOO_MANY);
+    RangeResponse answer = kv.range(prefix("many/").build());
+    isWhole(answer, TOO_MANY);
+    assertSame(answer.getKvsList(), all);
 
-    List<KeyValue> streamed = new ArrayList<>();
-    KVGrpc.newBlockingStub(channel)
-        .rangeStream(request)
-        .forEachRemaining(part -> streamed.addAll(part.getRangeResponse().getKvsList()));
-    assertThat(streamed).hasSize(TOO_MANY);
+    RangeResponse descending = kv.range(prefix("many/")
+        .setSortOrder(RangeRequest.SortOrder.DESCEND)
+        .setLimit(TOO_MANY - 3)
+        .build());
+    assertSame(
+        descending.getKvsList(),
+        IntStream.range(0, TOO_MANY - 3)
+            .mapToObj(i -> all.get(TOO_MANY - 1 - i))
+            .toList());
+    assertThat(descending.getMore()).isTrue();
+    assertThat(descending.getCount()).isEqualTo(TOO_MANY);
+
+    RangeRequest.Builder byValue = prefix("many/")
+        .setSortOrder(RangeRequest.SortOrder.ASCEND)
+        .setSortTarget(RangeRequest.SortTarget.VALUE);
+    List<KeyValue> sorted = all.stream()
+        .sorted(Comparator.comparing(one -> Bytes.of(one.getValue())))
+        .toList();
+    assertSame(kv.range(byValue.build()).getKvsList(), sorted);
+    assertSame(
+        kv.range(byValue.setKeysOnly(true).build()).getKvsList(),
+        sorted.stream().map(one -> one.toBuilder().clearValue().build()).toList());
+  }
+
+  /** Compares without printing megabytes of values. */
+  private static void assertSame(List<KeyValue> actual, List<KeyValue> expected) {
+    assertThat(actual.stream().map(one -> one.getKey().toStringUtf8()).toList())
+        .isEqualTo(expected.stream().map(one -> one.getKey().toStringUtf8()).toList());
+    assertThat(actual.equals(expected)).as("values and revisions are equal").isTrue();
+  }
+
+  private static RequestOp putOp(String key) {
+    return RequestOp.newBuilder()
+        .setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+        .build();
+  }
+
+  private static RequestOp rangeOp(String prefix) {
+    return RequestOp.newBuilder().setRequestRange(prefix(prefix)).build();
+  }
+
+  @Test
+  void transactionAboveTheMemoryReturnsTheStateAtEachOperation() throws Exception {
+    fill("txn/", LONG_VALUES, 50_000);
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+    TxnRequest reads = TxnRequest.newBuilder()
+        .addSuccess(rangeOp("txn/"))
+        .addSuccess(RequestOp.newBuilder()
+            .setRequestTxn(
+                TxnRequest.newBuilder().addSuccess(rangeOp("many/")).addSuccess(rangeOp("none/"))))
+        .build();
+    TxnResponse both = kv.txn(reads.toBuilder()
+        .addSuccess(putOp("txn/new"))
+        .addSuccess(rangeOp("txn/"))
+        .build());
+    isWhole(both.getResponses(0).getResponseRange(), LONG_VALUES);
+    isWhole(both.getResponses(1).getResponseTxn().getResponses(0).getResponseRange(), TOO_MANY);
+    isWhole(both.getResponses(1).getResponseTxn().getResponses(1).getResponseRange(), 0);
+    assertThat(both.getResponses(2).hasResponsePut()).isTrue();
+    RangeResponse last = both.getResponses(3).getResponseRange();
+    isWhole(last, LONG_VALUES + 1);
+
+    TxnResponse.Builder parsed = TxnResponse.newBuilder();
+    JsonFormat.parser()
+        .merge(post("/v3/kv/txn", JsonFormat.printer().print(reads)).body(), parsed);
+    assertThat(parsed.getSucceeded()).isTrue();
+    assertSame(parsed.getResponses(0).getResponseRange().getKvsList(), last.getKvsList());
+    isWhole(parsed.getResponses(1).getResponseTxn().getResponses(0).getResponseRange(), TOO_MANY);
+
+    DeleteRangeResponse deleted = kv.deleteRange(DeleteRangeRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8("txn/"))
+        .setRangeEnd(ByteString.copyFromUtf8("txn0"))
+        .setPrevKv(true)
+        .build());
+    assertThat(deleted.getDeleted()).isEqualTo(LONG_VALUES + 1);
+    assertSame(deleted.getPrevKvsList(), last.getKvsList());
   }
 
   @Test
@@ -325,13 +403,13 @@ class RequestLimitsIT {
   }
 
   @Test
-  void aTransactionThatReadsTooMuchWritesNothing() {
-    ByteString key = ByteString.copyFromUtf8("written");
+  void transactionThatReadsTooMuchBetweenItsWritesWritesNothing() {
+    ByteString key = ByteString.copyFromUtf8("many/first");
     TxnRequest.Builder txn = TxnRequest.newBuilder()
-        .addSuccess(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key)));
-    for (int i = 0; i < 100; i++) {
-      txn.addSuccess(RequestOp.newBuilder().setRequestRange(prefix("long/")));
-    }
+        .addSuccess(putOp("many/first"))
+        .addSuccess(rangeOp("many/"))
+        .addSuccess(putOp("many/second"));
+
     assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).txn(txn.build()))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("RESOURCE_EXHAUSTED");

@@ -40,8 +40,10 @@ import org.junit.jupiter.api.Test;
 class UnreadAnswersIT {
   private static final long MEMORY = 32 << 20;
   private static final int VALUE_BYTES = 1_000_000;
-  /** Number of values that total 10 MB. Two such responses exceed the memory for large ranges. */
   private static final int KEYS = 10;
+
+  /** Each unread response keeps two values in memory, so these exceed the memory for large ranges. */
+  private static final int STALLED = 8;
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -99,17 +101,17 @@ class UnreadAnswersIT {
     return gauge.value();
   }
 
-  /** Checks that other clients are served as soon as the client that holds the memory is disconnected. */
-  private static void othersAreServed() {
+  /** Checks that other clients are served meanwhile, and that the stalled ones lose their memory. */
+  private static void othersAreServedUntilTheStalledAreDisconnected() {
     Awaitility.await()
         .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(used("large ranges")).isPositive());
+        .until(() -> used("large ranges") > STALLED * VALUE_BYTES * 1.5);
     ManagedChannel other = connect();
     try {
-      Awaitility.await()
-          .atMost(PATIENCE)
-          .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
-          .until(() -> KVGrpc.newBlockingStub(other).range(large()).getKvsCount() == KEYS);
+      Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+        assertThat(KVGrpc.newBlockingStub(other).range(large()).getKvsCount()).isEqualTo(KEYS);
+        assertThat(used("large ranges")).isLessThan(STALLED * VALUE_BYTES);
+      });
     } finally {
       other.shutdownNow();
     }
@@ -118,14 +120,16 @@ class UnreadAnswersIT {
   @Test
   void aClientThatDoesNotReadItsAnswerIsDisconnected() {
     ManagedChannel channel = connect();
-    ClientCall<RangeRequest, RangeResponse> call =
-        channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
-    call.start(new ClientCall.Listener<>() {}, new Metadata());
-    // The client requests no messages, so it reads nothing.
-    call.sendMessage(large());
-    call.halfClose();
+    for (int i = 0; i < STALLED; i++) {
+      ClientCall<RangeRequest, RangeResponse> call =
+          channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+      call.start(new ClientCall.Listener<>() {}, new Metadata());
+      // The client requests no messages, so it reads nothing.
+      call.sendMessage(large());
+      call.halfClose();
+    }
     try {
-      othersAreServed();
+      othersAreServedUntilTheStalledAreDisconnected();
     } finally {
       channel.shutdownNow();
     }
@@ -147,9 +151,16 @@ class UnreadAnswersIT {
 
   @Test
   void anHttpClientThatDoesNotReadItsAnswerIsDisconnected() throws Exception {
-    try (Socket idle = post("/v3/kv/range", JsonFormat.printer().print(large()))) {
-      othersAreServed();
-      assertThat(idle.isConnected()).isTrue();
+    List<Socket> stalled = new ArrayList<>();
+    try {
+      for (int i = 0; i < STALLED; i++) {
+        stalled.add(post("/v3/kv/range", JsonFormat.printer().print(large())));
+      }
+      othersAreServedUntilTheStalledAreDisconnected();
+    } finally {
+      for (Socket each : stalled) {
+        each.close();
+      }
     }
   }
 

@@ -46,6 +46,23 @@ final class KeySpans {
     return new KeySpans(joined);
   }
 
+  /** Returns the ranges of all keys that the set does not contain, in order. */
+  List<KeyRange> complement() {
+    List<KeyRange> gaps = new ArrayList<>();
+    Bytes from = FIRST;
+    for (KeyRange span : byStart.values()) {
+      if (from.compareTo(span.start()) < 0) {
+        gaps.add(KeyRange.of(from, span.start()));
+      }
+      if (span.isUnbounded()) {
+        return gaps;
+      }
+      from = span.end();
+    }
+    gaps.add(KeyRange.of(from, Bytes.EMPTY));
+    return gaps;
+  }
+
   /** Returns whether the set contains every key of the range. */
   boolean covers(KeyRange asked) {
     // Keys are never empty: the smallest possible key is a single zero byte.

@@ -74,6 +74,15 @@ public final class PermissionChecker {
         : Optional.of(AuthError.PERMISSION_DENIED);
   }
 
+  /** Returns the ranges that a principal may not read, or not write. Only for principals that {@link #refusal} accepts. */
+  List<KeyRange> forbidden(Principal who, boolean writes) {
+    if (isRoot(who)) {
+      return List.of();
+    }
+    Reach reach = reaches.computeIfAbsent(who.name(), this::reach);
+    return (writes ? reach.write() : reach.read()).complement();
+  }
+
   /** Returns why the principal may not send requests that require root; empty if it may. */
   public Optional<AuthError> refusalToAdminister(Principal who) {
     Optional<AuthError> refusal = refusal(who);

@@ -45,6 +45,7 @@ public final class RequestMemory {
 
   private final long bytes;
   private final Duration patience;
+  private final Spool spool;
   private final Map<Part, MemoryPool> pools = new EnumMap<>(Part.class);
 
   /**
@@ -54,12 +55,22 @@ public final class RequestMemory {
    * @param patience how long a request may wait for memory before it is rejected
    */
   public RequestMemory(long bytes, Duration patience) {
+    this(bytes, patience, Spool.temporary());
+  }
+
+  /**
+   * Divides a budget.
+   *
+   * @param spool takes the responses that are too large for memory
+   */
+  public RequestMemory(long bytes, Duration patience, Spool spool) {
     if (bytes < LEAST_BYTES) {
       throw new IllegalArgumentException(
           "the memory for requests must be at least " + LEAST_BYTES + " bytes, not " + bytes);
     }
     this.bytes = bytes;
     this.patience = patience;
+    this.spool = spool;
     for (Part part : Part.values()) {
       pools.put(part, new MemoryPool(part.label(), bytes / 100 * part.percent, patience));
     }
@@ -83,6 +94,11 @@ public final class RequestMemory {
   /** Returns how long a request may wait for memory. */
   public Duration patience() {
     return patience;
+  }
+
+  /** Returns the temporary files for responses that are too large for memory. */
+  public Spool spool() {
+    return spool;
   }
 
   public MemoryPool pool(Part part) {

@@ -50,11 +50,6 @@ public final class Spool {
     return used.get();
   }
 
-  /** Returns whether more than half of the limit is in use. */
-  public boolean isContended() {
-    return used() > limit / 2;
-  }
-
   /** Opens a file. On Unix it has no name afterwards, so that a crash leaves no data behind. */
   FileChannel open() throws IOException {
     return FileChannel.open(

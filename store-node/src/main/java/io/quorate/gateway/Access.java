@@ -2,14 +2,15 @@ package io.quorate.gateway;
 
 import com.google.protobuf.Message;
 import io.quorate.auth.AuthError;
+import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.lease.LeaseStatus;
+import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.placement.AuthView;
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.etcd.LeaseRevokeRequest;
+import io.quorate.proto.etcd.CompactionRequest;
+import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import java.util.List;
 import java.util.Optional;
@@ -62,21 +63,37 @@ final class Access {
     if (rules == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return judge(rules).thenCompose(permissionChecker -> {
-      EtcdRules etcd = new EtcdRules(permissionChecker, who);
-      Optional<AuthError> refusal = etcd.refusal(request);
-      if (refusal.isPresent() || permissionChecker.refusalToAdminister(who).isEmpty()) {
-        return CompletableFuture.completedFuture(refusal);
-      } else if (request instanceof LeaseRevokeRequest revoke) {
-        return keys(revoke.getID()).thenApply(etcd::refusalToRevoke);
-      } else if (request instanceof LeaseTimeToLiveRequest asked && asked.getKeys()) {
-        return keys(asked.getID()).thenApply(etcd::refusalToShow);
-      }
-      return CompletableFuture.completedFuture(refusal);
+    return judge(rules).thenCompose(permissions -> {
+      Optional<AuthError> refusal = new EtcdRules(permissions, who).refusal(request);
+      return refusal.isPresent() || permissions.refusalToAdminister(who).isEmpty()
+          ? CompletableFuture.completedFuture(refusal)
+          : refusalByState(permissions, who, request);
     });
   }
 
-  CompletableFuture<List<Bytes>> keys(long lease) {
-    return client.leases().timeToLive(lease, true).thenApply(LeaseStatus::keys);
+  /** Applies the rules for users other than root that depend on the state of the cluster. */
+  private CompletableFuture<Optional<AuthError>> refusalByState(
+      PermissionChecker permissions, Principal who, Message request) {
+    LeaseClient leases = client.leases();
+    if (request instanceof CompactionRequest) {
+      return client
+          .placement()
+          .history()
+          .show()
+          .thenApply(history -> history.getUsersMayCompact()
+              ? Optional.empty()
+              : Optional.of(AuthError.PERMISSION_DENIED));
+    } else if (request instanceof LeaseLeasesRequest) {
+      return leases
+          .list()
+          .thenCompose(LeaseAccess.toRead(permissions, who, leases::keysWithin)::refusal);
+    } else if (request instanceof LeaseTimeToLiveRequest asked && asked.getKeys()) {
+      return LeaseAccess.toRead(permissions, who, leases::keysWithin)
+          .refusal(List.of(asked.getID()));
+    }
+    List<Long> changed = EtcdRules.changedLeases(request);
+    return changed.isEmpty()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : LeaseAccess.toWrite(permissions, who, leases::keysWithin).refusal(changed);
   }
 }

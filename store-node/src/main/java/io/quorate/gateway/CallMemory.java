@@ -3,7 +3,7 @@ package io.quorate.gateway;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.quorate.client.AnswerMemory;
-import io.quorate.gateway.range.EncodedRange;
+import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
@@ -11,6 +11,7 @@ import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.UnreadAnswerTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,14 +24,13 @@ final class CallMemory implements AnswerMemory {
   /** Reserved before a range is read: about the size of one page. */
   private static final long PAGE_BYTES = 1 << 20;
 
-  /** A larger response in key order is read page by page. */
+  /** A larger response is read page by page. */
   private static final long SMALL_BYTES = 4 << 20;
 
   /** Smaller responses fit into the connection's buffers. */
   private static final long NOTICED_BYTES = 64 << 10;
 
-  private static final Status ENDED =
-      Status.CANCELLED.withDescription("quorate: the call was cancelled");
+  static final Status ENDED = Status.CANCELLED.withDescription("quorate: the call was cancelled");
 
   private final MemoryPool requests;
   private final MemoryPool answers;
@@ -47,7 +47,7 @@ final class CallMemory implements AnswerMemory {
   /** Bytes reserved from the pool for large ranges. */
   private long large;
 
-  private @Nullable EncodedRange encoded;
+  private @Nullable LargeMessage largeResponse;
   private @Nullable UnreadAnswerTimeout unread;
   private boolean over;
 
@@ -136,8 +136,7 @@ final class CallMemory implements AnswerMemory {
   }
 
   /**
-   * Returns the same memory for a response in key order. A response that is too large to be built at once is then read
-   * as a {@link LargeRange}.
+   * Returns the same memory with a lower limit, for a response that can be built as a {@link LargeMessage} instead.
    */
   AnswerMemory ofSmallAnswer() {
     long most = Math.min(SMALL_BYTES, answers.limit() / 4);
@@ -213,22 +212,30 @@ final class CallMemory implements AnswerMemory {
     }
   }
 
-  /** Same as {@link #send(long)}, for a response with its own reservation, which ends with the call. */
-  void send(EncodedRange answer) {
+  /**
+   * Builds a large response instead of the one that was begun. It is closed at the end of the call.
+   *
+   * @param build adds all parts to the response
+   */
+  CompletableFuture<Object> sendLarge(
+      LargeMessage response, Supplier<CompletableFuture<Void>> build) {
     synchronized (this) {
       reset();
-      if (!over) {
-        encoded = answer;
-        awaitReader(answer.size());
-        return;
+      if (over) {
+        return CompletableFuture.failedFuture(ENDED.asRuntimeException());
       }
+      largeResponse = response;
     }
-    answer.callEnded();
+    return build.get().thenApply(built -> {
+      response.requireOneMessage();
+      response.limitReadTime(disconnect);
+      return response;
+    });
   }
 
   /** Releases all memory at the end of the call. Idempotent. */
   void end() {
-    EncodedRange sent;
+    LargeMessage sent;
     synchronized (this) {
       if (over) {
         return;
@@ -239,10 +246,10 @@ final class CallMemory implements AnswerMemory {
         unread.close();
       }
       requests.release(request);
-      sent = encoded;
+      sent = largeResponse;
     }
     if (sent != null) {
-      sent.callEnded();
+      sent.closeUnlessDetached();
     }
   }
 }

@@ -12,8 +12,9 @@ import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.lease.LeaseStatus;
+import io.quorate.concurrent.DaemonThreads;
 import io.quorate.gateway.http.HttpConnection;
-import io.quorate.gateway.range.RangeMethod;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.Bytes;
@@ -23,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -47,6 +50,10 @@ public final class EtcdGateway implements AutoCloseable {
   private final EtcdPages pages;
   private final RequestMemory requestMemory;
 
+  /** Builds and reads large responses. Each response has at most one task in the queue. */
+  private final ExecutorService disk =
+      Executors.newSingleThreadExecutor(DaemonThreads.named("etcd-large-responses"));
+
   private EtcdGateway(Surroundings around, QuorateClient client) {
     this.client = client;
     this.requestMemory = around.memory();
@@ -54,17 +61,12 @@ public final class EtcdGateway implements AutoCloseable {
     this.access = new Access(client, around.key().isPresent());
     WaiterQueue line = new WaiterQueue(client);
     this.leader = new LeaderProbe(client);
-    KvService kv = new KvService(client, headers, around.memory());
     MemoryGate memory = new MemoryGate(around.memory());
-    Stream<ServerServiceDefinition> data =
-        Stream.of(RangeMethod.replace(kv.bindService(), kv::answerRange));
+    Stream<ServerServiceDefinition> data = Stream.of(
+        new KvService(client, headers, around.memory(), disk).definition(),
+        new WatchService(client, headers, access, around.progressEvery(), around.memory(), disk)
+            .definition());
     Stream<ServerServiceDefinition> others = Stream.<BindableService>of(
-            new WatchService(
-                client,
-                headers,
-                access,
-                around.progressEvery(),
-                around.memory().pool(Part.WATCHES)),
             new LeaseService(client, headers),
             new LockService(client, headers, line),
             new ElectionService(client, headers, line),
@@ -180,7 +182,7 @@ public final class EtcdGateway implements AutoCloseable {
 
   /** Returns the keys of a lease in all regions. */
   public CompletableFuture<List<Bytes>> leaseKeys(long lease) {
-    return access.keys(lease);
+    return client.leases().timeToLive(lease, /* keys= */ true).thenApply(LeaseStatus::keys);
   }
 
   /** Returns the number of open streams and of calls that wait in a queue. */
@@ -203,5 +205,6 @@ public final class EtcdGateway implements AutoCloseable {
     client.close();
     channel.shutdownNow();
     inside.shutdownNow();
+    disk.shutdown();
   }
 }

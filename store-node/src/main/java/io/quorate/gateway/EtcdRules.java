@@ -31,6 +31,7 @@ import io.quorate.proto.etcd.lock.UnlockRequest;
 import io.quorate.proto.health.HealthCheckRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Maps requests of etcd's API to the permissions that they need (etcd server/etcdserver/apply/apply_auth.go). Unknown
@@ -57,20 +58,21 @@ final class EtcdRules {
   }
 
   private Optional<AuthError> ofOthers(Message request) {
-    boolean anybody = request instanceof MemberListRequest
+    boolean open = request instanceof MemberListRequest
         || request instanceof StatusRequest
         || request instanceof AlarmRequest
         || request instanceof HealthCheckRequest;
-    if (anybody) {
+    if (open) {
       return Optional.empty();
     }
-    boolean whoeverLoggedIn = request instanceof CompactionRequest
+    // Access checks these further, by the state of the cluster.
+    boolean anyUser = request instanceof CompactionRequest
         || request instanceof LeaseGrantRequest
         || request instanceof LeaseRevokeRequest
         || request instanceof LeaseKeepAliveRequest
         || request instanceof LeaseTimeToLiveRequest
         || request instanceof LeaseLeasesRequest;
-    return whoeverLoggedIn ? access.call() : access.administer();
+    return anyUser ? access.call() : access.administer();
   }
 
   /**
@@ -145,13 +147,28 @@ final class EtcdRules {
     };
   }
 
-  /** Returns the error if the caller may not revoke a lease with these keys; otherwise an empty value. */
-  Optional<AuthError> refusalToRevoke(List<Bytes> keys) {
-    return access.writeAll(keys);
+  /** Returns the leases that a request renews or revokes, or to which it attaches a key. */
+  static List<Long> changedLeases(Message request) {
+    return leases(request).filter(lease -> lease != 0).toList();
   }
 
-  /** Returns the error if the caller may not list these keys of a lease; otherwise an empty value. */
-  Optional<AuthError> refusalToShow(List<Bytes> keys) {
-    return access.readAll(keys);
+  private static Stream<Long> leases(Message request) {
+    if (request instanceof PutRequest put) {
+      return Stream.of(put.getLease());
+    } else if (request instanceof TxnRequest txn) {
+      return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+          .flatMap(op -> leases(op.hasRequestTxn() ? op.getRequestTxn() : op.getRequestPut()));
+    } else if (request instanceof LeaseKeepAliveRequest keepAlive) {
+      return Stream.of(keepAlive.getID());
+    } else if (request instanceof LeaseRevokeRequest revoke) {
+      return Stream.of(revoke.getID());
+    } else if (request instanceof LockRequest lock) {
+      return Stream.of(lock.getLease());
+    } else if (request instanceof CampaignRequest campaign) {
+      return Stream.of(campaign.getLease());
+    } else if (request instanceof ProclaimRequest proclaim) {
+      return Stream.of(proclaim.getLeader().getLease());
+    }
+    return Stream.empty();
   }
 }

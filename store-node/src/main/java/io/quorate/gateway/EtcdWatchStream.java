@@ -3,98 +3,128 @@ package io.quorate.gateway;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
-import io.quorate.client.placement.OracleState;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
-import io.quorate.client.watch.WatchUpdate;
+import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of etcd's Watch service. It maps the client's watch ids to watches of the SDK. Owned by its call. Requests
  * arrive on I/O threads and updates on the SDK's callback threads. This object's lock guards everything, and nothing
  * blocks.
- * <p>Flow control: each watch has at most one undelivered update. The next one is requested when the transport is
- * ready. If even these updates exceed the memory for watches, an update is dropped, and read again from the stores when
- * the transport is ready.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   /** Maximum number of watches per stream. */
   private static final int WATCHES_MAX = 200_000;
 
-  /** Maximum number of pending progress requests. Beyond it the oldest is dropped, as in etcd while a watch lags. */
-  private static final int PROGRESS_WAITING_MAX = 16;
+  /** Maximum time for which events wait for a progress notification. */
+  private static final long HOLD_MILLIS = 500;
 
   /** Watch id of responses that concern no single watch. */
   private static final long NO_WATCH = -1;
 
-  private final QuorateClient client;
-  private final ResponseHeaders headers;
+  private final WatchBackend backend;
   private final Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission;
-  private final Duration every;
-  private final ServerCallStreamObserver<WatchResponse> answer;
-  private final Map<Long, Served> watches = new HashMap<>();
-  /** Revisions for which the client waits for a progress notification. */
-  private final Deque<Long> progress = new ArrayDeque<>();
-  /** Watches that can continue when the transport is ready. */
-  private final Deque<Served> starved = new ArrayDeque<>();
-
   private final MemoryPool memory;
-  /** Size of the events that were sent while the transport was not ready. */
-  private long unwritten;
+  private final ServerCallStreamObserver<Object> call;
+  private final WatchSender sender;
+  private final Map<Long, ServedWatch> watches = new HashMap<>();
+  private final StreamProgress<ServedWatch> progress = new StreamProgress<>();
+
+  /** Watches that request their next update when the stream is ready. */
+  private final Deque<ServedWatch> starved = new ArrayDeque<>();
+
+  /** Watches whose events wait for a progress notification, with the limit at that time and their size. */
+  private final List<ServedWatch> held = new ArrayList<>();
+
+  private long heldAt;
+  private long heldBytes;
 
   private long lastId = -1;
+  private int depth;
   private boolean over;
 
   /**
-   * Creates a new stream.
+   * Creates the stream of the call that the current thread serves.
    *
    * @param permission returns the error if the client may not watch a range
-   * @param every how often an idle watch with progress notifications receives one
-   * @param memory memory for events
    */
   EtcdWatchStream(
-      QuorateClient client,
-      ResponseHeaders headers,
+      WatchBackend backend,
       Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission,
-      Duration every,
-      MemoryPool memory,
-      ServerCallStreamObserver<WatchResponse> answer) {
-    this.client = client;
-    this.headers = headers;
+      RequestMemory memory,
+      ServerCallStreamObserver<Object> call) {
+    this.backend = backend;
     this.permission = permission;
-    this.every = every;
-    this.memory = memory;
-    this.answer = answer;
-    answer.setOnReadyHandler(this::onReady);
-    answer.setOnCancelHandler(this::end);
+    this.memory = memory.pool(Part.WATCHES);
+    this.call = call;
+    this.sender = new WatchSender(call, memory, this::locked, this::fail);
+    call.setOnReadyHandler(() -> locked(() -> {}));
+    call.setOnCancelHandler(this::end);
+    call.setOnCloseHandler(this::end);
+  }
+
+  /** Runs a task under the stream's lock, and then everything that has become possible. Does nothing after the end. */
+  synchronized void locked(Runnable task) {
+    if (over) {
+      return;
+    }
+    depth++;
+    try {
+      task.run();
+      // A task can run inside another one, if a future is already complete.
+      if (depth == 1) {
+        proceed();
+      }
+    } finally {
+      depth--;
+    }
+  }
+
+  private void proceed() {
+    progress.advance(ServedWatch::requestProgress, this::notifyProgress);
+    while (!held.isEmpty() && progress.limit() != heldAt) {
+      List<ServedWatch> released = List.copyOf(held);
+      releaseHeld();
+      released.forEach(ServedWatch::proceed);
+      progress.advance(ServedWatch::requestProgress, this::notifyProgress);
+    }
+    sender.proceed();
+    while (sender.isReady() && !starved.isEmpty()) {
+      starved.remove().requestUpdate();
+    }
   }
 
   @Override
   public void onNext(WatchRequest request) {
-    switch (request.getRequestUnionCase()) {
-      case CREATE_REQUEST -> create(request.getCreateRequest());
-      case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-      case PROGRESS_REQUEST -> progress();
-      case REQUESTUNION_NOT_SET -> {
-        // etcd also ignores it.
+    locked(() -> {
+      switch (request.getRequestUnionCase()) {
+        case CREATE_REQUEST -> create(request.getCreateRequest());
+        case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+        case PROGRESS_REQUEST -> after(backend.currentRevision(), progress::request);
+        case REQUESTUNION_NOT_SET -> {
+          // etcd also ignores it.
+        }
       }
-    }
+    });
   }
 
   /** The client sends no more requests. Its watches continue. */
@@ -106,49 +136,44 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     end();
   }
 
+  private <T> void after(CompletableFuture<T> step, Consumer<T> then) {
+    var unused = step.whenComplete((result, failure) -> locked(() -> {
+      if (failure == null) {
+        then.accept(result);
+      } else {
+        fail(failure);
+      }
+    }));
+  }
+
   // ------------------------------------------------------------------ Create and cancel
 
-  private synchronized void create(WatchCreateRequest request) {
-    KeyRange range = WatchRequests.range(request);
-    String refusal =
-        WatchRequests.refusal(request, range, watches.containsKey(request.getWatchId()));
-    if (refusal.isEmpty() && watches.size() >= WATCHES_MAX) {
-      refusal = "quorate: more than " + WATCHES_MAX + " watches on one stream; open another stream";
-    }
-    Served watch = null;
-    if (refusal.isEmpty()) {
-      long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
-      watch = new Served(id, range, request);
-      watches.put(id, watch);
-    }
-    Served created = watch;
-    String why = refusal;
-    var unused = permission
-        .apply(range)
-        .thenCombine(client.placement().oracle().current(), Answer::new)
-        .whenComplete((answered, failure) -> {
-          if (failure != null) {
-            fail(failure);
-          } else if (created == null) {
-            refuse(answered.revision(), why);
-          } else if (answered.denied().isPresent()) {
-            deny(created, answered);
-          } else {
-            begin(created, answered.revision());
-          }
-        });
-  }
-
   /** Results that are needed before a watch starts. */
-  private record Answer(Optional<AuthError> denied, OracleState now) {
-    long revision() {
-      return now.revision();
-    }
-  }
+  private record Admission(Optional<AuthError> denied, long revision) {}
 
-  private synchronized void deny(Served watch, Answer answered) {
-    watches.remove(watch.id, watch);
-    refuse(answered.revision(), answered.denied().orElseThrow().text());
+  private void create(WatchCreateRequest request) {
+    KeyRange range = WatchRequests.range(request);
+    String refusal = watches.size() >= WATCHES_MAX
+        ? "quorate: more than " + WATCHES_MAX + " watches on one stream; open another stream"
+        : WatchRequests.refusal(request, range, watches.containsKey(request.getWatchId()));
+    CompletableFuture<Admission> admission =
+        permission.apply(range).thenCombine(backend.currentRevision(), Admission::new);
+    if (!refusal.isEmpty()) {
+      after(admission, now -> refuse(now.revision(), refusal));
+      return;
+    }
+    ServedWatch watch = new ServedWatch(
+        this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
+    watches.put(watch.id(), watch);
+    progress.reached(watch, 0);
+    after(admission, now -> {
+      if (now.denied().isPresent()) {
+        remove(watch);
+        refuse(now.revision(), now.denied().get().text());
+      } else {
+        begin(watch, now.revision());
+      }
+    });
   }
 
   private long freeId() {
@@ -158,256 +183,144 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     return lastId;
   }
 
-  private synchronized void refuse(long revision, String why) {
-    send(WatchResponse.newBuilder()
-        .setHeader(headers.at(revision))
-        .setWatchId(NO_WATCH)
+  private void refuse(long revision, String why) {
+    sender.send(response(NO_WATCH, revision)
         .setCreated(true)
         .setCanceled(true)
-        .setCancelReason(why));
+        .setCancelReason(why)
+        .build());
   }
 
-  /** Starts a watch. It receives exactly the events after the revision in this header. */
-  private synchronized void begin(Served watch, long now) {
-    if (over) {
+  /** Starts a watch. Without a start revision it receives exactly the events after the revision in this header. */
+  private void begin(ServedWatch watch, long now) {
+    sender.send(response(watch.id(), now).setCreated(true).build());
+    if (watch.isClosed()) {
+      sender.send(cancellation(watch).build());
       return;
     }
-    send(WatchResponse.newBuilder()
-        .setHeader(headers.at(now))
-        .setWatchId(watch.id)
-        .setCreated(true));
-    if (watch.cancelled) {
-      sayCancelled(watch.id);
-      return;
-    }
-    long start = watch.request.getStartRevision();
-    watch.told = start == 0 ? now : start - 1;
-    WatchSubscription subscription = subscribe(watch);
-    if (!progress.isEmpty()) {
-      subscription.watch().requestProgress();
-    }
+    progress.sent(now);
+    progress.reached(watch, watch.startRevision() == 0 ? now : watch.startRevision() - 1);
+    watch.requestUpdate();
   }
 
-  private WatchSubscription subscribe(Served watch) {
-    WatchSubscription subscription = client.watch(
-        watch.range, WatchRequests.options(watch.request, every).from(watch.told + 1), watch, 1);
-    watch.subscription = subscription;
-    return subscription;
-  }
-
-  /** Returns whether an update can be sent: the transport is ready, or there is memory for the update. */
-  private boolean hasRoom(WatchUpdate update) {
-    if (answer.isReady()) {
-      return true;
-    }
-    long bytes = WatchResponses.bytes(update.events());
-    if (!memory.tryGrow(bytes)) {
-      return false;
-    }
-    unwritten += bytes;
-    return true;
-  }
-
-  private synchronized void cancel(long id) {
-    Served watch = watches.remove(id);
-    if (watch == null) {
-      return;
-    }
-    watch.cancelled = true;
-    if (watch.subscription != null) {
-      watch.subscription.watch().close();
-      sayCancelled(id);
-    }
-    tellProgress();
-  }
-
-  private void sayCancelled(long id) {
-    send(WatchResponse.newBuilder()
-        .setHeader(headers.at(newestKnown()))
-        .setWatchId(id)
-        .setCanceled(true));
-  }
-
-  private long newestKnown() {
-    return client.placement().oracle().newestKnown().revision();
-  }
-
-  // ------------------------------------------------------------------ Progress
-
-  private void progress() {
-    var unused = client.placement().oracle().current().whenComplete((now, failure) -> {
-      if (failure != null) {
-        fail(failure);
-      } else {
-        await(now.revision());
-      }
-    });
-  }
-
-  private synchronized void await(long revision) {
-    if (progress.size() >= PROGRESS_WAITING_MAX) {
-      progress.poll();
-    }
-    progress.add(revision);
-    for (Served watch : watches.values()) {
-      if (watch.told < revision && watch.subscription != null) {
-        watch.subscription.watch().requestProgress();
+  private void cancel(long id) {
+    ServedWatch watch = watches.get(id);
+    if (watch != null) {
+      remove(watch);
+      if (watch.isStarted()) {
+        sender.send(cancellation(watch).build());
       }
     }
-    tellProgress();
   }
 
-  /**
-   * Sends a progress notification for the whole stream when every watch has received all events up to that revision.
-   */
-  private void tellProgress() {
-    if (progress.isEmpty() || over) {
+  /** Cancels a watch that cannot continue. */
+  void ended(ServedWatch watch, Throwable why) {
+    if (watch.isClosed()) {
       return;
     }
-    long all = Long.MAX_VALUE;
-    for (Served watch : watches.values()) {
-      all = Math.min(all, watch.subscription == null ? 0 : watch.told);
-    }
-    while (!progress.isEmpty() && progress.getFirst() <= all) {
-      send(WatchResponse.newBuilder()
-          .setHeader(headers.at(progress.removeFirst()))
-          .setWatchId(NO_WATCH));
-    }
-  }
-
-  // ------------------------------------------------------------------ Updates
-
-  private synchronized void told(Served watch, WatchUpdate update) {
-    if (over || watches.get(watch.id) != watch) {
-      return;
-    }
-    if (!hasRoom(update)) {
-      // No other update is in transit, since only one was requested.
-      watch.drop();
-      starved.add(watch);
-      return;
-    }
-    watch.told = Math.max(watch.told, update.revision());
-    if (!update.isProgress() && !watch.mute) {
-      for (WatchResponse.Builder part :
-          WatchResponses.events(update.events(), watch.request.getFragment())) {
-        send(part.setWatchId(watch.id)
-            .setHeader(headers.at(WatchResponses.lastRevision(update.events()))));
-      }
-    } else if (update.isProgress() && watch.request.getProgressNotify()) {
-      send(
-          WatchResponse.newBuilder().setWatchId(watch.id).setHeader(headers.at(update.revision())));
-    }
-    tellProgress();
-    if (answer.isReady()) {
-      watch.more();
-    } else {
-      starved.add(watch);
-    }
-  }
-
-  private synchronized void ended(Served watch, Throwable why) {
-    if (over || !watches.remove(watch.id, watch)) {
-      return;
-    }
-    WatchResponse.Builder last = WatchResponse.newBuilder()
-        .setHeader(headers.at(newestKnown()))
-        .setWatchId(watch.id)
-        .setCanceled(true);
+    remove(watch);
+    WatchResponse.Builder last = cancellation(watch);
     if (why instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
       last.setCompactRevision(refused.compacted());
     } else {
       last.setCancelReason(EtcdErrors.text(why));
     }
-    send(last);
-    tellProgress();
+    sender.send(last.build());
   }
 
-  private synchronized void onReady() {
-    if (answer.isReady()) {
-      memory.release(unwritten);
-      unwritten = 0;
-    }
-    while (answer.isReady() && !starved.isEmpty()) {
-      Served watch = starved.removeFirst();
-      if (!watch.dropped) {
-        watch.more();
-      } else if (watches.get(watch.id) == watch) {
-        watch.dropped = false;
-        subscribe(watch);
-      }
-    }
+  private void remove(ServedWatch watch) {
+    watches.remove(watch.id(), watch);
+    progress.remove(watch);
+    watch.close();
   }
 
-  private void send(WatchResponse.Builder response) {
-    if (!over) {
-      answer.onNext(response.build());
+  private WatchResponse.Builder cancellation(ServedWatch watch) {
+    return response(watch.id(), newestKnown()).setCanceled(true);
+  }
+
+  // ------------------------------------------------------------------ Progress
+
+  private void notifyProgress(long revision) {
+    // A client would resume a watch of the future too early. As in etcd, the request gets no
+    // response then.
+    if (watches.values().stream().allMatch(watch -> watch.startRevision() <= revision + 1)) {
+      sender.send(response(NO_WATCH, revision).build());
     }
   }
 
-  private synchronized void fail(Throwable failure) {
+  /** Lets a watch continue after the next progress notification, or after a timeout. */
+  void hold(ServedWatch watch, long bytes) {
+    long limit = progress.limit();
+    if (held.isEmpty()) {
+      heldAt = limit;
+      backend.schedule(
+          HOLD_MILLIS,
+          () -> locked(() -> {
+            if (progress.limit() == limit) {
+              progress.release();
+            }
+          }));
+    }
+    held.add(watch);
+    if (memory.tryGrow(bytes)) {
+      heldBytes += bytes;
+    } else {
+      progress.release();
+    }
+  }
+
+  private void releaseHeld() {
+    held.clear();
+    memory.release(heldBytes);
+    heldBytes = 0;
+  }
+
+  // ------------------------------------------------------------------ Used by the watches
+
+  StreamProgress<ServedWatch> progress() {
+    return progress;
+  }
+
+  WatchSender sender() {
+    return sender;
+  }
+
+  WatchSubscription subscribe(
+      KeyRange range, WatchCreateRequest request, long start, WatchListener listener) {
+    return backend.watch(range, request, start, listener);
+  }
+
+  LargeMessage newLargeMessage() {
+    return backend.newLargeMessage();
+  }
+
+  long newestKnown() {
+    return Math.max(backend.newestKnownRevision(), progress.newest());
+  }
+
+  WatchResponse.Builder response(long watch, long revision) {
+    return WatchResponse.newBuilder().setHeader(backend.header(revision)).setWatchId(watch);
+  }
+
+  /** Lets a watch request its next update when the stream is ready. */
+  void whenReady(ServedWatch watch) {
+    starved.add(watch);
+  }
+
+  /** Ends the stream with an error. */
+  void fail(Throwable failure) {
     if (!over) {
       end();
-      answer.onError(EtcdErrors.of(failure));
+      call.onError(EtcdErrors.of(failure));
     }
   }
 
   private synchronized void end() {
     over = true;
-    memory.release(unwritten);
-    unwritten = 0;
-    for (Served watch : watches.values()) {
-      if (watch.subscription != null) {
-        watch.subscription.watch().close();
-      }
-    }
+    sender.end();
+    releaseHeld();
+    watches.values().forEach(ServedWatch::close);
     watches.clear();
     starved.clear();
-    progress.clear();
-  }
-
-  /** One watch of the stream. The stream's lock guards its fields. */
-  private final class Served implements WatchListener {
-    private final long id;
-    private final KeyRange range;
-    private final WatchCreateRequest request;
-    /** Both filters are set: no event passes, but progress is still reported. */
-    private final boolean mute;
-
-    private @Nullable WatchSubscription subscription;
-    private long told;
-    private boolean cancelled;
-    /** The last update was dropped. The watch starts again after the last delivered revision. */
-    private boolean dropped;
-
-    Served(long id, KeyRange range, WatchCreateRequest request) {
-      this.id = id;
-      this.range = range;
-      this.request = request;
-      this.mute = WatchRequests.isMute(request);
-    }
-
-    void drop() {
-      dropped = true;
-      if (subscription != null) {
-        subscription.watch().close();
-      }
-    }
-
-    void more() {
-      if (subscription != null) {
-        subscription.request().accept(1);
-      }
-    }
-
-    @Override
-    public void onUpdate(WatchUpdate update) {
-      told(this, update);
-    }
-
-    @Override
-    public void onEnd(Throwable why) {
-      ended(this, why);
-    }
   }
 }

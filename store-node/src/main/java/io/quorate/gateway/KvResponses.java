@@ -12,10 +12,33 @@ import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.ResponseOp;
 import io.quorate.proto.etcd.TxnResponse;
+import java.util.List;
 
 /** Converts the SDK's results to etcd's responses. Stateless. */
 final class KvResponses {
+  /** Maximum size of an encoded key without the bytes of key and value. */
+  private static final long OVERHEAD_BYTES = 64;
+
   private KvResponses() {}
+
+  /** Returns the estimated size of a key in a message. */
+  static long bytes(KeyValue kv) {
+    return kv.key().length() + kv.value().length() + OVERHEAD_BYTES;
+  }
+
+  /** Returns a range response that has only the keys. */
+  static RangeResponse keys(List<KeyValue> kvs) {
+    return RangeResponse.newBuilder()
+        .addAllKvs(kvs.stream().map(KvResponses::keyValue).toList())
+        .build();
+  }
+
+  /** Returns a deletion response that has only the previous keys. */
+  static DeleteRangeResponse previousKeys(List<KeyValue> kvs) {
+    return DeleteRangeResponse.newBuilder()
+        .addAllPrevKvs(kvs.stream().map(KvResponses::keyValue).toList())
+        .build();
+  }
 
   static io.quorate.proto.etcd.mvcc.KeyValue keyValue(KeyValue kv) {
     return io.quorate.proto.etcd.mvcc.KeyValue.newBuilder()
@@ -54,7 +77,8 @@ final class KvResponses {
     return new Inside(header.getRevision(), writes(result)).txn(header, result);
   }
 
-  private static boolean writes(OpResult result) {
+  /** Returns whether an operation has changed a key. */
+  static boolean writes(OpResult result) {
     return result instanceof PutResult
         || (result instanceof DeleteResult delete && delete.deleted() > 0)
         || (result instanceof TxnResult txn

@@ -1,13 +1,18 @@
 package io.quorate.gateway;
 
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorate.client.AnswerMemory;
+import io.quorate.client.DeleteOptions;
 import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
@@ -17,11 +22,13 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.placement.OracleState;
 import io.quorate.concurrent.Futures;
-import io.quorate.gateway.range.EncodedRange;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.LargeMethods;
 import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -35,9 +42,13 @@ import io.quorate.proto.etcd.RangeStreamResponse;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * etcd's KV service over all regions. Any replica may serve a {@code serializable} range, unless its state is older
@@ -53,24 +64,44 @@ final class KvService extends KVGrpc.KVImplBase {
   private final ResponseHeaders headers;
   private final LargeRange large;
   private final RequestMemory memory;
+  private final Executor disk;
   /**
    * Newest revision that a write or linearizable read has returned here. Later reads must not return an older state.
    */
   private final AtomicLong told = new AtomicLong();
 
-  KvService(QuorateClient client, ResponseHeaders headers, RequestMemory memory) {
+  /**
+   * Creates the service.
+   *
+   * @param disk reads and writes large responses
+   */
+  KvService(QuorateClient client, ResponseHeaders headers, RequestMemory memory, Executor disk) {
     this.client = client;
     this.inline = new InlineClient(client);
     this.headers = headers;
     this.memory = memory;
-    this.large = new LargeRange(client, headers, memory);
+    this.disk = disk;
+    this.large = new LargeRange(client, headers);
   }
 
-  /**
-   * Responds with a {@link RangeResponse}, or with an {@link EncodedRange} if the result is large. Implements etcd's
-   * Range.
-   */
-  void answerRange(RangeRequest request, StreamObserver<Object> answer) {
+  /** Returns the service with the methods whose responses can be a {@link LargeMessage}. */
+  ServerServiceDefinition definition() {
+    return LargeMethods.replace(
+        bindService(),
+        List.of(
+            ServerMethodDefinition.create(
+                LargeMethods.of(KVGrpc.getRangeMethod()),
+                ServerCalls.asyncUnaryCall(this::serveRange)),
+            ServerMethodDefinition.create(
+                LargeMethods.of(KVGrpc.getDeleteRangeMethod()),
+                ServerCalls.asyncUnaryCall(this::serveDeleteRange)),
+            ServerMethodDefinition.create(
+                LargeMethods.of(KVGrpc.getTxnMethod()),
+                ServerCalls.asyncUnaryCall(this::serveTxn))));
+  }
+
+  private void serveRange(RangeRequest request, StreamObserver<Object> answer) {
+
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
     UnaryResponder.send(answer, () -> {
@@ -79,33 +110,40 @@ final class KvService extends KVGrpc.KVImplBase {
       if (keys.isSingle() || keys.isEmpty() || options.countOnly()) {
         return small(keys, options, memory).thenApply(whole -> whole);
       }
-      boolean inOrder =
-          options.target() == SortTarget.KEY && options.order() == SortOrder.ASCENDING;
-      AnswerMemory most = inOrder ? memory.ofSmallAnswer() : memory;
       return memory
           .awaitPage()
-          .thenCompose(room -> small(keys, options, most))
+          .thenCompose(room -> small(keys, options, memory.ofSmallAnswer()))
           .<Object>thenApply(whole -> whole)
-          .exceptionallyCompose(failure -> inOrder && isTooLarge(failure)
-              ? large(keys, options, time, memory)
+          .exceptionallyCompose(failure -> isTooLarge(failure)
+              ? large(
+                  memory,
+                  response -> large
+                      .read(keys, options, response)
+                      // Lower bound: the result is at least as new as this revision.
+                      .thenRun(
+                          () -> told(client.placement().oracle().newestKnown().revision())))
               : CompletableFuture.failedFuture(failure));
     });
   }
 
+  /**
+   * Returns whether a request may succeed with a large response. Regions refuse a response above their own limits as an
+   * invalid argument. A request that is invalid for another reason fails again.
+   */
   private static boolean isTooLarge(Throwable failure) {
-    Throwable cause = Futures.cause(failure);
-    return cause instanceof MemoryExhaustedException;
+    return Futures.cause(failure) instanceof MemoryExhaustedException
+        || isRefusedAsInvalid(failure);
+  }
+
+  private static boolean isRefusedAsInvalid(Throwable failure) {
+    return Futures.cause(failure) instanceof RefusedException refused
+        && refused.code() == RefusalCode.INVALID_ARGUMENT;
   }
 
   private CompletableFuture<Object> large(
-      KeyRange keys, RangeOptions options, Optional<Duration> time, CallMemory memory) {
-    memory.reset();
-    return large.read(keys, options, time, memory).thenApply(encoded -> {
-      memory.send(encoded);
-      // Lower bound: the result is at least as new as this revision.
-      told(client.placement().oracle().newestKnown().revision());
-      return encoded;
-    });
+      CallMemory call, Function<LargeMessage, CompletableFuture<Void>> build) {
+    LargeMessage response = new LargeMessage(memory, disk);
+    return call.sendLarge(response, () -> build.apply(response));
   }
 
   private CompletableFuture<RangeResponse> small(
@@ -227,40 +265,96 @@ final class KvService extends KVGrpc.KVImplBase {
     });
   }
 
-  @Override
-  public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> answer) {
+  private void serveDeleteRange(DeleteRangeRequest request, StreamObserver<Object> answer) {
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
     UnaryResponder.send(answer, () -> {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
-      var options = KvRequests.options(request);
-      return inline
-          .deleteRange(keys, time.map(options::withTimeout).orElse(options), memory)
-          .thenApply(result -> {
-            told(result.revision());
-            return KvResponses.delete(headers.at(result.revision()), result);
-          });
+      DeleteOptions options = KvRequests.options(request);
+      Txn same = new Txn(List.of(), List.of(TxnOp.delete(keys, options)), List.of());
+      return write(
+          same,
+          time,
+          memory,
+          () -> delete(keys, options, time, memory).thenApply(whole -> whole),
+          () -> delete(keys, DeleteOptions.DEFAULT, time, memory)
+              .thenCompose(small -> large(
+                  memory,
+                  response -> new LargeTxn(
+                          large, response, small.getHeader().getRevision(), small.getDeleted() > 0)
+                      .complete(keys, small))));
     });
   }
 
-  @Override
-  public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+  private CompletableFuture<DeleteRangeResponse> delete(
+      KeyRange keys, DeleteOptions options, Optional<Duration> time, CallMemory memory) {
+    return inline
+        .deleteRange(keys, time.map(options::withTimeout).orElse(options), memory)
+        .thenApply(result -> {
+          told(result.revision());
+          return KvResponses.delete(headers.at(result.revision()), result);
+        });
+  }
+
+  private void serveTxn(TxnRequest request, StreamObserver<Object> answer) {
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
     UnaryResponder.send(answer, () -> {
       Txn txn = KvRequests.txn(request);
-      TxnBuilder<CompletableFuture<TxnResult>> builder = inline
-          .txn(memory)
-          .when(txn.compares().toArray(io.quorate.client.Compare[]::new))
-          .then(txn.success().toArray(TxnOp[]::new))
-          .otherwise(txn.failure().toArray(TxnOp[]::new));
-      time.ifPresent(builder::timeout);
-      return TxnRanges.measure(txn, inline, time, memory)
-          .thenCompose(fits -> builder.commit())
-          .thenApply(result -> {
-            told(result.revision());
-            return KvResponses.txn(headers.at(result.revision()), result);
-          });
+      return write(
+          txn,
+          time,
+          memory,
+          () -> commit(txn, time, memory).thenApply(this::response),
+          () -> commit(TxnSplit.withoutLargeReads(txn), time, memory)
+              .thenCompose(result -> large(
+                  memory,
+                  response -> new LargeTxn(
+                          large, response, result.revision(), KvResponses.writes(result))
+                      .complete(txn, response(result)))));
+    });
+  }
+
+  private TxnResponse response(TxnResult result) {
+    return KvResponses.txn(headers.at(result.revision()), result);
+  }
+
+  /**
+   * Runs a transaction in one of two ways. The second one is used only if the first has certainly written nothing.
+   *
+   * @param whole runs it with its reads
+   * @param split runs it without its large reads, and then these
+   */
+  private CompletableFuture<Object> write(
+      Txn txn,
+      Optional<Duration> time,
+      CallMemory memory,
+      Supplier<CompletableFuture<Object>> whole,
+      Supplier<CompletableFuture<Object>> split) {
+    if (!TxnSplit.isPossible(txn)) {
+      return TxnRanges.measure(txn, inline, time, memory).thenCompose(fits -> whole.get());
+    }
+    return TxnRanges.measure(txn, inline, time, memory.ofSmallAnswer())
+        .handle((fits, tooLarge) -> tooLarge == null
+            ? whole
+                .get()
+                .exceptionallyCompose(failure -> isRefusedAsInvalid(failure)
+                    ? split.get()
+                    : CompletableFuture.failedFuture(failure))
+            : isTooLarge(tooLarge) ? split.get() : CompletableFuture.<Object>failedFuture(tooLarge))
+        .thenCompose(response -> response);
+  }
+
+  private CompletableFuture<TxnResult> commit(Txn txn, Optional<Duration> time, CallMemory memory) {
+    TxnBuilder<CompletableFuture<TxnResult>> builder = inline
+        .txn(memory)
+        .when(txn.compares().toArray(io.quorate.client.Compare[]::new))
+        .then(txn.success().toArray(TxnOp[]::new))
+        .otherwise(txn.failure().toArray(TxnOp[]::new));
+    time.ifPresent(builder::timeout);
+    return builder.commit().thenApply(result -> {
+      told(result.revision());
+      return result;
     });
   }
 

@@ -1,167 +1,174 @@
 package io.quorate.gateway;
 
-import io.grpc.Status;
+import com.google.protobuf.Message;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RevisionFilter;
-import io.quorate.client.placement.OracleState;
-import io.quorate.gateway.range.EncodedRange;
-import io.quorate.memory.MemoryExhaustedException;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
+import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryPool;
-import io.quorate.memory.RequestMemory;
-import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.RangeResponse;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Reads ranges in key order that are too large to be read at once. It reads page by page, encodes each page before the
- * next one, and processes one range at a time. So a large range needs memory for one copy of its data, and only a
- * limited share of processor time. Owned by a gateway. Thread-safe.
+ * Reads ranges that are too large to be read at once into a {@link LargeMessage}. All ranges together read one page at
+ * a time, so they need only a limited share of memory and processor time. Owned by a gateway. Thread-safe.
  */
 final class LargeRange {
-  /** Maximum time to read a range for a caller without a deadline. */
-  private static final Duration READ_MAX = Duration.ofMinutes(1);
+  /** Maximum time for which a page waits for those of other ranges. */
+  private static final Duration TURN_WAIT = Duration.ofMinutes(1);
 
   private final QuorateClient client;
   private final ResponseHeaders headers;
-  private final MemoryPool memory;
-  private final MemoryPool turns;
+  private final MemoryPool turns = new MemoryPool("turns of large ranges", 1, TURN_WAIT);
 
-  LargeRange(QuorateClient client, ResponseHeaders headers, RequestMemory memory) {
+  LargeRange(QuorateClient client, ResponseHeaders headers) {
     this.client = client;
     this.headers = headers;
-    this.memory = memory.pool(Part.RANGES);
-    this.turns = new MemoryPool("turns of large ranges", 1, memory.patience());
+  }
+
+  /** Builds the response to etcd's Range. The read ends when the message is closed. */
+  CompletableFuture<Void> read(KeyRange keys, RangeOptions options, LargeMessage response) {
+    return client
+        .placement()
+        .oracle()
+        .current()
+        .thenComposeAsync(
+            now -> {
+              response.add(RangeResponse.newBuilder()
+                  .setHeader(headers.at(now.revision()))
+                  .build());
+              RangeOptions pinned = pinned(options, now.revision());
+              return append(keys, pinned, response, KvResponses::keys).thenCompose(found -> {
+                boolean all = !found.more() && options.filter().equals(RevisionFilter.NONE);
+                return (all
+                        ? CompletableFuture.completedFuture(found.keys())
+                        : count(keys, pinned.revision()))
+                    .thenAcceptAsync(
+                        count -> response.add(RangeResponse.newBuilder()
+                            .setMore(found.more())
+                            .setCount(count)
+                            .build()),
+                        response.executor());
+              });
+            },
+            response.executor());
+  }
+
+  /** Returns options that read at a fixed revision: their own, or else the given one. */
+  static RangeOptions pinned(RangeOptions options, long revision) {
+    // A revision that was chosen here may be compacted meanwhile. It stays readable until GC
+    // removes its versions.
+    return (options.revision() == 0 ? options.at(revision).withBelowCompacted() : options)
+        .withoutStale();
+  }
+
+  private CompletableFuture<Long> count(KeyRange keys, long revision) {
+    return client
+        .range(keys, RangeOptions.DEFAULT.at(revision).withBelowCompacted().withCountOnly())
+        .thenApply(RangeResult::count);
   }
 
   /**
-   * Reads a range after the ones before it in the queue.
+   * Result of a read.
    *
-   * @param time remaining time of the caller
-   * @param call ends the read when it is cancelled
-   * @return fails with {@code RESOURCE_EXHAUSTED} if the response exceeds its memory, or after a wait for other ranges
+   * @param keys number of appended keys
+   * @param more whether the limit has left out keys
    */
-  CompletableFuture<EncodedRange> read(
-      KeyRange keys, RangeOptions options, Optional<Duration> time, CallMemory call) {
-    long deadline = System.nanoTime() + time.orElse(READ_MAX).toNanos();
-    return turns
-        .reserve(1)
-        .exceptionallyCompose(busy -> CompletableFuture.failedFuture(memory.exhausted()))
-        .thenCompose(turn -> client
-            .placement()
-            .oracle()
-            .current()
-            .thenCompose(now -> new Reading(keys, options, now, deadline, call).run())
-            .whenComplete((answer, failure) -> turns.release(1)));
+  record Appended(long keys, boolean more) {}
+
+  /**
+   * Appends the keys of a range to a message.
+   *
+   * @param options with a revision
+   * @param fields returns a message that has only the given keys
+   */
+  CompletableFuture<Appended> append(
+      KeyRange keys,
+      RangeOptions options,
+      LargeMessage response,
+      Function<List<KeyValue>, Message> fields) {
+    long limit =
+        options.limit() == 0 ? Long.MAX_VALUE - 1 : Math.min(options.limit(), Long.MAX_VALUE - 1);
+    AtomicLong found = new AtomicLong();
+    CompletableFuture<Void> read;
+    if (options.target() == SortTarget.KEY && options.order() == SortOrder.ASCENDING) {
+      // One more key than the limit shows whether there are further keys.
+      read = forEachPage(client.pages(keys, options.withLimit(limit + 1)), response, page -> {
+        long wanted = Math.min(page.size(), limit - found.getAndAdd(page.size()));
+        appendInParts(page.subList(0, (int) wanted), response, fields);
+      });
+    } else {
+      SortedKeys sorted = new SortedKeys(options, limit, response, fields);
+      read = forEachPage(client.pages(keys, sorted.scanOptions()), response, page -> {
+            found.addAndGet(page.size());
+            page.forEach(sorted::add);
+          })
+          .thenRunAsync(sorted::finish, response.executor());
+    }
+    return read.thenApply(done -> new Appended(Math.min(found.get(), limit), found.get() > limit));
   }
 
-  /** One range that is being read. Not thread-safe. */
-  private final class Reading {
-    private final KeyRange keys;
-    private final RangeOptions options;
-    private final OracleState now;
-    private final long revision;
-    private final long deadlineNanos;
-    private final CallMemory call;
-    private final PageReader pages;
-    private final EncodedRange answer = new EncodedRange(memory);
-    private final CompletableFuture<EncodedRange> result = new CompletableFuture<>();
-    private long sent;
-    private boolean more;
-
-    Reading(
-        KeyRange keys, RangeOptions options, OracleState now, long deadlineNanos, CallMemory call) {
-      this.keys = keys;
-      this.now = now;
-      this.deadlineNanos = deadlineNanos;
-      this.call = call;
-      this.revision = options.revision() == 0 ? now.revision() : options.revision();
-      // A revision that was chosen here may be compacted meanwhile. It stays readable until GC
-      // removes its versions.
-      RangeOptions pinned = options.at(revision).withoutStale();
-      this.options = options.revision() == 0 ? pinned.withBelowCompacted() : pinned;
-      // One more key than the limit shows whether there are further keys.
-      this.pages = client.pages(
-          keys,
-          options.limit() == 0
-              ? this.options
-              : this.options.withLimit(Math.min(options.limit(), Long.MAX_VALUE - 1) + 1));
+  private static void appendInParts(
+      List<KeyValue> kvs, LargeMessage response, Function<List<KeyValue>, Message> fields) {
+    for (List<KeyValue> part :
+        Partitions.bySize(kvs, KvResponses::bytes, LargeMessage.PART_BYTES)) {
+      response.add(fields.apply(part));
     }
+    response.requireOneMessage();
+  }
 
-    CompletableFuture<EncodedRange> run() {
-      after(add(RangeResponse.newBuilder().setHeader(headers.at(now.revision()))), this::next);
-      return result;
-    }
+  private CompletableFuture<Void> forEachPage(
+      PageReader pages, LargeMessage response, Consumer<List<KeyValue>> action) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    nextPage(pages, response, action, done);
+    return done;
+  }
 
-    /** Continues after a step, or ends the read with its failure. */
-    private <T> void after(CompletableFuture<T> step, Consumer<T> then) {
-      var unused = step.thenAccept(then).whenComplete((done, failure) -> {
-        if (failure != null) {
-          answer.close();
-          result.completeExceptionally(failure);
-        }
-      });
-    }
+  private void nextPage(
+      PageReader pages,
+      LargeMessage response,
+      Consumer<List<KeyValue>> action,
+      CompletableFuture<Void> done) {
+    var unused = turns
+        .reserve(1)
+        .thenCompose(turn ->
+            readPage(pages, response, action).whenComplete((more, failure) -> turns.release(1)))
+        .whenComplete((more, failure) -> {
+          if (failure != null) {
+            done.completeExceptionally(failure);
+          } else if (more) {
+            nextPage(pages, response, action, done);
+          } else {
+            done.complete(null);
+          }
+        });
+  }
 
-    private void next(Void added) {
-      if (System.nanoTime() - deadlineNanos >= 0 || call.isOver()) {
-        throw Status.DEADLINE_EXCEEDED
-            .withDescription("quorate: the range was not read before the deadline; use a limit")
-            .asRuntimeException();
-      }
-      after(pages.next(), page -> {
-        if (page.isPresent()) {
-          after(add(encode(page.get())), this::next);
-        } else {
-          finish();
-        }
-      });
-    }
-
-    private RangeResponse.Builder encode(RangeResult page) {
-      RangeResponse.Builder piece = RangeResponse.newBuilder();
-      for (KeyValue kv : page.kvs()) {
-        if (options.limit() > 0 && sent == options.limit()) {
-          more = true;
-        } else {
-          piece.addKvs(KvResponses.keyValue(kv));
-          sent++;
-        }
-      }
-      return piece;
-    }
-
-    private CompletableFuture<Void> add(RangeResponse.Builder piece) {
-      byte[] bytes = piece.build().toByteArray();
-      if (answer.size() + bytes.length > memory.limit()) {
-        memory.refused();
-        return CompletableFuture.failedFuture(
-            new MemoryExhaustedException("quorate: the response exceeds the " + memory.limit()
-                + " bytes for large ranges on this store (a share of --request-memory); use a limit"
-                + " and read page by page, or a streamed range"));
-      }
-      return memory.reserve(bytes.length).thenAccept(reserved -> answer.add(bytes));
-    }
-
-    /** Ends the response. The count covers the whole range, independent of limit and filters. */
-    private void finish() {
-      boolean whole = options.limit() == 0 && options.filter().equals(RevisionFilter.NONE);
-      CompletableFuture<Long> count = whole
-          ? CompletableFuture.completedFuture(sent)
-          : client
-              .range(
-                  keys, RangeOptions.DEFAULT.at(revision).withBelowCompacted().withCountOnly())
-              .thenApply(RangeResult::count);
-      after(
-          count.thenCompose(all -> add(RangeResponse.newBuilder().setCount(all).setMore(more))),
-          added -> result.complete(answer));
-    }
+  /** Returns whether there was a page. */
+  private static CompletableFuture<Boolean> readPage(
+      PageReader pages, LargeMessage response, Consumer<List<KeyValue>> action) {
+    return CompletableFuture.completedFuture(pages)
+        .thenComposeAsync(
+            reader -> response.isClosed()
+                ? CompletableFuture.failedFuture(CallMemory.ENDED.asRuntimeException())
+                : reader.next(),
+            response.executor())
+        .thenApplyAsync(
+            page -> {
+              page.ifPresent(found -> action.accept(found.kvs()));
+              return page.isPresent();
+            },
+            response.executor());
   }
 }

@@ -1,18 +1,14 @@
 package io.quorate.gateway;
 
-import io.quorate.client.KeyValue;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.mvcc.Event;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Converts the SDK's watch events to etcd's. Stateless. */
 final class WatchResponses {
   /** Maximum size of a response fragment: etcd's request size limit, so that default clients accept each part. */
   private static final int FRAGMENT_BYTES = 3 << 19;
-
-  private static final long NUMBERS_BYTES = 32;
 
   private WatchResponses() {}
 
@@ -26,19 +22,12 @@ final class WatchResponses {
 
   /** Returns the estimated size of the events in a message in bytes. */
   static long bytes(List<WatchEvent> events) {
-    long bytes = 0;
-    for (WatchEvent event : events) {
-      bytes += bytes(event.kv()) + event.previous().map(WatchResponses::bytes).orElse(0L);
-    }
-    return bytes;
+    return events.stream().mapToLong(WatchResponses::bytes).sum();
   }
 
-  private static long bytes(KeyValue kv) {
-    return kv.key().length() + kv.value().length() + NUMBERS_BYTES;
-  }
-
-  static long lastRevision(List<WatchEvent> events) {
-    return events.get(events.size() - 1).revision();
+  private static long bytes(WatchEvent event) {
+    return KvResponses.bytes(event.kv())
+        + event.previous().map(KvResponses::bytes).orElse(0L);
   }
 
   /**
@@ -47,20 +36,16 @@ final class WatchResponses {
    * @param fragment whether the response may be fragmented; all fragments but the last are marked
    */
   static List<WatchResponse.Builder> events(List<WatchEvent> events, boolean fragment) {
-    List<WatchResponse.Builder> parts = new ArrayList<>();
-    WatchResponse.Builder part = WatchResponse.newBuilder();
-    long bytes = 0;
-    for (WatchEvent each : events) {
-      Event event = event(each);
-      if (fragment && bytes > 0 && bytes + event.getSerializedSize() > FRAGMENT_BYTES) {
-        parts.add(part.setFragment(true));
-        part = WatchResponse.newBuilder();
-        bytes = 0;
-      }
-      part.addEvents(event);
-      bytes += event.getSerializedSize();
-    }
-    parts.add(part);
+    List<WatchResponse.Builder> parts = parts(events, fragment ? FRAGMENT_BYTES : Long.MAX_VALUE);
+    parts.subList(0, parts.size() - 1).forEach(part -> part.setFragment(true));
     return parts;
+  }
+
+  /** Returns responses of limited size that have only the events. */
+  static List<WatchResponse.Builder> parts(List<WatchEvent> events, long maxBytes) {
+    return Partitions.bySize(events, WatchResponses::bytes, maxBytes).stream()
+        .map(part -> WatchResponse.newBuilder()
+            .addAllEvents(part.stream().map(WatchResponses::event).toList()))
+        .toList();
   }
 }

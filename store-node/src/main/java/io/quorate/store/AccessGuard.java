@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.AuthImage;
+import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.client.placement.AuthView;
@@ -17,12 +18,13 @@ import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.WatchRequest;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +39,8 @@ final class AccessGuard {
 
   private final DataAudit audit;
 
-  private volatile LongFunction<CompletableFuture<List<Bytes>>> leaseKeys =
-      lease -> CompletableFuture.failedFuture(new IllegalStateException("the store is starting"));
+  private volatile LeaseAccess.KeyFinder leaseKeys = (lease, ranges) ->
+      CompletableFuture.failedFuture(new IllegalStateException("the store is starting"));
 
   AccessGuard(RegionDispatch regions, Optional<AuthView> view, DataAudit audit) {
     this.regions = regions;
@@ -51,8 +53,8 @@ final class AccessGuard {
     this(regions, view, new DataAudit(/* enabled= */ false, line -> {}));
   }
 
-  /** Sets the function that returns the keys of a lease in all regions. */
-  void findLeaseKeysBy(LongFunction<CompletableFuture<List<Bytes>>> finder) {
+  /** Sets the function that finds the keys of a lease in all regions. */
+  void findLeaseKeysBy(LeaseAccess.KeyFinder finder) {
     leaseKeys = finder;
   }
 
@@ -126,29 +128,81 @@ final class AccessGuard {
       stranger.ifPresent(asked.onStranger());
     } else if (asked.permissionChecker().refusalToAdminister(asked.who()).isEmpty()) {
       regions.handle(asked.envelope(), asked.request(), asked.sink());
-    } else if (asked.request().hasLeaseRevoke()) {
-      revoke(asked);
+    } else if (asked.request().hasLeaseKeepAlive()) {
+      keepAlive(asked);
     } else if (asked.request().hasLeaseKeys()) {
       regions.handle(
           asked.envelope(), asked.request(), answer -> asked.sink().accept(shown(asked, answer)));
+    } else if (asked.request().hasLeaseList()) {
+      regions.handle(
+          asked.envelope(),
+          asked.request(),
+          answer -> ifAllowed(
+              asked,
+              LeaseAccess.toRead(asked.permissionChecker(), asked.who(), leaseKeys)
+                  .refusal(answer.getLeaseList().getIdsList()),
+              () -> asked.sink().accept(answer)));
     } else {
-      regions.handle(asked.envelope(), asked.request(), asked.sink());
+      List<Long> leases = RequestRules.changedLeases(asked.request());
+      Runnable handle = () -> regions.handle(asked.envelope(), asked.request(), asked.sink());
+      if (leases.isEmpty()) {
+        handle.run();
+      } else {
+        ifAllowed(asked, writeAccess(asked).refusal(leases), handle);
+      }
     }
   }
 
-  private void revoke(Asked asked) {
-    long lease = asked.request().getLeaseRevoke().getId();
-    var unused = leaseKeys.apply(lease).whenComplete((keys, failure) -> {
-      Optional<AuthError> refusal =
-          failure == null ? asked.rules().refusalToRevoke(keys) : Optional.empty();
+  private LeaseAccess writeAccess(Asked asked) {
+    return LeaseAccess.toWrite(asked.permissionChecker(), asked.who(), leaseKeys);
+  }
+
+  private static void ifAllowed(
+      Asked asked, CompletableFuture<Optional<AuthError>> check, Runnable then) {
+    var unused = check.whenComplete((refusal, failure) -> {
       if (failure != null) {
-        asked.sink().accept(unreachable(asked.request()));
+        asked.sink().accept(leaseKeysUnknown(asked.request()));
       } else if (refusal.isPresent()) {
         asked.sink().accept(refused(asked.request(), refusal.get()));
       } else {
-        regions.handle(asked.envelope(), asked.request(), asked.sink());
+        then.run();
       }
     });
+  }
+
+  /** One request renews many leases. Those without the permission must not make the others expire. */
+  private void keepAlive(Asked asked) {
+    List<Long> leases = asked.request().getLeaseKeepAlive().getIdsList();
+    var unused = writeAccess(asked).denied(leases).whenComplete((denied, failure) -> {
+      if (failure != null) {
+        asked.sink().accept(leaseKeysUnknown(asked.request()));
+      } else if (!leases.isEmpty() && denied.containsAll(leases)) {
+        asked.sink().accept(refused(asked.request(), AuthError.PERMISSION_DENIED));
+      } else {
+        Request.Builder allowed = asked.request().toBuilder();
+        allowed
+            .getLeaseKeepAliveBuilder()
+            .clearIds()
+            .addAllIds(leases.stream().filter(lease -> !denied.contains(lease)).toList());
+        regions.handle(
+            asked.envelope(),
+            allowed.build(),
+            answer -> asked.sink().accept(withUnknown(answer, leases, denied)));
+      }
+    });
+  }
+
+  /** Returns the response for all leases of a request, in which the omitted ones have an unknown time to live. */
+  private static Response withUnknown(Response answer, List<Long> leases, Set<Long> omitted) {
+    if (!answer.hasLeaseKeepAlive()) {
+      return answer;
+    }
+    Iterator<Long> renewed = answer.getLeaseKeepAlive().getTtlsList().iterator();
+    Response.Builder all = answer.toBuilder();
+    all.getLeaseKeepAliveBuilder().clearTtls();
+    leases.forEach(lease ->
+        all.getLeaseKeepAliveBuilder().addTtls(omitted.contains(lease) ? -1 : renewed.next()));
+    return all.build();
   }
 
   private static Response shown(Asked asked, Response answer) {
@@ -169,10 +223,18 @@ final class AccessGuard {
   }
 
   private static Response unreachable(Request request) {
+    return unavailable(request, "the placement driver did not return users and roles; retry");
+  }
+
+  private static Response leaseKeysUnknown(Request request) {
+    return unavailable(
+        request, "the keys of the lease could not be read for the permission check; retry");
+  }
+
+  private static Response unavailable(Request request, String why) {
     return Response.newBuilder()
         .setRequestId(request.getRequestId())
-        .setRegionError(Wire.error(new RegionError.Unavailable(
-            "the placement driver did not return users and roles; retry")))
+        .setRegionError(Wire.error(new RegionError.Unavailable(why)))
         .build();
   }
 

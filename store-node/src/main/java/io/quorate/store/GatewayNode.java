@@ -11,7 +11,6 @@ import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.gateway.EtcdGateway;
-import io.quorate.gateway.http.HttpPort;
 import io.quorate.gateway.http.LateHttp;
 import io.quorate.memory.RequestMemory;
 import io.quorate.migration.ForwardingHost;
@@ -127,11 +126,11 @@ public final class GatewayNode implements AutoCloseable {
   private GatewayNode(Setup setup, MeterRegistry metrics, IoThreads io) {
     this.io = io;
     LateHttp http = new LateHttp();
-    clients = ListenerHost.bind(
-        io,
+    clients = ListenerHost.bindClients(
+        io::serve,
         setup.listen(),
-        "--listen",
-        setup.tls().map(tls -> HttpPort.tls(tls, http)).orElseGet(() -> HttpPort.plaintext(http)),
+        setup.tls(),
+        http,
         setup.messageBytesMax(),
         setup.cluster().transport().keepAliveOfServer(),
         new NetworkBytes(metrics, "clients"),

@@ -16,7 +16,11 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
 import io.quorate.client.transport.IoThreads;
+import io.quorate.client.transport.ListenerTls;
 import io.quorate.gateway.http.ClientConnection;
+import io.quorate.gateway.http.HttpPort;
+import io.quorate.gateway.http.LargeMessageCall;
+import io.quorate.gateway.http.LateHttp;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
 import java.io.ByteArrayInputStream;
@@ -24,8 +28,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +71,50 @@ final class ListenerHost implements AutoCloseable {
       KeepAlive keepAlive,
       ServerStreamTracer.Factory tracer,
       List<ServerInterceptor> gates) {
-    NettyServerBuilder builder = threads
-        .serve(NettyServerBuilder.forAddress(address.toSocketAddress(), credentials))
+    return bind(
+        threads.serve(NettyServerBuilder.forAddress(address.toSocketAddress(), credentials)),
+        address,
+        option,
+        messageBytesMax,
+        keepAlive,
+        tracer,
+        gates);
+  }
+
+  /**
+   * Binds a port for clients, which also serves plain HTTP. It accepts no calls until {@code http} is served.
+   *
+   * @param threads sets the event loops
+   */
+  static ListenerHost bindClients(
+      UnaryOperator<NettyServerBuilder> threads,
+      HostPort address,
+      Optional<ListenerTls> tls,
+      LateHttp http,
+      int messageBytesMax,
+      KeepAlive keepAlive,
+      ServerStreamTracer.Factory tracer,
+      List<ServerInterceptor> gates) {
+    ServerCredentials credentials =
+        tls.map(files -> HttpPort.tls(files, http)).orElseGet(() -> HttpPort.plaintext(http));
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(
+            address.toSocketAddress(), credentials)
+        // HTTP/1.1 never completes gRPC's handshake. The port has its own timeouts for silent
+        // connections.
+        .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+    return bind(
+        threads.apply(builder), address, "--listen", messageBytesMax, keepAlive, tracer, gates);
+  }
+
+  private static ListenerHost bind(
+      NettyServerBuilder builder,
+      HostPort address,
+      String option,
+      int messageBytesMax,
+      KeepAlive keepAlive,
+      ServerStreamTracer.Factory tracer,
+      List<ServerInterceptor> gates) {
+    builder
         .directExecutor()
         .addStreamTracerFactory(tracer)
         .flowControlWindow(FLOW_CONTROL_BYTES)
@@ -99,7 +147,8 @@ final class ListenerHost implements AutoCloseable {
   }
 
   void serve(ServerServiceDefinition service) {
-    services.add(ServerInterceptors.intercept(service, ClientConnection.interceptor()));
+    services.add(LargeMessageCall.enable(
+        ServerInterceptors.intercept(service, ClientConnection.interceptor())));
   }
 
   /** Adds a task that ends long-lived calls when the listener stops gracefully. */

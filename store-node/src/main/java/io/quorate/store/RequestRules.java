@@ -14,6 +14,7 @@ import io.quorate.proto.Request;
 import io.quorate.proto.TxnRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Decides whether a caller may send a request to a region. Requests not listed here are for root. Pure. */
 final class RequestRules {
@@ -74,8 +75,19 @@ final class RequestRules {
     return access.readAll(keys);
   }
 
-  /** Returns the error if the caller may not revoke a lease with these keys; otherwise an empty value. */
-  Optional<AuthError> refusalToRevoke(List<Bytes> keys) {
-    return access.writeAll(keys);
+  /** Returns the leases that a request revokes, or to which it attaches a key. */
+  static List<Long> changedLeases(Request request) {
+    Stream<Long> leases = switch (request.getBodyCase()) {
+      case PUT -> Stream.of(request.getPut().getLease());
+      case TXN -> leases(request.getTxn());
+      case LEASE_REVOKE -> Stream.of(request.getLeaseRevoke().getId());
+      default -> Stream.empty();
+    };
+    return leases.filter(lease -> lease != 0).toList();
+  }
+
+  private static Stream<Long> leases(TxnRequest txn) {
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+        .flatMap(op -> op.hasTxn() ? leases(op.getTxn()) : Stream.of(op.getPut().getLease()));
   }
 }

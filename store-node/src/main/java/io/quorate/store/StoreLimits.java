@@ -1,6 +1,7 @@
 package io.quorate.store;
 
 import io.quorate.memory.RequestMemory;
+import io.quorate.memory.Spool;
 import io.quorate.model.Protocol;
 import java.time.Duration;
 
@@ -116,8 +117,8 @@ public record StoreLimits(
   }
 
   /** Creates the memory pools for these limits. Called once per process. */
-  RequestMemory memory() {
+  RequestMemory memory(Spool spool) {
     return new RequestMemory(
-        memoryBytes == 0 ? RequestMemory.defaultBytes() : memoryBytes, memoryWait);
+        memoryBytes == 0 ? RequestMemory.defaultBytes() : memoryBytes, memoryWait, spool);
   }
 }

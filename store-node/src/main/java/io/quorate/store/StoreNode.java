@@ -15,9 +15,9 @@ import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.gateway.EtcdGateway;
-import io.quorate.gateway.http.HttpPort;
 import io.quorate.gateway.http.LateHttp;
 import io.quorate.memory.RequestMemory;
+import io.quorate.memory.Spool;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DataLossException;
@@ -116,7 +116,7 @@ public final class StoreNode implements AutoCloseable {
 
   private StoreNode(StoreConfig config, MeterRegistry metrics, Deque<AutoCloseable> opened) {
     this.config = config;
-    this.memory = config.limits().memory();
+    this.memory = config.limits().memory(Spool.in(config.dataDir()));
     StoreIdentityStore directory = StoreIdentityStore.open(config.dataDir());
     opened.push(directory);
     StoreIdentity known = directory.readOrCreate();
@@ -186,15 +186,11 @@ public final class StoreNode implements AutoCloseable {
   }
 
   private ListenerHost bindClients(MeterRegistry metrics) {
-    return ListenerHost.bind(
-        io,
+    return ListenerHost.bindClients(
+        io::serve,
         config.addresses().client(),
-        "--listen",
-        config
-            .security()
-            .clients()
-            .map(tls -> HttpPort.tls(tls, http))
-            .orElseGet(() -> HttpPort.plaintext(http)),
+        config.security().clients(),
+        http,
         config.limits().messageBytes(),
         config.keepAlive(),
         new NetworkBytes(metrics, "clients"),
@@ -337,7 +333,7 @@ public final class StoreNode implements AutoCloseable {
     opened.push(gateway);
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
-    guard.findLeaseKeysBy(gateway::leaseKeys);
+    guard.findLeaseKeysBy(gateway.client().leases()::keysWithin);
     gateway.services().forEach(clients::serve);
     clients.onStop(gateway::endStreams);
     http.serve(gateway::http);

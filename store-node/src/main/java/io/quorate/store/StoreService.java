@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Callers;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.Spool;
 import io.quorate.proto.RequestBatch;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
@@ -27,7 +28,7 @@ final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   private final Set<ExchangeStream> streams = ConcurrentHashMap.newKeySet();
 
   StoreService(EnvelopeCheck check, AccessGuard guard, StoreLimits limits) {
-    this(check, guard, limits, limits.memory(), () -> false);
+    this(check, guard, limits, limits.memory(Spool.temporary()), () -> false);
   }
 
   /** @param busy returns whether the store is short of processor time */

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.transport.IoThreads;
+import io.quorate.memory.Spool;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
 import io.quorate.model.Protocol;
@@ -75,7 +76,7 @@ class StoreServiceTest {
       new EnvelopeCheck(SELF),
       new AccessGuard(regions, Optional.empty()),
       LIMITS,
-      LIMITS.memory(),
+      LIMITS.memory(Spool.temporary()),
       busy::get);
   private final Queue<ResponseBatch> batches = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean completed = new AtomicBoolean();

@@ -137,21 +137,36 @@ public final class LeaseClient {
    * -1.
    */
   public CompletableFuture<LeaseStatus> timeToLive(long id, boolean keys) {
-    LeaseTimeToLiveRequest body = LeaseTimeToLiveRequest.newBuilder().setId(id).build();
-    return publish(calls
-        .call(
-            new LeaseCalls.Ask<>(
-                LeaseKeys.of(id),
-                null,
-                false,
-                SIZE,
-                request -> request.setLeaseTimeToLive(body),
-                Response.BodyCase.LEASE_TIME_TO_LIVE,
-                Response::getLeaseTimeToLive),
-            calls.timeout())
+    return publish(lookUp(id)
         .thenCompose(found -> keys && found.getTtl() >= 0
             ? keys(id, found).thenApply(all -> status(id, found, all))
             : CompletableFuture.completedFuture(status(id, found, List.of()))));
+  }
+
+  /** Returns the keys of a lease within the given ranges, which must not overlap. An unknown lease has none. */
+  public CompletableFuture<List<Bytes>> keysWithin(long id, List<KeyRange> ranges) {
+    return publish(lookUp(id)
+        .thenCompose(found -> keys(
+            id,
+            found.getRangesList().stream()
+                .map(Wire::range)
+                .flatMap(registered ->
+                    ranges.stream().filter(registered::overlaps).map(registered::intersect))
+                .toList())));
+  }
+
+  private CompletableFuture<LeaseTimeToLiveResponse> lookUp(long id) {
+    LeaseTimeToLiveRequest body = LeaseTimeToLiveRequest.newBuilder().setId(id).build();
+    return calls.call(
+        new LeaseCalls.Ask<>(
+            LeaseKeys.of(id),
+            null,
+            false,
+            SIZE,
+            request -> request.setLeaseTimeToLive(body),
+            Response.BodyCase.LEASE_TIME_TO_LIVE,
+            Response::getLeaseTimeToLive),
+        calls.timeout());
   }
 
   private static LeaseStatus status(long id, LeaseTimeToLiveResponse found, List<Bytes> keys) {

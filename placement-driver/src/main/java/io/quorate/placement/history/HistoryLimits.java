@@ -8,13 +8,27 @@ package io.quorate.placement.history;
  * @param noteMillis interval between two samples that are written to PD's log; a change of leader loses the samples
  *     since the last one
  * @param lookMillis interval between two checks for an automatic compaction
+ * @param usersMayCompact whether every authenticated user may compact; otherwise only root may
  */
 public record HistoryLimits(
-    Retention retention, long sampleMillis, long noteMillis, long lookMillis) {
+    Retention retention,
+    long sampleMillis,
+    long noteMillis,
+    long lookMillis,
+    boolean usersMayCompact) {
   public HistoryLimits {
     if (sampleMillis < 1 || noteMillis < sampleMillis || lookMillis < 1) {
       throw new IllegalArgumentException("the sample interval must be at least one millisecond");
     }
+  }
+
+  /** Creates settings with which only root may compact. */
+  public HistoryLimits(Retention retention, long sampleMillis, long noteMillis, long lookMillis) {
+    this(retention, sampleMillis, noteMillis, lookMillis, false);
+  }
+
+  public HistoryLimits withUsersMayCompact(boolean allowed) {
+    return new HistoryLimits(retention, sampleMillis, noteMillis, lookMillis, allowed);
   }
 
   /**

@@ -175,6 +175,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
     List<RevisionAge> ages = history.ages();
     ShowHistoryResponse.Builder response = ShowHistoryResponse.newBuilder()
         .setCompacted(image.marks().compacted())
+        .setUsersMayCompact(config.history().usersMayCompact())
         .setFloor(image.floor())
         .setRevision(revision.getAsLong())
         .setRetentionMode(retention.modeName())

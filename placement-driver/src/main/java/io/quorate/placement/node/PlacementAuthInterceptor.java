@@ -49,14 +49,13 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
       Map.entry(PlacementServiceGrpc.getHeartbeatMethod().getFullMethodName(), Level.SYSTEM),
       Map.entry(PlacementServiceGrpc.getAllocateIdsMethod().getFullMethodName(), Level.SYSTEM),
       Map.entry(PlacementServiceGrpc.getAskSplitMethod().getFullMethodName(), Level.SYSTEM),
-      // As in etcd, every authenticated user may compact.
-      Map.entry(HistoryServiceGrpc.getCompactMethod().getFullMethodName(), Level.USER),
       Map.entry(HistoryServiceGrpc.getShowHistoryMethod().getFullMethodName(), Level.USER),
       Map.entry(AuthPlacementGrpc.getLogInMethod().getFullMethodName(), Level.OPEN),
       // AuthService checks the permission for each kind of call.
       Map.entry(AuthPlacementGrpc.getAdministerMethod().getFullMethodName(), Level.OPEN),
       Map.entry(AuthPlacementGrpc.getShowRulesMethod().getFullMethodName(), Level.SYSTEM));
 
+  private static final String COMPACT = HistoryServiceGrpc.getCompactMethod().getFullMethodName();
   private static final String RAFT = "quorate.RaftTransport";
 
   private static final Status NO_KEY = Status.UNAVAILABLE.withDescription(
@@ -65,16 +64,19 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
       "only cluster processes may send this request: start this process with the cluster's --cluster-key");
 
   private final boolean keyed;
+  private final boolean usersMayCompact;
   private final Supplier<AuthImage> image;
 
   /**
    * Creates the interceptor.
    *
    * @param keyed whether this process has the cluster key
+   * @param usersMayCompact whether compaction needs only a login, instead of root
    * @param image returns the users and roles that this member has applied
    */
-  PlacementAuthInterceptor(boolean keyed, Supplier<AuthImage> image) {
+  PlacementAuthInterceptor(boolean keyed, boolean usersMayCompact, Supplier<AuthImage> image) {
     this.keyed = keyed;
+    this.usersMayCompact = usersMayCompact;
     this.image = image;
   }
 
@@ -101,7 +103,9 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
     String method = call.getMethodDescriptor().getFullMethodName();
     Level level = RAFT.equals(call.getMethodDescriptor().getServiceName())
         ? Level.SYSTEM
-        : LEVELS.getOrDefault(method, Level.ROOT);
+        : usersMayCompact && method.equals(COMPACT)
+            ? Level.USER
+            : LEVELS.getOrDefault(method, Level.ROOT);
     Principal who = Callers.current();
     Optional<Status> refusal = refusal(level, who);
     if (refusal.isPresent()) {

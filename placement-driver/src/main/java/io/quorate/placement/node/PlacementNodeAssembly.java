@@ -317,7 +317,9 @@ final class PlacementNodeAssembly {
         .addService(new AuthService(group, parts.key(), passwords, parts.tokenTtl()))
         .intercept(new AuditInterceptor(AUDIT::info))
         .intercept(new PlacementAuthInterceptor(
-            parts.key().isPresent(), () -> group.image().auth()));
+            parts.key().isPresent(),
+            config.history().usersMayCompact(),
+            () -> group.image().auth()));
     if (config.tracer() != RequestTracer.NONE) {
       builder.intercept(new TracingInterceptor(config.tracer()));
     }

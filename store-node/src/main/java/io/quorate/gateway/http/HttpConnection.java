@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 connection. It processes its requests one after the other: those under {@code /v3} by etcd's services,
+ * One HTTP/1.1 connection, or one stream of HTTP/2. It processes its requests one after the other: those under {@code /v3} by etcd's services,
  * the others as pages. Owned by its connection and confined to its event loop.
  */
 public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {

@@ -1,5 +1,6 @@
 package io.quorate.gateway.http;
 
+import io.grpc.Attributes;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
@@ -19,8 +20,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
- * Accepts HTTP/1.1 connections on a gRPC port, as etcd's clients expect. The first bytes of a connection show its
- * protocol. gRPC connections are not changed. Stateless.
+ * Serves plain HTTP requests on a gRPC port, as etcd's clients expect. The first bytes of a connection show its
+ * version of HTTP. The server must disable its handshake timeout, which would end all HTTP/1.1 connections. Stateless.
  */
 public final class HttpPort {
   /** Protocols that are offered by ALPN. If the client selects none, its first bytes decide. */
@@ -77,7 +78,12 @@ public final class HttpPort {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
       return new ProtocolDetector(
-          tls, InternalProtocolNegotiators.grpcNegotiationHandler(grpc), http);
+          tls,
+          InternalProtocolNegotiators.grpcNegotiationHandler(grpc),
+          http,
+          (connection, serveHttp) -> Attributes.newBuilder()
+              .set(Http2Router.KEY, Http2Router.install(grpc, connection, serveHttp))
+              .build());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonStreamParser;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -26,11 +27,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
-import io.quorate.gateway.range.EncodedRange;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.MessagePart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,12 +49,18 @@ final class JsonCall {
   /** Maximum number of values in a request body. Each needs much more memory than its text. */
   private static final int VALUES_MAX = 100_000;
 
+  private static final String RESULT_START = "{\"result\":";
+  private static final String RESULT_END = "}\n";
+
   private final ChannelHandlerContext http;
   private final MethodDescriptor<Message, Object> method;
   private final Runnable done;
   private @Nullable ClientCall<Message, Object> call;
   private @Nullable Object single;
-  private @Nullable RangeJson large;
+  /** Whether a large response is being written, and the status that has arrived meanwhile. */
+  private boolean writingLarge;
+
+  private @Nullable Status pendingStatus;
   private boolean begun;
   private boolean starved;
   private boolean over;
@@ -156,9 +165,7 @@ final class JsonCall {
 
   /** Continues when the connection is writable again. */
   void onWritable() {
-    if (large != null) {
-      large.write();
-    }
+
     if (starved && call != null) {
       starved = false;
       call.request(1);
@@ -167,8 +174,8 @@ final class JsonCall {
 
   void cancel(String why) {
     over = true;
-    if (single instanceof EncodedRange encoded) {
-      encoded.close();
+    if (single instanceof LargeMessage large) {
+      large.close();
     }
     if (call != null) {
       call.cancel(why, null);
@@ -190,8 +197,8 @@ final class JsonCall {
 
   private void received(Object message) {
     if (over) {
-      if (message instanceof EncodedRange encoded) {
-        encoded.close();
+      if (message instanceof LargeMessage large) {
+        large.close();
       }
       return;
     }
@@ -199,13 +206,54 @@ final class JsonCall {
       single = message;
       return;
     }
+    if (message instanceof LargeMessage large) {
+      writeLarge(large, RESULT_START, RESULT_END);
+      return;
+    }
     begin();
     var unused = http.writeAndFlush(
-        new DefaultHttpContent(text("{\"result\":" + print((Message) message) + "}\n")));
+        new DefaultHttpContent(text(RESULT_START + print((Message) message) + RESULT_END)));
+    requestNext();
+  }
+
+  private void requestNext() {
     if (http.channel().isWritable() && call != null) {
       call.request(1);
     } else {
       starved = true;
+    }
+  }
+
+  /** Writes a large response between two texts. The complete text is never in memory. */
+  private void writeLarge(LargeMessage message, String before, String after) {
+    begin();
+    writingLarge = true;
+    if (!before.isEmpty()) {
+      var unused = http.write(new DefaultHttpContent(text(before)));
+    }
+    LargeJson json = new LargeJson();
+    Supplier<ByteString> next = () -> {
+      List<MessagePart> parts = message.next();
+      boolean last = !message.hasNext();
+      return ByteString.copyFromUtf8(json.text(parts, last) + (last ? after : ""));
+    };
+    var unused = PartWriter.write(
+            message,
+            next,
+            http.executor(),
+            bytes -> http.writeAndFlush(new DefaultHttpContent(bytes)))
+        .whenComplete((written, failure) -> wroteLarge(failure));
+  }
+
+  private void wroteLarge(@Nullable Throwable failure) {
+    writingLarge = false;
+    if (failure != null) {
+      // Only the end of the connection tells the client that the text is incomplete.
+      var unused = http.close();
+    } else if (pendingStatus != null) {
+      finish(pendingStatus);
+    } else {
+      requestNext();
     }
   }
 
@@ -223,15 +271,20 @@ final class JsonCall {
     if (over) {
       return;
     }
-    over = true;
-    if (single instanceof EncodedRange encoded && !status.isOk()) {
-      encoded.close();
-    } else if (single instanceof EncodedRange encoded) {
-      begin();
-      large = new RangeJson(http, encoded, done);
-      large.write();
+    if (single instanceof LargeMessage large) {
+      single = null;
+      if (status.isOk()) {
+        writeLarge(large, "", "");
+      } else {
+        large.close();
+      }
+    }
+    if (writingLarge) {
+      pendingStatus = status;
       return;
     }
+    over = true;
+
     if (begun) {
       if (!status.isOk()) {
         var unused = http.write(new DefaultHttpContent(text(HttpErrors.line(status) + "\n")));

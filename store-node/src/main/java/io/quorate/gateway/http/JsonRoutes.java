@@ -3,7 +3,7 @@ package io.quorate.gateway.http;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
-import io.quorate.gateway.range.RangeMethod;
+import io.quorate.gateway.large.LargeMethods;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.ClusterGrpc;
 import io.quorate.proto.etcd.KVGrpc;
@@ -128,13 +128,11 @@ final class JsonRoutes {
 
   @SuppressWarnings("unchecked") // Methods generated from .proto files use only messages.
   private static MethodDescriptor<Message, Object> method(ServiceDescriptor service, String name) {
-    if (RangeMethod.descriptor().getFullMethodName().equals(service.getName() + "/" + name)) {
-      return (MethodDescriptor<Message, Object>) (MethodDescriptor<?, ?>) RangeMethod.descriptor();
-    }
-    return (MethodDescriptor<Message, Object>) service.getMethods().stream()
+    MethodDescriptor<?, ?> found = service.getMethods().stream()
         .filter(method -> name.equals(method.getBareMethodName()))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException(service.getName() + " has no method " + name));
+    return (MethodDescriptor<Message, Object>) LargeMethods.of(found);
   }
 
   /** Returns the method of a path without its query. */

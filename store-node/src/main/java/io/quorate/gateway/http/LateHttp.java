@@ -13,14 +13,20 @@ import java.util.function.Supplier;
 
 /**
  * Handler factory for HTTP connections on a port that is bound before its services exist. Until they do, each request
- * is answered with status 503. Owned by the process that binds the port. Thread-safe.
+ * is answered with status 503, and HTTP/2 connections are closed. Owned by the process that binds the port. Thread-safe.
  */
 public final class LateHttp implements Supplier<ChannelHandler> {
   private volatile Supplier<? extends ChannelHandler> served = NotYet::new;
+  private volatile boolean serving;
 
   /** Sets the handler factory for new connections. */
   public void serve(Supplier<? extends ChannelHandler> connections) {
     served = connections;
+    serving = true;
+  }
+
+  boolean isServing() {
+    return serving;
   }
 
   @Override

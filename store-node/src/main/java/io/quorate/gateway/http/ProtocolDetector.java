@@ -20,10 +20,14 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +52,28 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   private final Optional<SslContext> tls;
   private final ChannelHandler grpc;
   private final Supplier<? extends ChannelHandler> http;
+  private final BiFunction<Channel, Consumer<Channel>, Attributes> routeHttp2;
   /** Event from the transport before the first bytes. gRPC's handler needs it. */
   private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();
 
   private @Nullable ScheduledFuture<?> silence;
 
+  /**
+   * Creates the detector of a new connection.
+   *
+   * @param http creates the last handler for plain HTTP requests
+   * @param routeHttp2 lets an HTTP/2 connection pass such requests to a consumer of their channels; returns attributes
+   *     for its calls
+   */
   ProtocolDetector(
-      Optional<SslContext> tls, ChannelHandler grpc, Supplier<? extends ChannelHandler> http) {
+      Optional<SslContext> tls,
+      ChannelHandler grpc,
+      Supplier<? extends ChannelHandler> http,
+      BiFunction<Channel, Consumer<Channel>, Attributes> routeHttp2) {
     this.tls = tls;
     this.grpc = grpc;
     this.http = http;
+    this.routeHttp2 = routeHttp2;
   }
 
   @Override
@@ -100,6 +116,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   /** Returns the connection attributes that gRPC's own handlers would have set for its services. */
   private ProtocolNegotiationEvent settled(ChannelHandlerContext ctx) {
     Attributes.Builder facts = InternalProtocolNegotiationEvent.getAttributes(begun).toBuilder()
+        .setAll(routeHttp2.apply(
+            ctx.channel(), request -> requestHandlers().forEach(request.pipeline()::addLast)))
         .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
         .set(ClientConnection.CLOSE, () -> closeNow(ctx.channel()));
@@ -125,7 +143,14 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         return;
       }
     }
-    serveGrpc(ctx);
+    if (http instanceof LateHttp late && !late.isServing()) {
+      // A client sends calls to every endpoint that completes the handshake, and repeats no refused
+      // write.
+      in.skipBytes(in.readableBytes());
+      giveUp(ctx);
+    } else {
+      serveGrpc(ctx);
+    }
   }
 
   /** Installs gRPC's handler. The bytes received so far are passed to it when this handler is removed. */
@@ -136,21 +161,29 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   }
 
   private void serveHttp(ChannelHandlerContext ctx) {
-    String last = ctx.name();
+    HttpDrain drain = new HttpDrain();
+    List<ChannelHandler> handlers = new ArrayList<>(List.of(
+        new IdleStateHandler(0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS),
+        new HttpServerCodec(),
+        new HttpServerKeepAliveHandler(),
+        drain));
+    handlers.addAll(requestHandlers());
+    handlers.add(drain.trigger());
+    // Each handler is inserted directly after this one, before those that were added earlier.
+    Collections.reverse(handlers);
+    handlers.forEach(handler -> ctx.pipeline().addAfter(ctx.name(), null, handler));
+    ctx.pipeline().remove(this);
+  }
+
+  /** Returns the handlers that both versions of HTTP use, in the order in which they receive a request. */
+  private List<ChannelHandler> requestHandlers() {
     ChannelHandler end = http.get();
-    for (ChannelHandler each : List.of(
-        end,
-        new CorsHeaders(),
-        new HttpObjectAggregator(BODY_BYTES_MAX),
+    return List.of(
         end instanceof HttpConnection served
             ? new HttpMemoryHandler(served.memory())
             : new ChannelDuplexHandler(),
-        new HttpServerKeepAliveHandler(),
-        new HttpServerCodec(),
-        new IdleStateHandler(0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS))) {
-      // Each handler is inserted directly after this one, before those that were added earlier.
-      ctx.pipeline().addAfter(last, null, each);
-    }
-    ctx.pipeline().remove(this);
+        new HttpObjectAggregator(BODY_BYTES_MAX),
+        new CorsHeaders(),
+        end);
   }
 }

@@ -1,4 +1,4 @@
-/** HTTP/1.1 on the gRPC port: etcd's JSON gateway, and pages for monitoring. */
+/** Plain HTTP on the gRPC port: etcd's JSON gateway, and pages for monitoring. */
 @NullMarked
 package io.quorate.gateway.http;
 

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * parts are one message whose repeated field contains the keys of all parts. So the response needs memory for one copy
  * of its data, and each part is dropped after it was read. It holds its memory until {@link #close}. Built by one
  * thread at a time, then read once.
+ *
+ * @deprecated the gateway no longer holds large responses in memory, and does not use this class
  */
+@Deprecated
 public final class EncodedRange implements AutoCloseable {
   private final MemoryPool memory;
   private final ArrayDeque<byte[]> pieces = new ArrayDeque<>();

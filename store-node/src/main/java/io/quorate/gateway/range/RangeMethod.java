@@ -15,7 +15,10 @@ import java.io.InputStream;
 /**
  * etcd's Range method, whose response is a {@link RangeResponse} or an {@link EncodedRange}. Clients see no difference.
  * Stateless.
+ *
+ * @deprecated the gateway does not use this class
  */
+@Deprecated
 public final class RangeMethod {
   private static final Marshaller<Object> ANSWERS = new Marshaller<>() {
     @Override

@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
@@ -17,7 +18,10 @@ class ProtocolDetectorTest {
 
   private static EmbeddedChannel connection() {
     return new EmbeddedChannel(new ProtocolDetector(
-        Optional.empty(), new ChannelInboundHandlerAdapter(), ChannelInboundHandlerAdapter::new));
+        Optional.empty(),
+        new ChannelInboundHandlerAdapter(),
+        ChannelInboundHandlerAdapter::new,
+        (connection, serveHttp) -> Attributes.EMPTY));
   }
 
   private static void say(EmbeddedChannel connection, String bytes) {

@@ -2,6 +2,8 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -14,28 +16,18 @@ import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.proto.AdministerRequest;
-import io.quorate.proto.AuthPlacementGrpc;
-import io.quorate.proto.HistoryServiceGrpc;
-import io.quorate.proto.LoadHistoryGrpc;
-import io.quorate.proto.PlacementAdminGrpc;
-import io.quorate.proto.PlacementServiceGrpc;
-import io.quorate.proto.RaftTransportGrpc;
 import io.quorate.proto.etcd.AuthEnableRequest;
-import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
-import io.quorate.proto.etcd.ClusterGrpc;
-import io.quorate.proto.etcd.KVGrpc;
-import io.quorate.proto.etcd.LeaseGrpc;
-import io.quorate.proto.etcd.MaintenanceGrpc;
-import io.quorate.proto.etcd.election.ElectionGrpc;
-import io.quorate.proto.etcd.lock.LockGrpc;
-import io.quorate.proto.health.HealthGrpc;
+import io.quorate.proto.etcd.WatchGrpc;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,10 +38,12 @@ import org.junit.jupiter.api.Test;
  * enabled. Only the expected methods may respond. This also detects new methods without a permission check. The native
  * protocol's request stream and its watches check each message, which {@code EtcdAuthIT} tests.
  */
-class ClosedDoorsIT {
+class AuthenticationRequiredIT {
   private static final long PATIENCE_SECONDS = 60;
 
   private static final RawMessages RAW = new RawMessages();
+
+  private static final List<MethodDescriptor<?, ?>> METHODS = allMethods();
 
   private static EmbeddedCluster cluster;
 
@@ -82,25 +76,67 @@ class ClosedDoorsIT {
     cluster.close();
   }
 
-  /** Returns the names of the methods that did not reject the call because of missing authentication. */
-  private static Set<String> open(
-      String address, @Nullable String token, ServiceDescriptor... services) throws Exception {
+  /** Returns the names of the methods that a port serves and that did not reject the call for missing authentication. */
+  private static Set<String> open(String address, @Nullable String token) throws Exception {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget(address).usePlaintext().build();
     Set<String> open = new TreeSet<>();
     try {
-      for (ServiceDescriptor service : services) {
-        for (MethodDescriptor<?, ?> method : service.getMethods()) {
-          Status status = ended(channel, method, token);
-          if (!isRefusal(status)) {
-            open.add(method.getBareMethodName() + ": " + status.getCode());
-          }
+      for (MethodDescriptor<?, ?> method : METHODS) {
+        Status status = ended(channel, method, token);
+        if (!isUnknownMethod(status) && !isRefusal(status)) {
+          open.add(method.getFullMethodName() + ": " + status.getCode());
         }
       }
     } finally {
       channel.shutdownNow();
     }
     return open;
+  }
+
+  private static boolean isUnknownMethod(Status status) {
+    return String.valueOf(status.getDescription()).startsWith("Method not found");
+  }
+
+  /** Returns the methods of all services that were generated from the project's .proto files. */
+  private static List<MethodDescriptor<?, ?>> allMethods() {
+    List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
+    for (JavaClass type : new ClassFileImporter().importPackages("io.quorate.proto")) {
+      if (type.tryGetMethod("getServiceDescriptor").isPresent() && type.isTopLevelClass()) {
+        try {
+          methods.addAll(((ServiceDescriptor)
+                  type.reflect().getMethod("getServiceDescriptor").invoke(null))
+              .getMethods());
+        } catch (ReflectiveOperationException e) {
+          throw new LinkageError(type.getName(), e);
+        }
+      }
+    }
+    return methods;
+  }
+
+  /** Otherwise the other tests would not call it. */
+  @Test
+  void everyMethodIsServedOnAPort() throws Exception {
+    Set<String> unserved = METHODS.stream()
+        .map(MethodDescriptor::getFullMethodName)
+        .collect(Collectors.toCollection(TreeSet::new));
+    assertThat(unserved).contains("quorate.RecoveryAdmin/GiveUpStores", "etcdserverpb.KV/Range");
+    for (String address :
+        List.of(cluster.pdAddress(1), cluster.storePeerAddress(1), cluster.storeAddress(1))) {
+      ManagedChannel channel =
+          NettyChannelBuilder.forTarget(address).usePlaintext().build();
+      try {
+        for (MethodDescriptor<?, ?> method : METHODS) {
+          if (!isUnknownMethod(ended(channel, method, null))) {
+            unserved.remove(method.getFullMethodName());
+          }
+        }
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+    assertThat(unserved).isEmpty();
   }
 
   private static boolean isRefusal(Status status) {
@@ -122,6 +158,12 @@ class ClosedDoorsIT {
     CompletableFuture<Status> closed = new CompletableFuture<>();
     ClientCall<byte[], byte[]> call = channel.newCall(
         raw, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    // A stream of etcd's watches never ends by itself. A request that is no protobuf message ends
+    // it.
+    byte[] message =
+        method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName())
+            ? new byte[] {-1}
+            : new byte[0];
     Metadata headers = new Metadata();
     if (token != null) {
       headers.put(Callers.TOKEN, token);
@@ -135,31 +177,10 @@ class ClosedDoorsIT {
         },
         headers);
     call.request(2);
-    call.sendMessage(new byte[0]);
+    call.sendMessage(message);
     call.halfClose();
     return closed.get(2 * PATIENCE_SECONDS, TimeUnit.SECONDS);
   }
-
-  private static final ServiceDescriptor[] OF_PD = {
-    PlacementServiceGrpc.getServiceDescriptor(),
-    PlacementAdminGrpc.getServiceDescriptor(),
-    HistoryServiceGrpc.getServiceDescriptor(),
-    LoadHistoryGrpc.getServiceDescriptor(),
-    AuthPlacementGrpc.getServiceDescriptor(),
-    RaftTransportGrpc.getServiceDescriptor()
-  };
-
-  /** Watches are checked within their stream and respond there. {@code EtcdAuthIT} tests this. */
-  private static final ServiceDescriptor[] OF_ETCD = {
-    KVGrpc.getServiceDescriptor(),
-    LeaseGrpc.getServiceDescriptor(),
-    ClusterGrpc.getServiceDescriptor(),
-    MaintenanceGrpc.getServiceDescriptor(),
-    AuthGrpc.getServiceDescriptor(),
-    LockGrpc.getServiceDescriptor(),
-    ElectionGrpc.getServiceDescriptor(),
-    HealthGrpc.getServiceDescriptor()
-  };
 
   /**
    * Only the member list and the login are open. Administer checks the requested operation. Here the request is empty,
@@ -168,8 +189,11 @@ class ClosedDoorsIT {
   @Test
   void placementDrivers() throws Exception {
     for (String token : new @Nullable String[] {null, "none", foreign()}) {
-      assertThat(open(cluster.pdAddress(1), token, OF_PD))
-          .containsExactly("Administer: OK", "LogIn: OK", "Members: OK");
+      assertThat(open(cluster.pdAddress(1), token))
+          .containsExactly(
+              "quorate.AuthPlacement/Administer: OK",
+              "quorate.AuthPlacement/LogIn: OK",
+              "quorate.PlacementService/Members: OK");
     }
   }
 
@@ -181,27 +205,28 @@ class ClosedDoorsIT {
   @Test
   void portsForStores() throws Exception {
     for (String token : new @Nullable String[] {null, "none", foreign()}) {
-      assertThat(open(cluster.storePeerAddress(1), token, RaftTransportGrpc.getServiceDescriptor()))
-          .isEmpty();
+      assertThat(open(cluster.storePeerAddress(1), token)).isEmpty();
     }
   }
 
   /**
-   * etcd also answers these methods without authentication. Member changes are rejected because the members are
-   * unknown.
+   * etcd also answers these methods without authentication. The three streams of watches and requests check each message instead of the call.
    */
   @Test
   void portsForClients() throws Exception {
     for (String token : new @Nullable String[] {null, "none", foreign()}) {
-      assertThat(open(cluster.storeAddress(1), token, OF_ETCD))
+      assertThat(open(cluster.storeAddress(1), token))
           .containsExactly(
-              "Alarm: OK",
-              "AuthStatus: OK",
-              "Authenticate: INVALID_ARGUMENT",
-              "Check: OK",
-              "MemberList: OK",
-              "Status: OK",
-              "Watch: UNIMPLEMENTED");
+              "etcdserverpb.Auth/AuthStatus: OK",
+              "etcdserverpb.Auth/Authenticate: INVALID_ARGUMENT",
+              "etcdserverpb.Cluster/MemberList: OK",
+              "etcdserverpb.Maintenance/Alarm: OK",
+              "etcdserverpb.Maintenance/Status: OK",
+              "etcdserverpb.Watch/Watch: UNKNOWN",
+              "grpc.health.v1.Health/Check: OK",
+              "grpc.health.v1.Health/Watch: UNIMPLEMENTED",
+              "quorate.StoreService/Exchange: OK",
+              "quorate.WatchService/Watch: FAILED_PRECONDITION");
     }
   }
 

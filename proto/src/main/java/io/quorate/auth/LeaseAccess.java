@@ -1,0 +1,68 @@
+package io.quorate.auth;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Checks the permissions of one caller for the keys of leases, for every API. It searches only the ranges that the
+ * caller must not use, so the cost of an allowed request does not depend on the number of keys. Internal. Immutable.
+ */
+public final class LeaseAccess {
+  /** Number of leases whose keys are searched at the same time. */
+  private static final int PARALLEL_LEASES = 32;
+
+  /** Finds the keys of leases. */
+  @FunctionalInterface
+  public interface KeyFinder {
+    /** Returns the keys of a lease within the ranges; none if the lease does not exist. */
+    CompletableFuture<List<Bytes>> find(long lease, List<KeyRange> ranges);
+  }
+
+  private final List<KeyRange> forbidden;
+  private final KeyFinder finder;
+
+  private LeaseAccess(List<KeyRange> forbidden, KeyFinder finder) {
+    this.forbidden = forbidden;
+    this.finder = finder;
+  }
+
+  /** For requests that list leases or their keys. The caller must be authenticated. */
+  public static LeaseAccess toRead(
+      PermissionChecker permissions, Principal caller, KeyFinder finder) {
+    return new LeaseAccess(permissions.forbidden(caller, /* writes= */ false), finder);
+  }
+
+  /** For requests that renew or revoke a lease, or attach a key to it. The caller must be authenticated. */
+  public static LeaseAccess toWrite(
+      PermissionChecker permissions, Principal caller, KeyFinder finder) {
+    return new LeaseAccess(permissions.forbidden(caller, /* writes= */ true), finder);
+  }
+
+  /** Returns the reason to reject a request for these leases, or empty if it is allowed. */
+  public CompletableFuture<Optional<AuthError>> refusal(List<Long> leases) {
+    return denied(leases)
+        .thenApply(denied ->
+            denied.isEmpty() ? Optional.empty() : Optional.of(AuthError.PERMISSION_DENIED));
+  }
+
+  /** Returns the leases that have a key without the permission. */
+  public CompletableFuture<Set<Long>> denied(List<Long> leases) {
+    Set<Long> denied = ConcurrentHashMap.newKeySet();
+    List<Long> distinct =
+        forbidden.isEmpty() ? List.of() : leases.stream().distinct().toList();
+    CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
+    for (int from = 0; from < distinct.size(); from += PARALLEL_LEASES) {
+      List<Long> some = distinct.subList(from, Math.min(distinct.size(), from + PARALLEL_LEASES));
+      checked = checked.thenCompose(before -> CompletableFuture.allOf(some.stream()
+          .map(lease ->
+              finder.find(lease, forbidden).thenApply(keys -> !keys.isEmpty() && denied.add(lease)))
+          .toArray(CompletableFuture<?>[]::new)));
+    }
+    return checked.thenApply(done -> denied);
+  }
+}

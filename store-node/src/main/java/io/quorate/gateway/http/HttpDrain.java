@@ -1,0 +1,80 @@
+package io.quorate.gateway.http;
+
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpStatusClass;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Closes an HTTP/1.1 connection gracefully when its port stops: a request that is running, or that arrives shortly
+ * afterwards, is answered with {@code Connection: close}. Owned by its connection and runs on its event loop.
+ */
+final class HttpDrain extends ChannelDuplexHandler {
+  /** A client that is about to use its idle connection could not tell whether its request was executed. */
+  private static final long LINGER_MILLIS = 500;
+
+  private int unanswered;
+  private boolean draining;
+  private boolean lingered;
+
+  /** Returns the handler for the end of the pipeline, where gRPC closes the connections of a port. */
+  ChannelHandler trigger() {
+    return new ChannelOutboundHandlerAdapter() {
+      @Override
+      public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        // gRPC closes a second time when the time for a graceful stop is over.
+        if (draining) {
+          var unused = ctx.close(promise);
+          return;
+        }
+        draining = true;
+        var unusedListener =
+            ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
+        var unusedTimer = ctx.executor()
+            .schedule(
+                () -> {
+                  lingered = true;
+                  closeIfIdle(ctx);
+                },
+                LINGER_MILLIS,
+                TimeUnit.MILLISECONDS);
+      }
+    };
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    unanswered += message instanceof HttpRequest ? 1 : 0;
+    ctx.fireChannelRead(message);
+  }
+
+  @Override
+  public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+    boolean informs = message instanceof HttpResponse response
+        && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+    if (draining && unanswered == 1 && !informs && message instanceof HttpResponse response) {
+      HttpUtil.setKeepAlive(response, false);
+    }
+    ChannelFuture written = ctx.write(message, promise.unvoid());
+    if (message instanceof LastHttpContent && !informs) {
+      var unused = written.addListener(done -> {
+        unanswered--;
+        closeIfIdle(ctx);
+      });
+    }
+  }
+
+  private void closeIfIdle(ChannelHandlerContext ctx) {
+    if (lingered && unanswered == 0) {
+      var unused = ctx.close();
+    }
+  }
+}

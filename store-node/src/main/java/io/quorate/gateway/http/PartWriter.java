@@ -1,0 +1,60 @@
+package io.quorate.gateway.http;
+
+import com.google.protobuf.ByteString;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.quorate.gateway.large.LargeMessage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Writes a large message part by part, as fast as its client reads. Stateless. */
+final class PartWriter {
+  private PartWriter() {}
+
+  /**
+   * Writes a message and closes it. Reads a part only when the one before has been written to the connection.
+   *
+   * @param next returns the bytes of the next part; runs on the message's executor
+   * @param write writes bytes and flushes them; runs on {@code loop}
+   * @return completes on {@code loop}
+   */
+  static CompletableFuture<Void> write(
+      LargeMessage message,
+      Supplier<ByteString> next,
+      Executor loop,
+      Function<ByteBuf, ChannelFuture> write) {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    writeNext(message, next, loop, write, written);
+    return written.whenCompleteAsync((done, failure) -> message.close(), loop);
+  }
+
+  private static void writeNext(
+      LargeMessage message,
+      Supplier<ByteString> next,
+      Executor loop,
+      Function<ByteBuf, ChannelFuture> write,
+      CompletableFuture<Void> written) {
+    // The future reports it if the executor has been shut down.
+    var unused = CompletableFuture.completedFuture(next)
+        .thenApplyAsync(
+            bytes -> Unpooled.wrappedBuffer(bytes.get().toByteArray()), message.executor())
+        .thenAcceptAsync(
+            bytes -> write.apply(bytes).addListener(result -> {
+              if (!result.isSuccess()) {
+                written.completeExceptionally(result.cause());
+              } else if (message.hasNext()) {
+                writeNext(message, next, loop, write, written);
+              } else {
+                written.complete(null);
+              }
+            }),
+            loop)
+        .exceptionally(failure -> {
+          written.completeExceptionally(failure);
+          return null;
+        });
+  }
+}
