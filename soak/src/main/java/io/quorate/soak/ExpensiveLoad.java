@@ -8,18 +8,20 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Creates expensive load on the etcd API: ranges over all keys, watches whose events are never read, and bursts of
- * large puts. Owned by one thread.
+ * Creates expensive load on the etcd API: ranges over all keys, watches whose events are never read, bursts of
+ * large puts, and JSON clients with long connections. Owned by one thread.
  */
 final class ExpensiveLoad implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 256 << 20;
   private static final Duration RANGE_PAUSE = Duration.ofSeconds(2);
   private static final Duration WATCH_PAUSE = Duration.ofSeconds(1);
+  private static final Duration JSON_PAUSE = Duration.ofSeconds(1);
 
   private final OutcomeCounts counts = new OutcomeCounts();
   private final RepeatedSteps steps = new RepeatedSteps();
   private final List<ManagedChannel> channels;
   private final PutStorm storm;
+  private final List<JsonClient> jsonClients;
 
   ExpensiveLoad(List<String> storeAddresses, OutageSoakLoop.Pace pace) {
     this.channels = storeAddresses.stream().map(ExpensiveLoad::open).toList();
@@ -32,9 +34,12 @@ final class ExpensiveLoad implements AutoCloseable {
     StalledWatchers watchers = new StalledWatchers(channels, pace.watchers(), counts);
     steps.start("stalled-watchers", WATCH_PAUSE, watchers::step);
     steps.start("put-storms", pace.stormPause(), storm::step);
+    this.jsonClients =
+        storeAddresses.stream().map(store -> new JsonClient(store, counts)).toList();
+    jsonClients.forEach(client -> steps.start("json-client", JSON_PAUSE, client::step));
   }
 
-  private static ManagedChannel open(String address) {
+  static ManagedChannel open(String address) {
     return ManagedChannelBuilder.forTarget("dns:///" + address)
         .usePlaintext()
         .keepAliveTime(10, TimeUnit.SECONDS)
@@ -55,6 +60,7 @@ final class ExpensiveLoad implements AutoCloseable {
   /** Returns lost acknowledged puts and failures of the clients themselves. Call it after {@link #stop}. */
   List<String> violations() {
     List<String> violations = storm.lost();
+    jsonClients.forEach(client -> violations.addAll(client.violations()));
     violations.addAll(steps.failures());
     return violations;
   }

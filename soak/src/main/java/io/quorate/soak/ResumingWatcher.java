@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * another client. A lazy watcher handles updates slowly. Owned by a soak test. The clients' callback threads deliver
  * the updates.
  */
-final class ResumingWatcher implements AutoCloseable {
+final class ResumingWatcher implements Watcher {
   private static final int MAX_UPDATES = 100;
   private static final long LAZY_NANOS_MAX = 20_000_000;
   /**
@@ -60,11 +60,13 @@ final class ResumingWatcher implements AutoCloseable {
     this.random = new Random(seed);
   }
 
-  KeyRange range() {
+  @Override
+  public KeyRange range() {
     return range;
   }
 
-  WatchedRecord record() {
+  @Override
+  public WatchedRecord record() {
     return record;
   }
 
@@ -121,15 +123,16 @@ final class ResumingWatcher implements AutoCloseable {
     }
   }
 
-  /** Requests a progress update. */
-  synchronized void nudge() {
+  @Override
+  public synchronized void requestProgress() {
     Watch open = watch;
     if (open != null) {
       open.requestProgress();
     }
   }
 
-  synchronized @Nullable String failure() {
+  @Override
+  public synchronized @Nullable String failure() {
     return failure;
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.soak;
 
+import io.grpc.ManagedChannel;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -32,6 +33,10 @@ public final class WatchSoakLoop {
   private static final Duration CHANGE_PAUSE = Duration.ofMillis(300);
   private static final int CHANGES_MAX = 1_000_000;
   private static final int TXN_KEYS_MAX = 6;
+  private static final Duration PROGRESS_PAUSE = Duration.ofMillis(50);
+
+  /** Watches on the second stream of etcd's API. The first stream has one. */
+  private static final int WATCHES_PER_STREAM = 6;
 
   /**
    * Load and faults of a round.
@@ -75,7 +80,12 @@ public final class WatchSoakLoop {
     Map<String, Long> done = new TreeMap<>();
     Written writes = new Written(new AtomicLong(), new AtomicLong(), new AtomicLong());
     List<QuorateClient> clients = new ArrayList<>();
-    List<ResumingWatcher> watchers = new ArrayList<>();
+    List<Watcher> watchers = new ArrayList<>();
+    List<ManagedChannel> stores = processes.stores().stream()
+        .map(processes::address)
+        .map(ExpensiveLoad::open)
+        .toList();
+    RepeatedSteps progress = new RepeatedSteps();
     try {
       for (int i = 0; i <= CLIENTS; i++) {
         ClientConfig config = ClientConfig.of(processes.pdAddresses());
@@ -84,6 +94,11 @@ public final class WatchSoakLoop {
       QuorateClient writer = clients.get(CLIENTS);
       long start = newest(writer, pace.patience()) + 1;
       watch(clients.subList(0, CLIENTS), start, pace, resumes, watchers, random);
+      List<EtcdWatchers> streams = List.of(
+          watchByEtcd(stores, 1, start, watchers, random),
+          watchByEtcd(stores, WATCHES_PER_STREAM, start, watchers, random));
+      progress.start(
+          "progress-requests", PROGRESS_PAUSE, turn -> watchers.forEach(Watcher::requestProgress));
       List<String> violations = new ArrayList<>();
       write(writer, seed, pace, writes, done, violations);
       long end = newest(writer, pace.patience());
@@ -91,11 +106,17 @@ public final class WatchSoakLoop {
         violations.add("WatchGoesOn: not all watchers received all events up to " + end + " within "
             + pace.patience() + ": " + behind(watchers, end));
       }
+      violations.addAll(progress.failures());
       done.put("resumes", resumes.get());
+      done.put(
+          "progress_notifications",
+          streams.stream().mapToLong(EtcdWatchers::notifications).sum());
       writes.into(done);
       return judge(writer, watchers, start, end, violations, done);
     } finally {
-      watchers.forEach(ResumingWatcher::close);
+      progress.stop();
+      watchers.forEach(Watcher::close);
+      stores.forEach(ManagedChannel::shutdownNow);
       clients.forEach(QuorateClient::close);
     }
   }
@@ -120,13 +141,11 @@ public final class WatchSoakLoop {
       long start,
       Pace pace,
       AtomicLong resumes,
-      List<ResumingWatcher> watchers,
+      List<Watcher> watchers,
       Random random) {
     for (int i = 0; i <= pace.watchers(); i++) {
-      Bytes key = keys.bytes(random.nextInt(keys.count()));
-      KeyRange range = i % 3 == 0
-          ? keys.whole()
-          : i % 3 == 1 ? KeyRange.single(key) : KeyRange.prefix(key.slice(0, 1));
+      KeyRange range = range(i, random);
+
       WatchOptions options =
           i % 4 == 3 ? WatchOptions.DEFAULT.withAnyReplica() : WatchOptions.DEFAULT;
       ResumingWatcher watcher = new ResumingWatcher(
@@ -140,6 +159,26 @@ public final class WatchSoakLoop {
       watchers.add(watcher);
       watcher.open();
     }
+  }
+
+  /** Returns all keys, one key or a prefix, in turn. */
+  private KeyRange range(int watcher, Random random) {
+    Bytes key = keys.bytes(random.nextInt(keys.count()));
+    return watcher % 3 == 0
+        ? keys.whole()
+        : watcher % 3 == 1 ? KeyRange.single(key) : KeyRange.prefix(key.slice(0, 1));
+  }
+
+  private EtcdWatchers watchByEtcd(
+      List<ManagedChannel> stores, int watches, long start, List<Watcher> watchers, Random random) {
+    EtcdWatchers stream = new EtcdWatchers(stores);
+    for (int i = 0; i < watches; i++) {
+      KeyRange range = range(i, random);
+      watchers.add(stream.add(
+          range,
+          new WatchedRecord("etcd watcher " + i + " of " + watches + " for " + range, start)));
+    }
+    return stream;
   }
 
   /** Number of writes by result. */
@@ -251,21 +290,20 @@ public final class WatchSoakLoop {
     var unused = client.blocking().txn().then(puts).commit();
   }
 
-  private static boolean settle(List<ResumingWatcher> watchers, long end, Duration patience) {
+  private static boolean settle(List<Watcher> watchers, long end, Duration patience) {
     long deadline = System.nanoTime() + patience.toNanos();
     while (!behind(watchers, end).isEmpty()) {
       if (deadline - System.nanoTime() <= 0) {
         return false;
       }
-      watchers.forEach(ResumingWatcher::nudge);
       LockSupport.parkNanos(LOOK_AGAIN.toNanos());
     }
     return true;
   }
 
-  private static List<String> behind(List<ResumingWatcher> watchers, long end) {
+  private static List<String> behind(List<Watcher> watchers, long end) {
     return watchers.stream()
-        .map(ResumingWatcher::record)
+        .map(Watcher::record)
         .filter(record -> record.frontier() < end)
         .map(record -> record.name() + " at " + record.frontier())
         .toList();
@@ -273,7 +311,7 @@ public final class WatchSoakLoop {
 
   private static Report judge(
       QuorateClient client,
-      List<ResumingWatcher> watchers,
+      List<Watcher> watchers,
       long start,
       long end,
       List<String> violations,
@@ -286,7 +324,7 @@ public final class WatchSoakLoop {
       violations.add("could not read the history: " + e.getCause());
     }
     long events = 0;
-    for (ResumingWatcher watcher : watchers) {
+    for (Watcher watcher : watchers) {
       check.alike(all, watcher.record(), watcher.range(), start, end);
       violations.addAll(watcher.record().violations());
       events += watcher.record().told().size();
