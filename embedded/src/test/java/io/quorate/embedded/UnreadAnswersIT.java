@@ -50,6 +50,8 @@ class UnreadAnswersIT {
   private static SimpleMeterRegistry meters;
   private static EmbeddedCluster cluster;
 
+  private final double earlierRefusals = refusals();
+
   @BeforeAll
   static void start() {
     meters = new SimpleMeterRegistry();
@@ -96,6 +98,14 @@ class UnreadAnswersIT {
         .build();
   }
 
+  private static double refusals() {
+    return meters
+        .get("quorate.request.memory.refusals")
+        .tag("part", "large ranges")
+        .functionCounter()
+        .count();
+  }
+
   private static double used(String part) {
     Gauge gauge = meters.get("quorate.request.memory.used").tag("part", part).gauge();
     return gauge.value();
@@ -110,6 +120,7 @@ class UnreadAnswersIT {
     try {
       Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
         assertThat(KVGrpc.newBlockingStub(other).range(large()).getKvsCount()).isEqualTo(KEYS);
+        assertThat(refusals()).as("the memory was used up").isGreaterThan(earlierRefusals);
         assertThat(used("large ranges")).isLessThan(STALLED * VALUE_BYTES);
       });
     } finally {
