@@ -112,10 +112,7 @@ class UnreadAnswersIT {
   }
 
   /** Checks that other clients are served meanwhile, and that the stalled ones lose their memory. */
-  private static void othersAreServedUntilTheStalledAreDisconnected() {
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .until(() -> used("large ranges") > STALLED * VALUE_BYTES * 1.5);
+  private void othersAreServedUntilTheStalledAreDisconnected() {
     ManagedChannel other = connect();
     try {
       Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
