@@ -19,8 +19,7 @@ import java.util.concurrent.TimeUnit;
  * Starts consistency checks of regions and waits until their replicas have reported the results. Blocks the command's
  * thread.
  * <p>A command is lost if the region is being split or merged, or changes its leader. So the check is started again for
- * regions with an incomplete result, at doubling intervals: a new check
- * discards the work of a slow replica.
+ * regions with an incomplete result, at doubling intervals: a new check discards the work of a slow replica.
  *
  * @param placement polled for the results
  * @param before last check of each region before the new one was started, by region id

@@ -363,9 +363,18 @@ public final class SegmentedLog implements AutoCloseable {
         || (hasRetiredSegments() && oldestSegment() < SegmentPosition.segment(last));
   }
 
-  /** Makes all segments with blocks due for release. The next write begins a new one. */
-  public synchronized void retireSegments() {
-    retired = SegmentPosition.segment(last);
+  /**
+   * Makes all segments with blocks due for release, and has the next write begin a new one.
+   *
+   * @param position of a corrupt record
+   * @return false if its segment was retired before; nothing is changed then
+   */
+  public synchronized boolean retireSegments(long position) {
+    if (SegmentPosition.segment(position) <= retired) {
+      return false;
+    }
+    retired = SegmentPosition.segment(Math.max(last, position));
+    return true;
   }
 
   /** Returns whether a {@linkplain #retireSegments retired} segment still exists. */

@@ -263,8 +263,9 @@ final class EntryStore {
   /** Called when the record of an entry is corrupt. */
   void foundCorrupt(long index) {
     GroupEntries entries = inSegments;
-    if (entries != null && entries.position(index) != 0) {
-      store().replaceSegments();
+    long position = entries == null ? 0 : entries.position(index);
+    if (position != 0) {
+      store().replaceSegments(position);
     }
   }
 }

@@ -113,7 +113,7 @@ record OpenedDatabase(
 
   private static IllegalStateException explain(Path directory, RocksDBException cause) {
     String message = String.valueOf(cause.getMessage());
-    if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+    if (isCorruption(cause)) {
       return new DataLossException(directory, "the database cannot be opened: " + message);
     }
     return new IllegalStateException(
@@ -121,5 +121,9 @@ record OpenedDatabase(
             ? "data directory " + directory + " is in use by another process"
             : "database in " + directory + " cannot be opened: " + message,
         cause);
+  }
+
+  static boolean isCorruption(RocksDBException failure) {
+    return failure.getStatus() != null && failure.getStatus().getCode() == Status.Code.Corruption;
   }
 }

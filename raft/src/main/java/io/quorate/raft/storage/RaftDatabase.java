@@ -18,7 +18,6 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -293,11 +292,13 @@ public final class RaftDatabase implements AutoCloseable {
   }
 
   /**
-   * Reports a failed call that the application made through {@link #db}. If a file is corrupt, the database fails as a
-   * whole: the file may contain data of any group.
+   * Reports a failed call that the application made through {@link #db}. If a file is corrupt or unreadable, the database
+   * fails as a whole: the file may contain data of any group.
    */
   public void reportFailure(RocksDBException cause) {
-    if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Corruption) {
+    // RocksDB has one code for EIO and for errors that pass, such as a lack of file descriptors.
+    if (OpenedDatabase.isCorruption(cause)
+        || String.valueOf(cause.getMessage()).contains("Input/output error")) {
       fail("database read failed, the store stops: " + cause.getMessage());
     }
   }
@@ -390,12 +391,12 @@ public final class RaftDatabase implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    if (store != null) {
-      store.close();
-    }
     writer.close();
     gate.writeLock().lock();
     try {
+      if (store != null) {
+        store.close();
+      }
       if (failure.get() == null) {
         bypass.suspend();
         long written = db.getLatestSequenceNumber();

@@ -153,10 +153,11 @@ final class SegmentStore implements AutoCloseable {
    * Replaces all present segments after a corrupt entry was found. A start refuses a corrupt block even if none of its
    * entries is needed any more, and there may be others that were not read. Does not block.
    */
-  void replaceSegments() {
-    log.retireSegments();
-    // An empty block begins the next segment.
-    cleaner.startAfter(() -> appends.appendAll(List.of()));
+  void replaceSegments(long corruptPosition) {
+    if (log.retireSegments(corruptPosition)) {
+      // An empty block begins the next segment.
+      cleaner.startAfter(() -> appends.appendAll(List.of()));
+    }
   }
 
   /** Makes the recorded position of the last synced block durable. */

@@ -1,9 +1,11 @@
 package io.quorate.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -86,6 +88,18 @@ class WalHoleTest {
     writeTwoLogs();
 
     assertOpensWith(8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void lossOfEitherSyncedLogIsRefused(int lost) throws Exception {
+    writeTwoLogs();
+    try (SyncedSequenceFile note = SyncedSequenceFile.open(image, 0)) {
+      note.synced(written);
+    }
+    Files.delete(logs().get(lost));
+
+    assertThatThrownBy(() -> LogFixture.open(image).close()).isInstanceOf(DataLossException.class);
   }
 
   /** Writes four records to each of two files. The flush that would make the first file obsolete does not run. */

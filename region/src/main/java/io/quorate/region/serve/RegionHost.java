@@ -324,9 +324,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   /** Checks deadlines; called by the engine every tick. */
   public void tick() {
     if (raft.isSuspended()) {
-      // Clients continue on other replicas. The loss of a leadership is reported by the apply
-      // stage,
-      // which may be waiting for the disk.
+      // The apply stage would report a lost leadership, but it may be waiting for the disk.
       pending.endAll(STALLED);
       var unused =
           mailbox.offerBlocking(() -> watches().onLeadershipLost(/* servesNobody= */ true));
