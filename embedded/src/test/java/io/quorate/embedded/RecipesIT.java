@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
@@ -94,6 +95,45 @@ class RecipesIT {
     for (Future<?> each : running) {
       each.get(PATIENCE.toSeconds() * 2, TimeUnit.SECONDS);
     }
+  }
+
+  @Test
+  void onlyOwnWaitersBlockALock() {
+    Session session = within(client.leases().session(LONG_TTL));
+    FairLock orders = new FairLock(client, name("orders"));
+    Held holder = within(orders.acquire(session));
+    within(client.put(name("orders/result"), name("42")));
+    within(client.put(name("orders/beef"), name("42"), PutOptions.DEFAULT.withLease(session.id())));
+    Held nested = within(new FairLock(client, name("orders/42")).acquire(session));
+    assertThat(within(orders.tryAcquire(session)))
+        .as("the holder is behind other keys")
+        .isEmpty();
+    holder.close();
+    within(orders.tryAcquire(session)).orElseThrow().close();
+    within(new FairReadWriteLock(client, name("orders")).tryWrite(session))
+        .orElseThrow()
+        .close();
+
+    Semaphore two = new Semaphore(client, name("orders"), 2);
+    List<Held> permits = List.of(within(two.acquire(session)), within(two.acquire(session)));
+    assertThat(within(two.tryAcquire(session))).isEmpty();
+    permits.forEach(Held::close);
+
+    Election election = new Election(client, name("orders"));
+    assertThat(within(election.leader())).isEmpty();
+    Held leader = within(election.campaign(session, name("first")));
+    assertThat(within(election.leader()).orElseThrow().value()).isEqualTo(name("first"));
+    leader.close();
+
+    within(client.put(
+        name("orders/" + Long.toString(session.id(), 16)),
+        Bytes.EMPTY,
+        PutOptions.DEFAULT.withLease(session.id())));
+    assertThat(within(orders.tryAcquire(session)))
+        .as("a lock of etcd's clients")
+        .isEmpty();
+    assertThat(nested.isHeld()).isTrue();
+    within(session.end());
   }
 
   @Test

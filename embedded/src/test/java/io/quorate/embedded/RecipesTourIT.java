@@ -45,7 +45,7 @@ class RecipesTourIT {
       TxnResult written = client
           .txn()
           .when(held.fencingCondition())
-          .then(TxnOp.put(Bytes.utf8("locks/report/result"), Bytes.utf8("42")))
+          .then(TxnOp.put(Bytes.utf8("reports/result"), Bytes.utf8("42")))
           .commit()
           .join();
       if (!written.succeeded()) {
@@ -53,7 +53,7 @@ class RecipesTourIT {
       }
     }
     // end::lock[]
-    assertThat(client.blocking().get(Bytes.utf8("locks/report/result"))).isPresent();
+    assertThat(client.blocking().get(Bytes.utf8("reports/result"))).isPresent();
     session.end().join();
   }
 

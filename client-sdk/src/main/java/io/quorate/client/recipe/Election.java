@@ -3,9 +3,6 @@ package io.quorate.client.recipe;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeOptions;
-import io.quorate.client.SortOrder;
-import io.quorate.client.SortTarget;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
@@ -25,11 +22,13 @@ public final class Election {
   private final QuorateClient client;
   private final FairWaitQueue fairWaitQueue;
   private final Bytes prefix;
+  private final Waiters candidates;
 
   public Election(QuorateClient client, Bytes name) {
     this.client = client;
     this.fairWaitQueue = new FairWaitQueue(client);
     this.prefix = name.concat(Bytes.utf8("/"));
+    this.candidates = Waiters.under(prefix);
   }
 
   /**
@@ -43,7 +42,7 @@ public final class Election {
         session,
         FairWaitQueue.ownKey(prefix, session),
         value,
-        FairWaitQueue.Rule.alone(KeyRange.prefix(prefix)));
+        FairWaitQueue.Rule.alone(candidates));
   }
 
   /** Blocks until this candidate is the leader, see {@link FairLock#acquire(Session, Duration)}. */
@@ -54,7 +53,7 @@ public final class Election {
             session,
             FairWaitQueue.ownKey(prefix, session),
             value,
-            FairWaitQueue.Rule.alone(KeyRange.prefix(prefix)))
+            FairWaitQueue.Rule.alone(candidates))
         .await(timeout);
   }
 
@@ -79,13 +78,7 @@ public final class Election {
 
   /** Returns the current leader's key and value. Its create revision is the fencing token. */
   public CompletableFuture<Optional<KeyValue>> leader() {
-    RangeOptions first = RangeOptions.DEFAULT
-        .sortedBy(SortTarget.CREATE, SortOrder.ASCENDING)
-        .withLimit(1)
-        .withoutCount();
-    return client
-        .range(KeyRange.prefix(prefix), first)
-        .thenApply(found -> found.kvs().stream().findFirst());
+    return candidates.first(client).thenApply(found -> found.kvs().stream().findFirst());
   }
 
   /**
@@ -106,6 +99,7 @@ public final class Election {
           @Override
           public void onChange(CachedPrefix.View view) {
             Optional<KeyValue> leader = view.keys().values().stream()
+                .filter(candidates::contains)
                 .min(Comparator.comparingLong(KeyValue::createRevision));
             if (!any || !leader.equals(told)) {
               any = true;

@@ -3,7 +3,6 @@ package io.quorate.client.recipe;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * A lock that is granted in the order of arrival. Not reentrant. Thread-safe.
  * <p>As with every lock by lease, the holder can lose the lock without noticing: check {@link Held#lost}. Protect
  * writes that must not overlap with {@link Held#guard}.
- * <p>The keys are stored under {@code name/}. If a split divides them, the lock still works, but a transaction guarded
+ * <p>The keys are stored under {@code name/}; other keys there do not block the lock. If a split divides them, the lock still works, but a transaction guarded
  * by it then spans two regions.
  */
 public final class FairLock {
@@ -23,7 +22,7 @@ public final class FairLock {
   public FairLock(QuorateClient client, Bytes name) {
     this.fairWaitQueue = new FairWaitQueue(client);
     this.prefix = name.concat(Bytes.utf8("/"));
-    this.rule = FairWaitQueue.Rule.alone(KeyRange.prefix(prefix));
+    this.rule = FairWaitQueue.Rule.alone(Waiters.under(prefix));
   }
 
   /**

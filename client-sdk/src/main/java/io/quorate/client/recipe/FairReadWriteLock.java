@@ -5,6 +5,7 @@ import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,8 +26,9 @@ public final class FairReadWriteLock {
     Bytes prefix = name.concat(Bytes.utf8("/"));
     this.readers = prefix.concat(Bytes.utf8("r/"));
     this.writers = prefix.concat(Bytes.utf8("w/"));
-    this.afterWriters = FairWaitQueue.Rule.alone(KeyRange.prefix(writers));
-    this.afterAll = FairWaitQueue.Rule.alone(KeyRange.prefix(prefix));
+    this.afterWriters = FairWaitQueue.Rule.alone(Waiters.under(writers));
+    this.afterAll =
+        FairWaitQueue.Rule.alone(new Waiters(KeyRange.prefix(prefix), List.of(readers, writers)));
   }
 
   /** Waits for the shared lock, see {@link FairLock#acquire(Session)}. */

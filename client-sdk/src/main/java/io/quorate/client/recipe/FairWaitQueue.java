@@ -4,10 +4,6 @@ import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeOptions;
-import io.quorate.client.RevisionFilter;
-import io.quorate.client.SortOrder;
-import io.quorate.client.SortTarget;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Session;
 import io.quorate.concurrent.Futures;
@@ -34,14 +30,14 @@ final class FairWaitQueue {
   /**
    * Determines whether a waiter is blocked by those ahead of it.
    *
-   * @param ahead range of the keys that can block
+   * @param ahead waiters that can block
    * @param most maximum number of keys to consider
    * @param blockedBy receives the keys ahead, latest first; returns the range where a deletion must happen before the
    *     next check, or an empty value if the waiter is not blocked
    */
-  record Rule(KeyRange ahead, int most, Function<List<KeyValue>, Optional<KeyRange>> blockedBy) {
-    /** Blocks while any key is ahead. */
-    static Rule alone(KeyRange ahead) {
+  record Rule(Waiters ahead, int most, Function<List<KeyValue>, Optional<KeyRange>> blockedBy) {
+    /** Blocks while any waiter is ahead. */
+    static Rule alone(Waiters ahead) {
       return new Rule(
           ahead, 1, before -> before.stream().findFirst().map(kv -> KeyRange.single(kv.key())));
     }
@@ -130,12 +126,7 @@ final class FairWaitQueue {
 
   private CompletableFuture<ConditionWaiter.Seen<Held>> look(
       Session session, Bytes key, long place, Rule rule, boolean waits) {
-    RangeOptions before = RangeOptions.DEFAULT
-        .filtered(new RevisionFilter(0, 0, 0, place - 1))
-        .sortedBy(SortTarget.CREATE, SortOrder.DESCENDING)
-        .withLimit(rule.most())
-        .withoutCount();
-    return client.range(rule.ahead(), before).thenCompose(ahead -> {
+    return rule.ahead().lastBefore(client, place, rule.most()).thenCompose(ahead -> {
       Optional<KeyRange> blocked = rule.blockedBy().apply(ahead.kvs());
       if (blocked.isEmpty()) {
         return confirm(session, key, place);

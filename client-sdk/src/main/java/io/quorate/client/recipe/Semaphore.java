@@ -56,7 +56,7 @@ public final class Semaphore {
   }
 
   private FairWaitQueue.Rule rule() {
-    return new FairWaitQueue.Rule(KeyRange.prefix(prefix), permits, this::blockedBy);
+    return new FairWaitQueue.Rule(Waiters.under(prefix), permits, this::blockedBy);
   }
 
   private Optional<KeyRange> blockedBy(List<KeyValue> ahead) {

@@ -1,0 +1,102 @@
+package io.quorate.client.recipe;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RevisionFilter;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/**
+ * The waiters of one queue. Other keys under its prefix, such as data or the waiters of a longer name, do not count.
+ * Immutable.
+ *
+ * @param range contains all waiters
+ * @param prefixes prefixes that the id of a waiter follows directly
+ */
+record Waiters(KeyRange range, List<Bytes> prefixes) {
+  /** Keys per read once a key that is no waiter was found. */
+  private static final int PAGE_KEYS = 256;
+
+  /** The lease and a random number, see {@link FairWaitQueue#ownKey}; or only the lease, as in etcd's locks. */
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}|-?[0-9a-f]{1,16}");
+
+  static Waiters under(Bytes prefix) {
+    return new Waiters(KeyRange.prefix(prefix), List.of(prefix));
+  }
+
+  boolean contains(KeyValue kv) {
+    Bytes key = kv.key();
+    return kv.lease() != 0
+        && prefixes.stream()
+            .anyMatch(prefix -> KeyRange.prefix(prefix).contains(key)
+                && isId(key.slice(prefix.length(), key.length()).toUtf8(), kv.lease()));
+  }
+
+  private static boolean isId(String id, long lease) {
+    return ID.matcher(id).matches() && (id.indexOf('-') > 0 || id.equals(Long.toString(lease, 16)));
+  }
+
+  /** Reads the last waiters that were created before a revision, the latest first. */
+  CompletableFuture<RangeResult> lastBefore(QuorateClient client, long revision, int most) {
+    return read(client, SortOrder.DESCENDING, new RevisionFilter(0, 0, 0, revision - 1), most);
+  }
+
+  /** Reads the first waiter. */
+  CompletableFuture<RangeResult> first(QuorateClient client) {
+    return read(client, SortOrder.ASCENDING, RevisionFilter.NONE, 1);
+  }
+
+  private CompletableFuture<RangeResult> read(
+      QuorateClient client, SortOrder order, RevisionFilter filter, int most) {
+    RangeOptions options = RangeOptions.DEFAULT
+        .filtered(filter)
+        .sortedBy(SortTarget.CREATE, order)
+        .withLimit(most)
+        .withoutCount();
+    return client
+        .range(range, options)
+        .thenCompose(page -> page.kvs().stream().allMatch(this::contains)
+            ? CompletableFuture.completedFuture(page)
+            : collect(
+                client, options.at(page.revision()).withBelowCompacted(), page, new ArrayList<>()));
+  }
+
+  private CompletableFuture<RangeResult> collect(
+      QuorateClient client, RangeOptions options, RangeResult page, List<KeyValue> found) {
+    page.kvs().stream()
+        .filter(this::contains)
+        .limit(options.limit() - found.size())
+        .forEach(found::add);
+    // A waiter is alone in its create revision, so the next page can start after the revision of
+    // the last key.
+    long last = page.kvs().isEmpty() ? 0 : page.kvs().get(page.kvs().size() - 1).createRevision();
+    boolean ascending = options.order() == SortOrder.ASCENDING;
+    if (found.size() == options.limit() || !page.more() || (!ascending && last <= 1)) {
+      return withValues(client, options.revision(), found);
+    }
+    RevisionFilter rest =
+        ascending ? new RevisionFilter(0, 0, last + 1, 0) : new RevisionFilter(0, 0, 0, last - 1);
+    return client
+        // Keys that are no waiters can have large values.
+        .range(range, options.filtered(rest).withLimit(PAGE_KEYS).withKeysOnly())
+        .thenCompose(next -> collect(client, options, next, found));
+  }
+
+  private static CompletableFuture<RangeResult> withValues(
+      QuorateClient client, long revision, List<KeyValue> keys) {
+    RangeOptions at = RangeOptions.DEFAULT.at(revision).withBelowCompacted();
+    List<CompletableFuture<RangeResult>> reads =
+        keys.stream().map(kv -> client.range(KeyRange.single(kv.key()), at)).toList();
+    return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> new RangeResult(
+            revision, reads.stream().map(read -> read.join().kvs().get(0)).toList(), false, 0));
+  }
+}
