@@ -11,7 +11,10 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.EnvironmentAware;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** A {@link QuorateClient} that counts its requests in the application's meter registry. */
 @AutoConfiguration(
@@ -21,7 +24,15 @@ import org.springframework.context.annotation.Bean;
     })
 @EnableConfigurationProperties(QuorateProperties.class)
 @ConditionalOnProperty("quorate.placement")
-public class QuorateAutoConfiguration {
+public class QuorateAutoConfiguration implements EnvironmentAware {
+  /** Whether {@code quorate.tls.enabled} is set to false. The properties cannot tell this from its absence. */
+  private boolean tlsDisabled;
+
+  @Override
+  public void setEnvironment(Environment environment) {
+    tlsDisabled =
+        !Binder.get(environment).bind("quorate.tls.enabled", Boolean.class).orElse(true);
+  }
   /** Connects with the first request. */
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
@@ -40,7 +51,7 @@ public class QuorateAutoConfiguration {
     return QuorateClient.open(config);
   }
 
-  static ClientConfig config(QuorateProperties properties) {
+  private ClientConfig config(QuorateProperties properties) {
     String placement = properties.placement();
     if (placement == null) {
       throw new IllegalArgumentException(
@@ -54,7 +65,9 @@ public class QuorateAutoConfiguration {
       config = config.withCredentials(new Credentials.User(user, password == null ? "" : password));
     }
     QuorateProperties.Tls tls = properties.tls();
-    return tls.enabled()
+    boolean hasFiles =
+        tls.trustedCertificates() != null || tls.certificate() != null || tls.privateKey() != null;
+    return tls.enabled() || (hasFiles && !tlsDisabled)
         ? config.withTransport(config.transport().withTls(tlsConfig(tls)))
         : config;
   }

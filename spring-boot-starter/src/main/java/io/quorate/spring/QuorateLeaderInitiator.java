@@ -5,9 +5,9 @@ import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Held;
 import io.quorate.model.Bytes;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,19 +18,21 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 
 /**
  * Lets a candidate take part in the election of its role while the application runs, and tells it and the application's event listeners
- * when it leads. Thread-safe; one thread of its own.
+ * when it leads. An {@code onGranted} that blocks is interrupted when the leadership ends. An exception of a callback never
+ * ends the participation. Thread-safe; one thread of its own.
  */
 public final class QuorateLeaderInitiator implements SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateLeaderInitiator.class);
   private static final long RETRY_MILLIS = 1_000;
   private static final long STOP_MILLIS = 10_000;
+  private static final long RELEASE_MILLIS = 5_000;
 
   private final Election election;
   private final SharedSession session;
   private final Candidate candidate;
   private final LeaderEventPublisher events;
   private final LeaderContext context = new LeaderContext();
-  private @Nullable Thread thread;
+  private @Nullable Participation running;
 
   /**
    * Takes no part yet.
@@ -79,68 +81,132 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
 
   @Override
   public synchronized void start() {
-    if (thread == null) {
-      Thread started = new Thread(this::run, "quorate-leader-" + candidate.getRole());
-      started.setDaemon(true);
-      started.start();
-      thread = started;
+    if (running == null) {
+      running = new Participation();
+      running.thread.start();
     }
   }
 
-  private void run() {
-    try {
-      while (true) {
+  /** The thread that campaigns from a start to the next stop. */
+  private final class Participation {
+    private final Thread thread = new Thread(this::run, "quorate-leader-" + candidate.getRole());
+    private volatile boolean stopped;
+
+    /** The leadership whose end interrupts the thread. Guarded by this. */
+    private @Nullable Held granted;
+
+    Participation() {
+      thread.setDaemon(true);
+    }
+
+    private void run() {
+      while (!stopped) {
         try {
-          takePart();
-        } catch (ExecutionException | CompletionException e) {
-          LOG.warn(
-              "election failed, retrying: role={} cause={}",
-              candidate.getRole(),
-              String.valueOf(e.getCause()));
-          events.publishOnFailedToAcquire(this, context, candidate.getRole());
-          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+          if (!campaignAndLead()) {
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+          }
+        } catch (InterruptedException e) {
+          LOG.debug("election thread was interrupted: role={}", candidate.getRole());
         }
       }
-    } catch (InterruptedException e) {
-      // Stopped.
-      Thread.currentThread().interrupt();
     }
-  }
 
-  private void takePart() throws InterruptedException, ExecutionException {
-    CompletableFuture<Held> campaign =
-        election.campaign(session.get(), Bytes.utf8(candidate.getId()));
-    Held held;
-    try {
-      held = campaign.get();
-    } catch (InterruptedException e) {
-      campaign.cancel(/* mayInterruptIfRunning= */ true);
-      throw e;
+    /** Returns false after a failure. */
+    private boolean campaignAndLead() throws InterruptedException {
+      Held held;
+      try {
+        // An interrupted get gives up the candidacy.
+        held = election
+            .campaign(session.current().get(), Bytes.utf8(candidate.getId()))
+            .get();
+      } catch (ExecutionException | RuntimeException e) {
+        LOG.warn("election failed, retrying: role={} cause={}", candidate.getRole(), e.toString());
+        call(
+            "a listener",
+            () -> events.publishOnFailedToAcquire(
+                QuorateLeaderInitiator.this, context, candidate.getRole()));
+        return false;
+      }
+      return lead(held);
     }
-    context.leadership = held;
-    try {
-      candidate.onGranted(context);
-      events.publishOnGranted(this, context, candidate.getRole());
-      held.lost().get();
-    } finally {
+
+    private boolean lead(Held held) throws InterruptedException {
+      context.leadership = held;
+      interruptAtEndOf(held);
+      try {
+        candidate.onGranted(context);
+        call(
+            "a listener",
+            () ->
+                events.publishOnGranted(QuorateLeaderInitiator.this, context, candidate.getRole()));
+        if (!stopped) {
+          var unused = held.lost().get();
+        }
+        return true;
+      } catch (ExecutionException | RuntimeException e) {
+        LOG.warn("onGranted failed, resigning: role={}", candidate.getRole(), e);
+        return false;
+      } finally {
+        resign(held);
+      }
+    }
+
+    private synchronized void interruptAtEndOf(Held held) {
+      granted = held;
+      var unused = held.lost().thenRun(() -> interruptIfGranted(held));
+    }
+
+    private synchronized void interruptIfGranted(Held held) {
+      if (held.equals(granted)) {
+        thread.interrupt();
+      }
+    }
+
+    private void resign(Held held) throws InterruptedException {
+      synchronized (this) {
+        granted = null;
+        var unused = Thread.interrupted();
+      }
       context.leadership = null;
-      candidate.onRevoked(context);
-      events.publishOnRevoked(this, context, candidate.getRole());
-      held.close();
+      CompletableFuture<Void> released;
+      try {
+        call("onRevoked", () -> candidate.onRevoked(context));
+        call(
+            "a listener",
+            () ->
+                events.publishOnRevoked(QuorateLeaderInitiator.this, context, candidate.getRole()));
+      } finally {
+        released = held.release();
+      }
+      try {
+        released.get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (ExecutionException | TimeoutException e) {
+        LOG.warn(
+            "leadership is not released yet: role={} cause={}", candidate.getRole(), e.toString());
+      }
+    }
+
+    private void call(String name, Runnable callback) {
+      try {
+        callback.run();
+      } catch (RuntimeException e) {
+        LOG.warn("{} failed: role={}", name, candidate.getRole(), e);
+      }
     }
   }
 
   @Override
   public void stop() {
-    Thread running;
+    Participation last;
     synchronized (this) {
-      running = thread;
-      thread = null;
+      last = running;
+      running = null;
     }
-    if (running != null) {
-      running.interrupt();
+    if (last != null) {
+      last.stopped = true;
+      last.thread.interrupt();
       try {
-        running.join(STOP_MILLIS);
+        last.thread.join(STOP_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -149,6 +215,6 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
 
   @Override
   public synchronized boolean isRunning() {
-    return thread != null;
+    return running != null && running.thread.isAlive();
   }
 }

@@ -1,13 +1,19 @@
 package io.quorate.spring;
 
+import io.quorate.client.ClientConfig;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.lease.Session;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
-import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,18 +24,19 @@ import org.jspecify.annotations.Nullable;
  * at most waits in the cluster. Thread-safe; blocks on the network.
  */
 public final class QuorateLock implements Lock {
-  /** Long enough to wait without an end. */
-  private static final Duration ALWAYS = Duration.ofDays(365);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final ReentrantLock local = new ReentrantLock();
   private final FairLock shared;
   private final SharedSession session;
+  private final ClientConfig config;
   /** Guarded by the local lock. */
   private @Nullable Held held;
 
-  QuorateLock(FairLock shared, SharedSession session) {
+  QuorateLock(FairLock shared, SharedSession session, ClientConfig config) {
     this.shared = shared;
     this.session = session;
+    this.config = config;
   }
 
   boolean isUnused() {
@@ -49,82 +56,79 @@ public final class QuorateLock implements Lock {
     return owned.fencingToken();
   }
 
+  /**
+   * Waits for the lock, also while the cluster is unavailable.
+   *
+   * @throws ConcurrentModificationException if this thread has locked it before and has lost it since
+   */
   @Override
   public void lock() {
-    boolean interrupted = false;
-    while (true) {
-      try {
-        lockInterruptibly();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    var unused = uninterruptibly(() -> {
+      lockInterruptibly();
+      return true;
+    });
   }
 
+  /** Like {@link #lock}, but ends when the thread is interrupted. */
   @Override
   public void lockInterruptibly() throws InterruptedException {
     local.lockInterruptibly();
-    if (!acquireShared(ALWAYS)) {
-      throw new IllegalStateException("the lock was not granted within " + ALWAYS);
+    if (!acquire(() -> waitInQueue(System.nanoTime() + Long.MAX_VALUE))) {
+      throw lost();
     }
   }
 
+  /** Returns false also if the cluster does not respond within the request timeout, or if this thread has lost the lock. */
   @Override
   public boolean tryLock() {
-    if (!local.tryLock()) {
-      return false;
-    }
-    return acquire(() -> shared.tryAcquire(session.get()).join());
+    long deadline = System.nanoTime() + config.requestTimeout().toNanos();
+    return uninterruptibly(() -> local.tryLock() && acquire(() -> takeIfFree(deadline)));
   }
 
+  /** Gives the cluster at least the attempt timeout to grant a free lock. Returns false if this thread has lost the lock. */
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-    long deadline = System.nanoTime() + unit.toNanos(time);
-    if (!local.tryLock(time, unit)) {
-      return false;
-    }
-    return acquireShared(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+    long deadline = System.nanoTime() + Math.max(0, unit.toNanos(time));
+    return local.tryLock(time, unit)
+        && acquire(() -> {
+          long least = config.attemptTimeout().toNanos();
+          Optional<Held> free =
+              left(deadline) < least ? takeIfFree(System.nanoTime() + least) : Optional.empty();
+          return free.isPresent() ? free : waitInQueue(deadline);
+        });
   }
 
-  private boolean acquireShared(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      Duration left = Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
-      try {
-        return acquire(() -> shared.acquire(session.get(), left));
-      } catch (CompletionException | LostException e) {
-        if (!isLoss(e)) {
-          throw e;
+  private interface Blocking<T> {
+    T run() throws InterruptedException;
+  }
+
+  /** Starts again after an interrupt, and sets the thread's flag at the end. */
+  private static boolean uninterruptibly(Blocking<Boolean> step) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      while (true) {
+        try {
+          return step.run();
+        } catch (InterruptedException e) {
+          interrupted = true;
         }
-        // The session was lost while this thread waited: wait from the end of the queue with
-        // another one.
-        if (!local.tryLock(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-          return false;
-        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
       }
     }
   }
 
-  private static boolean isLoss(RuntimeException e) {
-    return e instanceof LostException || e.getCause() instanceof LostException;
-  }
-
-  private interface Attempt<E extends Exception> {
-    Optional<Held> run() throws E;
-  }
-
   /** The caller owns the local lock, and keeps it only if this returns true. */
-  private <E extends Exception> boolean acquire(Attempt<E> attempt) throws E {
-    boolean owned = held != null && local.getHoldCount() > 1;
+  private boolean acquire(Blocking<Optional<Held>> attempt) throws InterruptedException {
+    boolean owned = false;
     try {
-      if (!owned) {
-        Optional<Held> granted = attempt.run();
-        held = granted.orElse(null);
-        owned = granted.isPresent();
+      if (local.getHoldCount() > 1) {
+        owned = held != null && held.isHeld();
+      } else {
+        held = attempt.run().orElse(null);
+        owned = held != null;
       }
       return owned;
     } finally {
@@ -132,6 +136,64 @@ public final class QuorateLock implements Lock {
         local.unlock();
       }
     }
+  }
+
+  private Optional<Held> takeIfFree(long deadline) throws InterruptedException {
+    Optional<Session> current = await(session.current(), deadline);
+    if (current.isEmpty()) {
+      return Optional.empty();
+    }
+    CompletableFuture<Optional<Held>> attempt = shared.tryAcquire(current.get());
+    Optional<Held> granted = Optional.empty();
+    try {
+      granted = await(attempt, deadline).flatMap(result -> result);
+      return granted;
+    } finally {
+      if (granted.isEmpty()) {
+        var unused = attempt.thenAccept(late -> late.ifPresent(Held::release));
+      }
+    }
+  }
+
+  private Optional<Held> waitInQueue(long deadline) throws InterruptedException {
+    while (left(deadline) > 0) {
+      Optional<Session> current = await(session.current(), deadline);
+      // A get that ends without a result gives up the place in the queue.
+      Optional<Held> granted =
+          current.isEmpty() ? Optional.empty() : await(shared.acquire(current.get()), deadline);
+      if (granted.isPresent()) {
+        return granted;
+      }
+      TimeUnit.NANOSECONDS.sleep(Math.min(RETRY_NANOS, left(deadline)));
+    }
+    return Optional.empty();
+  }
+
+  /** Returns empty at the deadline, and after a failure that another attempt can overcome. */
+  private static <T> Optional<T> await(CompletableFuture<T> step, long deadline)
+      throws InterruptedException {
+    try {
+      return Optional.ofNullable(step.get(left(deadline), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException e) {
+      return Optional.empty();
+    } catch (ExecutionException e) {
+      Throwable cause = e.getCause();
+      if (cause instanceof LostException
+          || cause instanceof UnavailableException
+          || cause instanceof OutcomeUnknownException) {
+        return Optional.empty();
+      }
+      throw new CompletionException(cause);
+    }
+  }
+
+  private static long left(long deadline) {
+    return Math.max(0, deadline - System.nanoTime());
+  }
+
+  private static ConcurrentModificationException lost() {
+    return new ConcurrentModificationException(
+        "the lock was lost before it was released: another process may have owned it");
   }
 
   /**
@@ -149,10 +211,12 @@ public final class QuorateLock implements Lock {
       if (local.getHoldCount() == 1 && owned != null) {
         held = null;
         boolean lost = !owned.isHeld();
-        owned.close();
+        // The release continues in the background if the cluster does not respond.
+        CompletableFuture<Void> released = owned.release();
+        long deadline = System.nanoTime() + config.requestTimeout().toNanos();
+        var unused = uninterruptibly(() -> await(released, deadline).isPresent());
         if (lost) {
-          throw new ConcurrentModificationException(
-              "the lock was lost before it was released: another process may have owned it");
+          throw lost();
         }
       }
     } finally {

@@ -35,7 +35,9 @@ public final class QuorateLockRegistry implements LockRegistry<QuorateLock> {
     String name = lockKey.toString();
     synchronized (locks) {
       QuorateLock lock = locks.computeIfAbsent(
-          name, any -> new QuorateLock(new FairLock(client, Bytes.utf8(prefix + name)), session));
+          name,
+          any -> new QuorateLock(
+              new FairLock(client, Bytes.utf8(prefix + name)), session, client.config()));
       if (locks.size() > LOCKS_KEPT) {
         locks.values().removeIf(each -> each != lock && each.isUnused());
       }

@@ -29,7 +29,7 @@ public record QuorateProperties(
   /**
    * TLS of the connections.
    *
-   * @param enabled whether connections use TLS
+   * @param enabled whether connections use TLS; if it is not set, they do when a file is named
    * @param trustedCertificates PEM file of the trusted authorities; default: those of the JVM
    * @param certificate PEM file of the client's certificate chain
    * @param privateKey PEM file of the client's private key

@@ -3,13 +3,14 @@ package io.quorate.spring;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** One session of this process, replaced when it is lost. Thread-safe; blocks while a session is made. */
 public final class SharedSession implements AutoCloseable {
   private final QuorateClient client;
   private final Duration ttl;
-  private @Nullable Session session;
+  private @Nullable CompletableFuture<Session> session;
 
   /**
    * Makes no session yet.
@@ -25,10 +26,17 @@ public final class SharedSession implements AutoCloseable {
   }
 
   /** A session that is not known to be lost. */
-  public synchronized Session get() {
-    Session known = session;
-    if (known == null || known.isLost()) {
-      known = client.leases().session(ttl.toSeconds()).join();
+  public Session get() {
+    return current().join();
+  }
+
+  /** Returns the session, or the attempt to create one. Does not block. */
+  synchronized CompletableFuture<Session> current() {
+    CompletableFuture<Session> known = session;
+    if (known == null
+        || known.isCompletedExceptionally()
+        || (known.isDone() && known.join().isLost())) {
+      known = client.leases().session(ttl.toSeconds());
       session = known;
     }
     return known;
@@ -36,11 +44,15 @@ public final class SharedSession implements AutoCloseable {
 
   /** Releases all that is owned under it. */
   @Override
-  public synchronized void close() {
-    Session known = session;
-    if (known != null && !known.isLost()) {
-      known.end().join();
+  public void close() {
+    CompletableFuture<Session> known;
+    synchronized (this) {
+      known = session;
+      session = null;
     }
-    session = null;
+    Session last = known == null ? null : known.exceptionally(failure -> null).join();
+    if (last != null && !last.isLost()) {
+      last.end().join();
+    }
   }
 }

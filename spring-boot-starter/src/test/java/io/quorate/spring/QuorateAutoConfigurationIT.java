@@ -7,22 +7,36 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.recipe.Election;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.junit.WithQuorate;
 import io.quorate.model.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ConcurrentModificationException;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Applications that have the starter on their class path, and a cluster. */
@@ -114,5 +128,104 @@ class QuorateAutoConfigurationIT {
         assertThat(first.isLeader()).isFalse();
       });
     });
+  }
+
+  @Test
+  void freeLockIsTakenWithoutWaitingAndALostOneIsNotReentered() {
+    application
+        .withPropertyValues("quorate.attempt-timeout=10s", "quorate.request-timeout=30s")
+        .run(context -> {
+          QuorateLock lock = context.getBean(QuorateLockRegistry.class).obtain("lost");
+          assertThat(lock.tryLock(0, TimeUnit.SECONDS)).isTrue();
+          context.getBean(SharedSession.class).close();
+          assertThat(lock.tryLock()).isFalse();
+          assertThat(lock.tryLock(1, TimeUnit.HOURS)).isFalse();
+          assertThatThrownBy(lock::lock).isInstanceOf(ConcurrentModificationException.class);
+          assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+          lock.lock();
+          lock.unlock();
+        });
+  }
+
+  @Test
+  @Timeout(60)
+  void timedLockDoesNotWaitForTheRequestTimeoutOfAMissingCluster() {
+    application
+        .withPropertyValues(
+            "quorate.placement=127.0.0.1:" + unusedPort(), "quorate.request-timeout=5s")
+        .run(context -> {
+          QuorateLock lock = context.getBean(QuorateLockRegistry.class).obtain("down");
+          assertThat(lock.tryLock(100, TimeUnit.MILLISECONDS)).isFalse();
+          assertThat(context.getBean(SharedSession.class).current())
+              .as("the request for a session")
+              .isNotDone();
+        });
+  }
+
+  private static int unusedPort() {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void blockingLeaderIsInterruptedAndFailedCallbacksDoNotEndTheElection() {
+    BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    AtomicInteger grants = new AtomicInteger();
+    Candidate candidate = new DefaultCandidate("node", "failing") {
+      @Override
+      public void onGranted(Context leadership) {
+        int grant = grants.incrementAndGet();
+        calls.add("granted");
+        if (grant == 1) {
+          throw new IllegalStateException("onGranted");
+        } else if (grant == 2) {
+          assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
+          calls.add("interrupted");
+        }
+      }
+
+      @Override
+      public void onRevoked(Context leadership) {
+        calls.add("revoked");
+        throw new IllegalStateException("onRevoked");
+      }
+    };
+    ApplicationListener<ApplicationEvent> listener = event -> {
+      if (event instanceof OnGrantedEvent) {
+        throw new IllegalStateException("listener");
+      }
+    };
+    application
+        .withBean(Candidate.class, () -> candidate)
+        .withInitializer(context -> context.addApplicationListener(listener))
+        .run(context -> {
+          await().atMost(PATIENCE).until(() -> calls.size() == 3);
+          context.getBean(SharedSession.class).close();
+          await().atMost(PATIENCE).until(() -> calls.size() == 6);
+          assertThat(calls)
+              .containsExactly(
+                  "granted", "revoked", "granted", "interrupted", "revoked", "granted");
+          QuorateLeaderInitiator initiator = context.getBean(QuorateLeaderInitiator.class);
+          assertThat(initiator.getContext().isLeader()).isTrue();
+          initiator.stop();
+          Election election = new Election(
+              context.getBean(QuorateClient.class), Bytes.utf8("spring/elections/failing"));
+          assertThat(election.leader().join()).isEmpty();
+        });
+  }
+
+  @Test
+  void tlsFilesEnableTlsUnlessItIsDisabled() {
+    // The incomplete identity shows whether the files are used.
+    ApplicationContextRunner withFile =
+        application.withPropertyValues("quorate.tls.certificate=client.crt");
+    withFile.run(
+        context -> assertThat(context).getFailure().hasStackTraceContaining("set both or none"));
+    withFile
+        .withPropertyValues("quorate.tls.enabled=false")
+        .run(context -> assertThat(context).hasNotFailed());
   }
 }
