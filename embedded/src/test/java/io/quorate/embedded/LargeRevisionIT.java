@@ -54,7 +54,7 @@ class LargeRevisionIT {
   private static final int KEYS = 6000;
   private static final int VALUE_BYTES = 3000;
   private static final KeyRange RANGE = KeyRange.prefix(Bytes.utf8("k/"));
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final List<Bytes> DELETED =
       IntStream.range(0, KEYS).mapToObj(i -> Bytes.utf8("k/" + (10_000 + i))).toList();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
  * connection is ready, and repeat no write that has reached one.
  */
 class RollingRestartIT {
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int WRITERS = 4;
 
   private final AtomicInteger written = new AtomicInteger();

@@ -35,7 +35,7 @@ final class JsonClient {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   /** A silenced connection continues with TCP's next retransmission, which can take twice as long as the silence. */
-  private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration EVENT_TIMEOUT = Duration.ofMinutes(2);
 
   private static final String RESULT = "{\"result\":";
 

@@ -150,7 +150,8 @@ public final class QuorateLock implements Lock {
       return granted;
     } finally {
       if (granted.isEmpty()) {
-        var unused = attempt.thenAccept(late -> late.ifPresent(Held::release));
+        var unused = attempt.thenCompose(late ->
+            late.map(Held::release).orElseGet(() -> CompletableFuture.completedFuture(null)));
       }
     }
   }

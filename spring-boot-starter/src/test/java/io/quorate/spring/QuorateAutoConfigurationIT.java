@@ -142,7 +142,7 @@ class QuorateAutoConfigurationIT {
           assertThat(lock.tryLock(1, TimeUnit.HOURS)).isFalse();
           assertThatThrownBy(lock::lock).isInstanceOf(ConcurrentModificationException.class);
           assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
-          lock.lock();
+          assertThat(lock.tryLock()).as("under a new session").isTrue();
           lock.unlock();
         });
   }

@@ -335,14 +335,17 @@ final class KvService extends KVGrpc.KVImplBase {
       return TxnRanges.measure(txn, inline, time, memory).thenCompose(fits -> whole.get());
     }
     return TxnRanges.measure(txn, inline, time, memory.ofSmallAnswer())
-        .handle((fits, tooLarge) -> tooLarge == null
+        .thenApply(measured -> true)
+        .exceptionallyCompose(failure -> isTooLarge(failure)
+            ? CompletableFuture.completedFuture(false)
+            : CompletableFuture.failedFuture(failure))
+        .thenCompose(fits -> fits
             ? whole
                 .get()
                 .exceptionallyCompose(failure -> isRefusedAsInvalid(failure)
                     ? split.get()
                     : CompletableFuture.failedFuture(failure))
-            : isTooLarge(tooLarge) ? split.get() : CompletableFuture.<Object>failedFuture(tooLarge))
-        .thenCompose(response -> response);
+            : split.get());
   }
 
   private CompletableFuture<TxnResult> commit(Txn txn, Optional<Duration> time, CallMemory memory) {

@@ -9,6 +9,7 @@ import io.quorate.gateway.large.LargeMessage;
 import io.quorate.model.Bytes;
 import io.quorate.proto.etcd.RangeResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -47,7 +48,7 @@ final class SortedKeys {
     this.response = response;
     this.fields = fields;
     this.order = options.comparator();
-    this.first = new PriorityQueue<>((left, right) -> compare(right, left));
+    this.first = new PriorityQueue<>(Collections.reverseOrder(this::compare));
   }
 
   /** Returns the options for reading all candidates in key order. */

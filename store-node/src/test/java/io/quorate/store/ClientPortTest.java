@@ -135,7 +135,7 @@ class ClientPortTest {
     port.close();
     inside.shutdownNow();
     services.shutdownNow();
-    loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private void serve() {
@@ -150,7 +150,7 @@ class ClientPortTest {
   /** Moves the clock, and waits until all timers that are due have run. */
   private void skip(Duration time) {
     skippedNanos.addAndGet(time.toNanos());
-    loop.schedule(() -> {}, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    var unused = loop.schedule(() -> {}, 0, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private Socket connect() throws IOException {

@@ -70,7 +70,9 @@ final class Http2Router extends Http2FrameListenerDecorator {
         Http2RequestChannel request = router.request(stream.id());
         if (request != null) {
           router.requests.remove(stream.id());
-          connection.eventLoop().execute(request::close);
+          connection.eventLoop().execute(() -> {
+            var unused = request.close();
+          });
         }
       }
     });

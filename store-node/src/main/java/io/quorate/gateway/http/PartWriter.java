@@ -42,15 +42,17 @@ final class PartWriter {
         .thenApplyAsync(
             bytes -> Unpooled.wrappedBuffer(bytes.get().toByteArray()), message.executor())
         .thenAcceptAsync(
-            bytes -> write.apply(bytes).addListener(result -> {
-              if (!result.isSuccess()) {
-                written.completeExceptionally(result.cause());
-              } else if (message.hasNext()) {
-                writeNext(message, next, loop, write, written);
-              } else {
-                written.complete(null);
-              }
-            }),
+            bytes -> {
+              var unusedWrite = write.apply(bytes).addListener(result -> {
+                if (!result.isSuccess()) {
+                  written.completeExceptionally(result.cause());
+                } else if (message.hasNext()) {
+                  writeNext(message, next, loop, write, written);
+                } else {
+                  written.complete(null);
+                }
+              });
+            },
             loop)
         .exceptionally(failure -> {
           written.completeExceptionally(failure);

@@ -13,6 +13,7 @@ import io.quorate.memory.UnreadAnswerTimeout;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -261,9 +262,21 @@ public final class LargeMessage implements AutoCloseable {
     }
     pool.release(bytes);
     try {
-      executor.execute(file::close);
+      executor.execute(this::discard);
     } catch (RejectedExecutionException e) {
       file.close();
     }
+  }
+
+  /** Drops the data. A reader that continues must fail, not reach the end early. */
+  private void discard() {
+    file.close();
+    Collections.fill(
+        parts,
+        new Stored(
+            closedFile -> {
+              throw new IllegalStateException("the response was closed");
+            },
+            0));
   }
 }
