@@ -23,7 +23,8 @@ class StalledDiskIT {
       int number = await().atMost(PATIENCE).until(() -> leader(cluster), leader -> leader > 0);
       StoreNode stalled = cluster.store(number).orElseThrow();
 
-      try (StalledWrites hang = new StalledWrites(stalled.engine().database())) {
+      StalledWrites hang = new StalledWrites(stalled.engine().database());
+      try (hang) {
         await().atMost(PATIENCE).ignoreExceptions().until(() -> put(cluster, "during"));
 
         await().atMost(PATIENCE).untilAsserted(() -> {

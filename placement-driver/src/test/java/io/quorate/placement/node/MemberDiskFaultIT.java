@@ -54,7 +54,7 @@ class MemberDiskFaultIT {
   @Test
   void memberWithoutItsDataDoesNotStart() throws IOException {
     stop(3);
-    PlacementConfig lost = configs.get(3L);
+    PlacementConfig lost = config(3);
 
     Files.move(lost.dataDir().resolve("db"), directory.resolve("lost-db"));
     assertRefused(lost, "is missing");
@@ -67,10 +67,10 @@ class MemberDiskFaultIT {
   @Test
   void memberThatStartsEmptyWhileTheOthersAreDownStopsWhenOneReturns() throws IOException {
     List.of(1L, 2L, 3L).forEach(this::stop);
-    Files.move(configs.get(3L).dataDir(), directory.resolve("lost"));
-    PlacementNode empty = start(configs.get(3L));
+    Files.move(config(3).dataDir(), directory.resolve("lost"));
+    PlacementNode empty = start(config(3));
 
-    start(configs.get(1L));
+    start(config(1));
 
     assertThat(empty.failure()).succeedsWithin(PATIENCE).asString().contains("--rejoin");
   }
@@ -80,17 +80,17 @@ class MemberDiskFaultIT {
     stop(3);
     long acknowledged = allocateId();
     List.of(1L, 2L).forEach(this::stop);
-    Files.move(configs.get(1L).dataDir(), directory.resolve("lost"));
+    Files.move(config(1).dataDir(), directory.resolve("lost"));
 
-    start(configs.get(3L));
-    PlacementNode rejoining = start(configs.get(1L).withRejoin(true));
+    start(config(3));
+    PlacementNode rejoining = start(config(1).withRejoin(true));
     await().during(ELECTIONS).atMost(PATIENCE).until(() -> leader().isEmpty());
     assertThat(rejoining.trouble()).contains("does not vote");
 
-    start(configs.get(2L));
+    start(config(2));
     await().atMost(PATIENCE).until(() -> rejoining.trouble().isEmpty());
     List.of(1L, 2L).forEach(this::stop);
-    start(configs.get(1L));
+    start(config(1));
     assertThat(allocateId()).isGreaterThan(acknowledged);
   }
 
@@ -99,7 +99,8 @@ class MemberDiskFaultIT {
     PlacementNode stalled =
         await().atMost(PATIENCE).until(this::leader, Optional::isPresent).orElseThrow();
 
-    try (StalledWrites hang = new StalledWrites(stalled.database())) {
+    StalledWrites hang = new StalledWrites(stalled.database());
+    try (hang) {
       allocateId();
 
       await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
@@ -114,6 +115,10 @@ class MemberDiskFaultIT {
 
     stop(stalled.memberId() % 3 + 1);
     allocateId();
+  }
+
+  private PlacementConfig config(long member) {
+    return Objects.requireNonNull(configs.get(member));
   }
 
   private PlacementNode start(PlacementConfig config) {

@@ -274,7 +274,8 @@ final class GroupCommitLoop<T> {
       bytes += ticket.bytes;
     }
     long begun = System.nanoTime();
-    try (var unused = operations.begin()) {
+    DiskOperations.Operation watched = operations.begin();
+    try (watched) {
       sink.write(batch);
     }
     totals = totals.plus(new Totals(batch.size(), 1, bytes, System.nanoTime() - begun));

@@ -26,13 +26,16 @@ class DiskStallTest {
   @Test
   void longestOperationInProgressCountsAndAFlushHalf() {
     DiskOperations operations = new DiskOperations();
-    try (var flush = operations.beginFlush()) {
-      assertThat(operations.advance(10)).isEqualTo(5);
-      try (var write = operations.begin()) {
-        assertThat(operations.advance(20)).isEqualTo(20);
-      }
-      assertThat(operations.advance(2)).isEqualTo(16);
-    }
+    DiskOperations.Operation flush = operations.beginFlush();
+    assertThat(operations.advance(10)).isEqualTo(5);
+
+    DiskOperations.Operation write = operations.begin();
+    assertThat(operations.advance(20)).isEqualTo(20);
+
+    write.close();
+    assertThat(operations.advance(2)).isEqualTo(16);
+
+    flush.close();
     assertThat(operations.advance(100)).isZero();
   }
 }
