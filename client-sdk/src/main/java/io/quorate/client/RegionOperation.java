@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.google.protobuf.MessageLite;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.GetRequest;
 import io.quorate.proto.PutRequest;
@@ -235,6 +236,11 @@ interface RegionOperation<T> {
     @Override
     public OpKind kind() {
       return OpKind.RESTORE;
+    }
+
+    @Override
+    public int sizeBytes() {
+      return Math.max(1, body.getSerializedSize() - Protocol.RESTORE_OVERHEAD_BYTES);
     }
 
     @Override

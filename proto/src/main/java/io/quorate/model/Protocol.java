@@ -1,5 +1,7 @@
 package io.quorate.model;
 
+import io.quorate.proto.Request;
+
 /** Versions and limits that both ends of a connection must agree on. */
 public final class Protocol {
   /** Version of all messages of this build. A receiver rejects a greater one. */
@@ -32,5 +34,20 @@ public final class Protocol {
   /** etcd's default limit of operations in one branch of a transaction (DefaultMaxTxnOps). */
   public static final int MAX_TXN_OPERATIONS = 128;
 
+  /** Room for the revisions, version and lease that a restored key carries in addition to the put that stored it. */
+  public static final int RESTORE_OVERHEAD_BYTES = 256;
+
   private Protocol() {}
+
+  /**
+   * Returns the size of a request that counts against the request limit. Every key that a put can store can also be
+   * put again by another client, and be restored.
+   */
+  public static int countedBytes(Request request) {
+    return switch (request.getBodyCase()) {
+      case PUT -> request.getPut().getSerializedSize();
+      case RESTORE -> request.getRestore().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
+      default -> request.getSerializedSize();
+    };
+  }
 }

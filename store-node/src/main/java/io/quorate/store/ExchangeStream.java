@@ -167,7 +167,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
               last.isOk()
                   ? "store " + check.identity().store() + " is shutting down"
                   : String.valueOf(last.getDescription())));
-    } else if (bytes > limits.requestBytes()) {
+    } else if (Protocol.countedBytes(request) > limits.requestBytes()) {
       Refusal tooLarge = Refusal.newBuilder()
           .setCode(RefusalCode.REQUEST_TOO_LARGE)
           .setMessage(TOO_LARGE)

@@ -39,7 +39,7 @@ public final class Requests {
 
   /** Parses the body of a request. Refuses a request that is invalid in every state. */
   public static Parsed parse(Request request) {
-    if (request.getSerializedSize() > Protocol.MAX_REQUEST_BYTES) {
+    if (Protocol.countedBytes(request) > Protocol.MAX_REQUEST_BYTES) {
       return new Parsed.Refused(Refusal.REQUEST_TOO_LARGE);
     }
     if (request.getPastTxnsCount() > 0 && !isSound(request.getPastTxnsList())) {
