@@ -63,14 +63,22 @@ public final class AuthChange {
       case ROLE_DELETE -> deleteRole(image, request.getRoleDelete().getRole());
       case GRANT_PERMISSION -> grant(image, request.getGrantPermission());
       case REVOKE_PERMISSION -> revoke(image, request.getRevokePermission());
-      case USER_GET, USER_LIST, ROLE_GET, ROLE_LIST, STATUS, CALL_NOT_SET -> done(image);
+      // The leader logs an imported user as USER_ADD.
+      case USER_GET,
+          USER_LIST,
+          ROLE_GET,
+          ROLE_LIST,
+          STATUS,
+          EXPORT_RULES,
+          IMPORT_USER,
+          CALL_NOT_SET -> done(image);
     };
   }
 
   /** Returns whether the call can change users or roles. The other calls only read. */
   public static boolean isChange(AdministerRequest request) {
     return switch (request.getCallCase()) {
-      case USER_GET, USER_LIST, ROLE_GET, ROLE_LIST, STATUS, CALL_NOT_SET -> false;
+      case USER_GET, USER_LIST, ROLE_GET, ROLE_LIST, STATUS, EXPORT_RULES, CALL_NOT_SET -> false;
       default -> true;
     };
   }
@@ -209,7 +217,8 @@ public final class AuthChange {
         : done(image.with(granted));
   }
 
-  private static boolean isRange(ByteString key, ByteString end) {
+  /** Returns whether a permission with this key and range end covers at least one key. */
+  public static boolean isRange(ByteString key, ByteString end) {
     return !key.isEmpty()
         && (end.isEmpty()
             || end.equals(OPEN)

@@ -1,14 +1,18 @@
 package io.quorate.client.placement;
 
+import io.quorate.auth.AuthError;
 import io.quorate.auth.AuthImage;
+import io.quorate.concurrent.Futures;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.AuthPlacementGrpc;
+import io.quorate.proto.ExportRules;
 import io.quorate.proto.LogInRequest;
 import io.quorate.proto.LogInResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ShowRulesRequest;
 import io.quorate.proto.ShowRulesResponse;
+import io.quorate.proto.etcd.AuthStatusRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -80,5 +84,30 @@ public final class AuthClient {
             envelope -> ShowRulesRequest.newBuilder().setEnvelope(envelope).build(),
             ShowRulesResponse::getError)
         .thenApply(answer -> AuthImage.of(answer.getRules()));
+  }
+
+  /**
+   * Returns all users and roles with the password hashes, for a backup. Needs the role root. A placement driver of an
+   * older version only reports whether authentication is enabled: the result then has no users and roles.
+   */
+  public CompletableFuture<AuthImage> export() {
+    AdministerRequest export = AdministerRequest.newBuilder()
+        .setExportRules(ExportRules.getDefaultInstance())
+        .build();
+    return administer(export)
+        .exceptionallyCompose(failure -> isFromOlderVersion(Futures.cause(failure))
+            ? administer(AdministerRequest.newBuilder()
+                .setStatus(AuthStatusRequest.getDefaultInstance())
+                .build())
+            : CompletableFuture.failedFuture(failure))
+        .thenApply(response -> AuthImage.of(response.getRules().toBuilder()
+            .setRevision(response.getAuthRevision())
+            .setEnabled(response.getEnabled())
+            .build()));
+  }
+
+  /** An older version takes the request of a cluster process for that of an anonymous client. */
+  private static boolean isFromOlderVersion(Throwable failure) {
+    return AuthError.USER_EMPTY.text().equals(failure.getMessage());
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.AuthPlacementGrpc;
+import io.quorate.proto.AuthUser;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.LogInRequest;
 import io.quorate.proto.LogInResponse;
@@ -151,7 +152,8 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   @Override
   public void administer(AdministerRequest request, StreamObserver<AdministerResponse> out) {
     Principal caller = Callers.current();
-    Principal who = caller.isSystem() ? vouchedFor(request) : caller;
+    // A gateway exports for a snapshot, whose caller it has checked itself.
+    Principal who = caller.isSystem() && !request.hasExportRules() ? vouchedFor(request) : caller;
     confirmed(
         request.getEnvelope(),
         error -> answer(out, AdministerResponse.newBuilder().setError(error).build()),
@@ -213,7 +215,7 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     return AdministerResponse.newBuilder().setRefusal(why).build();
   }
 
-  private static AdministerResponse told(AuthImage image, AdministerRequest request) {
+  private AdministerResponse told(AuthImage image, AdministerRequest request) {
     AdministerResponse.Builder response = AdministerResponse.newBuilder()
         .setEnabled(image.enabled())
         .setAuthRevision(image.revision());
@@ -238,6 +240,8 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
         }
       }
       case ROLE_LIST -> response.addAllNames(image.roles().keySet());
+      case EXPORT_RULES ->
+        response.setRules(image.message(/* hashes= */ true)).setHasClusterKey(key != null);
       default -> {
         // The common fields are the whole response to a status request.
       }
@@ -251,6 +255,15 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
    */
   private CompletableFuture<@Nullable AdministerRequest> withHash(AdministerRequest request) {
     AdministerRequest.Builder change = request.toBuilder().clearEnvelope().clearAsUser();
+    if (request.hasImportUser()) {
+      AuthUser user = request.getImportUser();
+      change
+          .getUserAddBuilder()
+          .setName(user.getName())
+          .setHashedPassword(user.getPasswordHash())
+          .getOptionsBuilder()
+          .setNoPassword(user.getNoPassword());
+    }
     if (request.hasUserAdd()) {
       String password = request.getUserAdd().getPassword();
       change.getUserAddBuilder().clearPassword().clearHashedPassword();
