@@ -4,12 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Format of a streamed snapshot in one file: header, blocks of {@link BackupBlock} in key order, trailer, zeros up to a
- * multiple of 512 bytes, SHA-256 of everything before it. etcd's tools expect the padding and the checksum (etcdctl
- * snapshot save only checks the length). Pure.
+ * Format of a streamed snapshot in one file: header, blocks of {@link BackupBlock}, trailer, zeros up to a multiple of
+ * 512 bytes, SHA-256 of everything before it. The blocks contain {@link BackupRecords}, which version 1 lacks, and then
+ * the keys in their order. etcd's tools expect the padding and the checksum (etcdctl snapshot save only checks the
+ * length). Pure.
  */
 public final class SnapshotFile {
-  private static final byte[] MAGIC = {'Q', 'U', 'O', 'R', 'S', 'N', 'A', 1};
+  private static final byte[] MAGIC = {'Q', 'U', 'O', 'R', 'S', 'N', 'A', 2};
+
+  /** Length of the magic bytes without the last one, which is the format version. */
+  private static final int NAME_BYTES = 7;
 
   /** Length of the header. */
   public static final int HEAD_BYTES = 32;
@@ -49,15 +53,20 @@ public final class SnapshotFile {
       if (bytes.length == HEAD_BYTES) {
         in.get(magic);
       }
-      if (!Arrays.equals(magic, MAGIC)) {
+      if (!isSnapshot(magic) || magic[NAME_BYTES] < 1 || magic[NAME_BYTES] > MAGIC[NAME_BYTES]) {
         throw new BackupException(
-            "the file is not a Quorate snapshot, or has a format that this version does not support. Snapshots of etcd itself cannot be restored");
+            "the file is not a snapshot, or has a format that this version does not support");
       }
       return new Head(in.getLong(), in.getLong(), in.getLong());
     }
   }
 
   private SnapshotFile() {}
+
+  /** Returns whether a file with these first bytes is a snapshot of any format version. */
+  public static boolean isSnapshot(byte[] start) {
+    return start.length >= NAME_BYTES && Arrays.equals(start, 0, NAME_BYTES, MAGIC, 0, NAME_BYTES);
+  }
 
   /**
    * Returns the trailer with its padding.

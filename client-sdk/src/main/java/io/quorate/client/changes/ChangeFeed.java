@@ -9,6 +9,7 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.placement.BarrierKeeper;
+import io.quorate.client.placement.PlacementException;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
@@ -194,7 +195,10 @@ public final class ChangeFeed implements ChangeSource {
     if (failure instanceof RefusedException || failure instanceof ClientClosedException) {
       throw (QuorateException) failure;
     }
-    if (!(failure instanceof QuorateException)) {
+    if (failure instanceof PlacementException pd && !Outage.isTemporary(pd)) {
+      throw pd;
+    }
+    if (!(failure instanceof QuorateException || failure instanceof PlacementException)) {
       throw new IllegalStateException("the change feed failed", failure);
     }
   }

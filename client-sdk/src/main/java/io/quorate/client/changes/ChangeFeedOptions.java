@@ -56,6 +56,11 @@ public record ChangeFeedOptions(
         name, range, Optional.of(checkpoint), previous, keepHistory, progressEvery, fragments);
   }
 
+  public ChangeFeedOptions withName(String other) {
+    return new ChangeFeedOptions(
+        other, range, start, previous, keepHistory, progressEvery, fragments);
+  }
+
   public ChangeFeedOptions withPrevious() {
     return new ChangeFeedOptions(name, range, start, true, keepHistory, progressEvery, fragments);
   }

@@ -1,24 +1,20 @@
 package io.quorate.client.changes;
 
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RefusedException;
-import io.quorate.client.placement.PlacementException;
 import io.quorate.client.retry.Backoff;
 import io.quorate.concurrent.Futures;
-import io.quorate.proto.PlacementError;
-import io.quorate.proto.RefusalCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Stores the batches of a {@link ChangeFeed} in a {@link ChangeSink}, in order, and continues at the checkpoint of the
  * sink. Failed writes are retried; before that, the sink's checkpoint says whether the write took effect. The feed's
- * history is released only after the sink has stored it.
+ * history is released only after the sink has stored it. An outage of the cluster is waited out for as long as it keeps
+ * that history.
  *
  * <pre>{@code
  * ChangeFeedOptions feed = ChangeFeedOptions.of("search-index", KeyRange.ALL);
@@ -28,15 +24,25 @@ import java.util.function.Function;
  * }</pre>
  */
 public final class ChangeSinkLoop {
-  private static final Duration POLL = Duration.ofSeconds(1);
-  private static final Backoff BACKOFF = new Backoff(100, 10_000);
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final long SYNC_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Added to the time for which the loop waits for the cluster, so that a short history survives an election. */
+  private static final Duration GRACE = Duration.ofMinutes(1);
+
+  /** Time without a failure that ends the outage of a buffered sink with nothing to write. */
+  private static final long RECOVERED_NANOS = Duration.ofMinutes(2).toNanos();
 
   private final Function<Optional<Checkpoint>, ChangeSource> opener;
   private final ChangeSink sink;
   private final ChangeSinkOptions options;
   private final Consumer<IOException> onRetry;
   private final Backoff backoff;
+  private final Duration feedTimeout;
+  private final Outage sinkOutage;
   private volatile Optional<Checkpoint> stored = Optional.empty();
+  private volatile long storedNanos = System.nanoTime();
+  private final LongAdder copiedKeys = new LongAdder();
 
   /**
    * Creates a loop. It does nothing before {@link #run}.
@@ -56,7 +62,8 @@ public final class ChangeSinkLoop {
         sink,
         options,
         onRetry,
-        BACKOFF);
+        Outage.BACKOFF,
+        feed.keepHistory().plus(feed.progressEvery()).plus(GRACE));
   }
 
   ChangeSinkLoop(
@@ -65,6 +72,18 @@ public final class ChangeSinkLoop {
       ChangeSinkOptions options,
       Consumer<IOException> onRetry,
       Backoff backoff) {
+    this(opener, sink, options, onRetry, backoff, GRACE);
+  }
+
+  ChangeSinkLoop(
+      Function<Optional<Checkpoint>, ChangeSource> opener,
+      ChangeSink sink,
+      ChangeSinkOptions options,
+      Consumer<IOException> onRetry,
+      Backoff backoff,
+      Duration feedTimeout) {
+    this.feedTimeout = feedTimeout;
+    this.sinkOutage = new Outage(options.retryFor(), backoff);
     this.opener = opener;
     this.sink = sink;
     this.options = options;
@@ -77,36 +96,99 @@ public final class ChangeSinkLoop {
     return stored;
   }
 
+  /** Returns the time since the last stored batch. A working feed also stores batches without changes. Thread-safe. */
+  public Duration sinceStored() {
+    return Duration.ofNanos(System.nanoTime() - storedNanos);
+  }
+
+  /** Returns the number of keys of the copy that this loop has stored. Thread-safe. */
+  public long copiedKeys() {
+    return copiedKeys.sum();
+  }
+
   /**
    * Runs until the copy is complete, if only that was requested, and otherwise until the thread is interrupted.
    *
-   * @throws ChangeSinkException if the sink failed for too long, was written by another process, or if its next changes
-   *     are no longer available
+   * @throws ChangeSinkException if the sink or the cluster failed for too long, if the sink was written by another
+   *     process, or if its next changes are no longer available
    * @throws io.quorate.client.QuorateException if the cluster refuses the feed
    */
   public void run() throws InterruptedException {
-    stored = resume();
-    try (ChangeSource feed = opener.apply(stored)) {
-      while (true) {
-        Optional<ChangeBatch> first = feed.poll(POLL);
-        if (first.isPresent()) {
-          ChangeBatch batch = join(feed, first.get());
-          store(batch);
-          feed.commit(batch.checkpoint());
-          if (options.copyOnly() && batch.checkpoint().isCopied()) {
-            feed.end();
-            return;
-          }
-        }
+    while (true) {
+      stored = resume();
+      try (ChangeSource feed = open()) {
+        follow(feed);
+        return;
+      } catch (IOException e) {
+        awaitSink(e);
+      } catch (RuntimeException e) {
+        throw ChangeSinkException.isCompacted(e) ? tooLate(e) : e;
       }
-    } catch (RuntimeException e) {
-      throw isCompacted(Futures.cause(e)) ? tooLate(e) : e;
     }
   }
 
-  private static boolean isCompacted(Throwable failure) {
-    return (failure instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED)
-        || (failure instanceof PlacementException pd && pd.code() == PlacementError.Code.COMPACTED);
+  private ChangeSource open() throws InterruptedException {
+    Outage outage = new Outage(feedTimeout, backoff);
+    while (true) {
+      try {
+        return opener.apply(stored);
+      } catch (RuntimeException e) {
+        if (!Outage.isTemporary(e)
+            || !outage.awaitRetry(
+                () -> onRetry.accept(new IOException(Futures.cause(e).getMessage(), e)))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Throws {@link IOException} only for a buffered sink, whose feed must be opened again. */
+  private void follow(ChangeSource feed) throws IOException, InterruptedException {
+    long openedNanos = System.nanoTime();
+    long receivedNanos = openedNanos;
+    long syncedNanos = openedNanos;
+    Optional<Checkpoint> start = stored;
+    while (true) {
+      Optional<ChangeBatch> first = feed.poll(POLL);
+      if (first.isPresent()) {
+        ChangeBatch batch = join(feed, first.get());
+        store(feed, batch);
+        receivedNanos = System.nanoTime();
+      }
+      long now = System.nanoTime();
+      if (now - receivedNanos > feedTimeout.toNanos()) {
+        throw new ChangeSinkException("the cluster has delivered no changes and no progress for "
+            + feedTimeout.toSeconds() + " s: check 'quorate status', and start again");
+      }
+      boolean done =
+          options.copyOnly() && first.isPresent() && stored.orElseThrow().isCopied();
+      if (sink instanceof BufferedChangeSink buffered
+          && (done || now - syncedNanos >= SYNC_NANOS)) {
+        syncedNanos = now;
+        Optional<Checkpoint> durable = buffered.sync();
+        durable.ifPresent(feed::commit);
+        if (!durable.equals(start) || now - openedNanos > RECOVERED_NANOS) {
+          sinkOutage.end();
+        }
+      }
+      if (done) {
+        feed.end();
+        return;
+      }
+    }
+  }
+
+  private void store(ChangeSource feed, ChangeBatch batch)
+      throws IOException, InterruptedException {
+    if (sink instanceof BufferedChangeSink) {
+      sink.store(batch);
+    } else {
+      storeOnce(batch);
+      feed.commit(batch.checkpoint());
+    }
+    copiedKeys.add(batch.copied().size());
+    storedNanos = System.nanoTime();
+    stored = Optional.of(batch.checkpoint());
   }
 
   private ChangeSinkException tooLate(RuntimeException cause) {
@@ -135,18 +217,17 @@ public final class ChangeSinkLoop {
   }
 
   private Optional<Checkpoint> resume() throws InterruptedException {
-    Retries retries = new Retries();
     while (true) {
       try {
         return sink.resume();
       } catch (IOException e) {
-        retries.failed(e);
+        awaitSink(e);
       }
     }
   }
 
-  private void store(ChangeBatch batch) throws InterruptedException {
-    Retries retries = new Retries();
+  private void storeOnce(ChangeBatch batch) throws InterruptedException {
+    sinkOutage.end();
     boolean tried = false;
     while (true) {
       try {
@@ -154,10 +235,9 @@ public final class ChangeSinkLoop {
           tried = true;
           sink.store(batch);
         }
-        stored = Optional.of(batch.checkpoint());
         return;
       } catch (IOException e) {
-        retries.failed(e);
+        awaitSink(e);
       }
     }
   }
@@ -183,22 +263,16 @@ public final class ChangeSinkLoop {
         + before.map(Checkpoint::toString).orElse("none") + "; run one process per name");
   }
 
-  /** Pauses after failures, and ends the retries in time. */
-  private final class Retries {
-    private final long startNanos = System.nanoTime();
-    private int failures;
-
-    void failed(IOException failure) throws InterruptedException {
-      failures++;
-      long millis = backoff.delayMillis(failures, ThreadLocalRandom.current().nextDouble());
-      Duration after = Duration.ofNanos(System.nanoTime() - startNanos).plusMillis(millis);
-      if (after.compareTo(options.retryFor()) > 0) {
-        throw new ChangeSinkException(
-            "the sink failed " + failures + " times, the last time: " + failure.getMessage(),
-            failure);
-      }
-      onRetry.accept(failure);
-      TimeUnit.MILLISECONDS.sleep(millis);
+  private void awaitSink(IOException failure) throws InterruptedException {
+    if (Thread.interrupted()) {
+      // An interrupt closes file channels. That is no failure of the sink.
+      throw new InterruptedException();
+    }
+    if (!sinkOutage.awaitRetry(() -> onRetry.accept(failure))) {
+      throw new ChangeSinkException(
+          "the sink failed " + sinkOutage.failures() + " times, the last time: "
+              + failure.getMessage(),
+          failure);
     }
   }
 }

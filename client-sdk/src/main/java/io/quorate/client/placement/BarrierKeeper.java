@@ -3,6 +3,7 @@ package io.quorate.client.placement;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.ShowHistoryResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,8 @@ public final class BarrierKeeper implements AutoCloseable {
   /** Earlier barriers that are still to be released. Only used by the thread, and before it starts. */
   private final ArrayDeque<String> replaced = new ArrayDeque<>();
 
-  private record Held(String name, long revision) {}
+  /** A borrowed barrier belongs to another name: it is renewed, and never released. */
+  private record Held(String name, long revision, boolean borrowed) {}
 
   private BarrierKeeper(
       HistoryClient history, String name, String owner, long revision, Duration ttl) {
@@ -51,7 +54,8 @@ public final class BarrierKeeper implements AutoCloseable {
   /**
    * Holds a barrier, and releases those that an earlier owner with the same name left behind. Blocks on requests to PD.
    *
-   * @param name unique among the owners of barriers
+   * @param name unique among the owners of barriers. A name {@code BASE#ID} whose revision is compacted continues
+   *     under a barrier of the same base, which an earlier process may have held with another id or none
    * @param owner description for operators
    * @param revision 0: the newest
    * @param ttl time after which the barrier expires if this process ends without closing it
@@ -67,19 +71,36 @@ public final class BarrierKeeper implements AutoCloseable {
 
   /** Continues with the barrier of an earlier owner if it protects the revision, and otherwise creates one. */
   private Held first(long revision) {
-    List<HeldBarrier> earlier = history.show().join().getBarriersList().stream()
+    ShowHistoryResponse shown = history.show().join();
+    List<HeldBarrier> earlier = shown.getBarriersList().stream()
         .filter(barrier -> barrier.getName().startsWith(name + "@"))
         .toList();
-    Optional<HeldBarrier> protecting = earlier.stream()
-        .filter(barrier -> barrier.getRevision() <= revision)
-        .max(Comparator.comparingLong(HeldBarrier::getRevision));
+    Optional<HeldBarrier> protecting = protecting(earlier.stream(), revision);
     earlier.stream()
         .map(HeldBarrier::getName)
         .filter(each -> protecting.isEmpty() || !each.equals(protecting.get().getName()))
         .forEach(replaced::add);
-    return protecting.isPresent()
-        ? hold(protecting.get().getName(), protecting.get().getRevision())
-        : hold(revision);
+    if (protecting.isPresent()) {
+      return hold(protecting.get().getName(), protecting.get().getRevision());
+    }
+    return protecting(shown.getBarriersList().stream().filter(this::hasSameBase), revision)
+        .filter(barrier -> revision < shown.getCompacted())
+        .map(barrier ->
+            new Held(barrier.getName(), history.renew(barrier.getName()).join(), true))
+        .orElseGet(() -> hold(revision));
+  }
+
+  private static Optional<HeldBarrier> protecting(Stream<HeldBarrier> barriers, long revision) {
+    return barriers
+        .filter(barrier -> barrier.getRevision() <= revision)
+        .max(Comparator.comparingLong(HeldBarrier::getRevision));
+  }
+
+  private boolean hasSameBase(HeldBarrier barrier) {
+    int id = name.lastIndexOf('#');
+    return id > 0
+        && Stream.of("@", "#", "/")
+            .anyMatch(end -> barrier.getName().startsWith(name.substring(0, id) + end));
   }
 
   private Held hold(long revision) {
@@ -92,7 +113,7 @@ public final class BarrierKeeper implements AutoCloseable {
   }
 
   private Held hold(String each, long revision) {
-    return new Held(each, history.hold(each, owner, revision, ttl).join());
+    return new Held(each, history.hold(each, owner, revision, ttl).join(), false);
   }
 
   private void start() {
@@ -133,7 +154,9 @@ public final class BarrierKeeper implements AutoCloseable {
     if (wanted > before.revision()) {
       try {
         held = hold(wanted);
-        replaced.add(before.name());
+        if (!before.borrowed()) {
+          replaced.add(before.name());
+        }
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof PlacementException refused
             && refused.code() == PlacementError.Code.COMPACTED)) {
@@ -158,7 +181,9 @@ public final class BarrierKeeper implements AutoCloseable {
   public void close() {
     leave();
     try {
-      history.release(held.name()).join();
+      if (!held.borrowed()) {
+        history.release(held.name()).join();
+      }
     } catch (CompletionException e) {
       // The barrier expires after its time to live.
       lost = String.valueOf(e.getMessage());

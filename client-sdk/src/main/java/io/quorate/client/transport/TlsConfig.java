@@ -46,7 +46,7 @@ public record TlsConfig(Optional<Path> trusted, Optional<Identity> identity) {
    *
    * @throws IllegalArgumentException if the file cannot be read or used
    */
-  static X509ExtendedTrustManager trustManager(Path authorities) {
+  public static X509ExtendedTrustManager trustManager(Path authorities) {
     try {
       return new RenewedTrust(authorities, System::nanoTime);
     } catch (IOException unreadable) {

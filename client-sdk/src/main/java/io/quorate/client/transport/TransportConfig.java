@@ -81,6 +81,10 @@ public record TransportConfig(
         threads, maxMessageBytes, keepAlive, keepAliveTimeout, tls, shared, own);
   }
 
+  public TransportConfig withMaxMessageBytes(int bytes) {
+    return new TransportConfig(ioThreads, bytes, keepAlive, keepAliveTimeout, tls, shared, own);
+  }
+
   public TransportConfig withKeepAlive(Duration silence) {
     return new TransportConfig(
         ioThreads, maxMessageBytes, silence, keepAliveTimeout, tls, shared, own);

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.placement.PlacementException;
 import io.quorate.client.retry.Backoff;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.model.Bytes;
+import io.quorate.proto.PlacementError;
 import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletionException;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -201,5 +204,53 @@ class ChangeSinkLoopTest {
     loop(sink, OPTIONS.withCopyOnly(true)).run();
     assertThat(sink.numbers).hasSize((int) COPY);
     assertThat(sink.checkpoint).contains(Checkpoint.after(COPY));
+  }
+
+  @Test
+  void anOutageOfTheClusterAtTheStartIsWaitedOut() throws Exception {
+    ScriptedSink sink = new ScriptedSink();
+    List<IOException> retries = new ArrayList<>();
+    new ChangeSinkLoop(
+            start -> {
+              if (retries.size() < 3) {
+                throw new CompletionException(
+                    new PlacementException(PlacementError.Code.UNAVAILABLE, "no leader"));
+              }
+              return new ScriptedFeed(sink, start);
+            },
+            sink,
+            OPTIONS.withCopyOnly(true),
+            retries::add,
+            new Backoff(1, 1))
+        .run();
+    assertThat(sink.checkpoint).contains(Checkpoint.after(COPY));
+  }
+
+  @Test
+  void aFeedThatDeliversNothingEndsTheLoop() {
+    ChangeSource silent = new ChangeSource() {
+      @Override
+      public Optional<ChangeBatch> poll(Duration timeout) {
+        return Optional.empty();
+      }
+
+      @Override
+      public void commit(Checkpoint checkpoint) {}
+
+      @Override
+      public void end() {}
+
+      @Override
+      public void close() {}
+    };
+    assertThatThrownBy(new ChangeSinkLoop(
+            start -> silent,
+            new ScriptedSink(),
+            OPTIONS,
+            failure -> {},
+            new Backoff(1, 1),
+            Duration.ofMillis(10))::run)
+        .isInstanceOf(ChangeSinkException.class)
+        .hasMessageContaining("no changes and no progress");
   }
 }
