@@ -3,11 +3,15 @@ package io.quorate.gateway;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.auth.AuthImage;
+import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.backup.BackupBlock;
+import io.quorate.client.backup.BackupRecords;
+import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.backup.SnapshotFile;
 import io.quorate.client.placement.HistoryClient;
 import io.quorate.model.KeyRange;
@@ -15,13 +19,15 @@ import io.quorate.proto.etcd.SnapshotResponse;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a snapshot of all keys at one revision to a client. A GC barrier keeps the revision readable. The next page
+ * Streams a snapshot of all keys at one revision, with leases, users and roles, to a client. A GC barrier keeps the revision readable. The next page
  * is read when the transport is ready. Created for one call. Runs one step at a time, on the SDK's callback threads or
  * the transport's.
  */
@@ -32,6 +38,7 @@ final class SnapshotStream {
   private static final Duration RENEW_EVERY = Duration.ofMinutes(1);
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
   private static final int BLOB_BYTES = 1 << 20;
+  private static final int BLOCK_LEASES = 10_000;
 
   private final QuorateClient client;
   private final HistoryClient history;
@@ -89,21 +96,33 @@ final class SnapshotStream {
                   .sum();
               return revision;
             })
-        .whenComplete((revision, failure) -> {
-          if (failure != null) {
-            fail(failure);
-          } else {
-            start(revision);
-          }
+        .thenCompose(revision -> client
+            .placement()
+            .auth()
+            .export()
+            .thenAcceptBoth(
+                LeaseListing.read(client.leases(), revision),
+                (auth, leases) -> start(revision, auth, leases)))
+        .exceptionally(failure -> {
+          fail(failure);
+          return null;
         });
   }
 
-  private void start(long revision) {
+  private void start(long revision, AuthImage auth, Map<Long, Long> leases) {
     pages = client.pages(
         KeyRange.ALL,
         RangeOptions.DEFAULT.at(revision).withBelowCompacted().withTimeout(PAGE_TIMEOUT));
     send(new SnapshotFile.Head(client.placement().clusterId(), revision, System.currentTimeMillis())
         .encode());
+    send(BackupBlock.encode(List.of(BackupRecords.auth(auth))));
+    List<KeyValue> records = leases.entrySet().stream()
+        .map(lease -> BackupRecords.lease(lease.getKey(), lease.getValue()))
+        .toList();
+    for (int from = 0; from < records.size(); from += BLOCK_LEASES) {
+      send(
+          BackupBlock.encode(records.subList(from, Math.min(records.size(), from + BLOCK_LEASES))));
+    }
     busy.set(false);
     step();
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Decides where the calls of a forwarding gateway go, and knows which of them are in progress at the old cluster.
@@ -24,13 +25,21 @@ final class CallGate {
     NEW
   }
 
-  /** A call that the gate may start and end. Both methods are called at most once. */
+  /** A call that the gate may start and end. Each of the two happens at most once. */
   interface Held {
     /** Starts the call. {@code route} is not {@link Route#HOLD}. */
     void start(Route route);
 
     /** Ends the call in a way that makes the client repeat it. */
     void end();
+
+    /**
+     * Same as {@link #end} for a stream to the old cluster, which may first deliver what that cluster still has.
+     *
+     * @param lastRevision last revision of the old cluster
+     * @param compacted compacted revision of the new cluster
+     */
+    void handOver(long lastRevision, long compacted, ScheduledExecutorService timer);
 
     /** Returns whether the call can last as long as its client wants: a stream, or a wait for a lock. */
     boolean isEndless();
@@ -128,14 +137,14 @@ final class CallGate {
     use(Route.OLD);
   }
 
-  /** Sends all calls to the new cluster from now on, and ends the streams to the old one. */
-  void useNew() {
+  /** Sends all calls to the new cluster from now on, and returns the streams to the old one. */
+  List<Held> useNew() {
     List<Held> streams;
     synchronized (this) {
       streams = route == Route.NEW ? List.of() : new ArrayList<>(running);
     }
     use(Route.NEW);
-    streams.forEach(Held::end);
+    return streams;
   }
 
   private void use(Route next) {

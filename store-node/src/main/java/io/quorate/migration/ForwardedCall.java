@@ -8,6 +8,9 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.quorate.proto.etcd.WatchGrpc;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,8 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
   private static final Status MOVED =
       Status.UNAVAILABLE.withDescription("quorate: the gateway moves to the new cluster; retry");
 
+  private static final String WATCH = WatchGrpc.getWatchMethod().getFullMethodName();
+
   private final ServerCall<byte[], byte[]> client;
   private final Metadata headers;
   private final Channel old;
@@ -25,6 +30,11 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
   private final boolean endless;
   private final @Nullable Deadline deadline;
   private final CallGate gate;
+
+  /** Absent unless the call is a watch stream to the old cluster. Set when the call has started. */
+  private @Nullable WatchHandover handover;
+
+  private volatile boolean halfClosed;
   private @Nullable ClientCall<byte[], byte[]> server;
   private boolean ended;
 
@@ -75,6 +85,12 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
       server = call;
     }
     call.start(new Responses(), headers);
+    if (route == CallGate.Route.OLD
+        && WATCH.equals(client.getMethodDescriptor().getFullMethodName())) {
+      synchronized (this) {
+        handover = new WatchHandover();
+      }
+    }
     call.request(1);
     client.request(1);
   }
@@ -86,19 +102,36 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
   @Override
   public void onMessage(byte[] message) {
     ClientCall<byte[], byte[]> to = server();
-    if (to != null) {
-      to.sendMessage(message);
-      if (to.isReady()) {
-        client.request(1);
+    if (to != null && send(() -> to.sendMessage(message)) && to.isReady()) {
+      client.request(1);
+    }
+  }
+
+  /**
+   * Sends to the server, except during a handover: the client repeats requests without a response on its next stream.
+   * Returns whether it was sent.
+   */
+  private boolean send(Runnable request) {
+    synchronized (this) {
+      if (handover != null) {
+        // The handover sends from another thread.
+        if (!handover.isStarted()) {
+          request.run();
+        }
+        return !handover.isStarted();
       }
     }
+    // Without the lock: a service of this process runs on this thread, with locks of its own.
+    request.run();
+    return true;
   }
 
   @Override
   public void onHalfClose() {
     ClientCall<byte[], byte[]> to = server();
+    halfClosed = true;
     if (to != null) {
-      to.halfClose();
+      var unused = send(to::halfClose);
     }
   }
 
@@ -126,6 +159,43 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
     if (to != null) {
       to.cancel("the gateway moves to the new cluster", null);
     }
+  }
+
+  @Override
+  public void handOver(long lastRevision, long compacted, ScheduledExecutorService timer) {
+    WatchHandover running;
+    synchronized (this) {
+      running = handover != null && handover.start(lastRevision, compacted) ? handover : null;
+    }
+    if (running == null) {
+      end();
+    } else {
+      tick(running, timer);
+    }
+  }
+
+  private void tick(WatchHandover running, ScheduledExecutorService timer) {
+    if (step(running)) {
+      var unused = timer.schedule(
+          () -> tick(running, timer), WatchHandover.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    } else {
+      end();
+    }
+  }
+
+  /** Returns whether the handover continues. */
+  private synchronized boolean step(WatchHandover running) {
+    ClientCall<byte[], byte[]> to = server;
+    if (ended || halfClosed || to == null) {
+      return false;
+    }
+    WatchHandover.Step next = running.tick();
+    if (next == WatchHandover.Step.REQUEST_PROGRESS) {
+      to.sendMessage(WatchHandover.PROGRESS_REQUEST);
+    } else if (next == WatchHandover.Step.NOTIFY) {
+      client.sendMessage(running.notification());
+    }
+    return next == WatchHandover.Step.REQUEST_PROGRESS;
   }
 
   /** Ends the client's call with a status, unless it has ended or the client cancelled it. */
@@ -159,7 +229,9 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
         if (ended) {
           return;
         }
-        client.sendMessage(message);
+        if (handover == null || handover.receive(message)) {
+          client.sendMessage(message);
+        }
       }
       ClientCall<byte[], byte[]> from = server();
       if (from != null && client.isReady()) {
@@ -169,7 +241,11 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      finish(status, trailers);
+      boolean tooLarge = status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+          && String.valueOf(status.getDescription()).contains("exceeds maximum size");
+      finish(
+          tooLarge ? status.augmentDescription("quorate: raise --memory of the gateway") : status,
+          trailers);
     }
 
     @Override

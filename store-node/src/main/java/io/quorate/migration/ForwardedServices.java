@@ -2,6 +2,7 @@ package io.quorate.migration;
 
 import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -14,6 +15,7 @@ import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.election.ElectionGrpc;
 import io.quorate.proto.etcd.lock.LockGrpc;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -101,7 +103,13 @@ final class ForwardedServices {
     @Override
     public byte[] parse(InputStream stream) {
       try {
-        return stream.readAllBytes();
+        if (!(stream instanceof KnownLength)) {
+          return stream.readAllBytes();
+        }
+        // Without a second copy of a large message.
+        byte[] message = new byte[stream.available()];
+        new DataInputStream(stream).readFully(message);
+        return message;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

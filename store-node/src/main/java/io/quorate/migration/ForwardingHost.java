@@ -1,16 +1,20 @@
 package io.quorate.migration;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeResult;
 import io.quorate.client.migration.EtcdChannel;
 import io.quorate.client.migration.MigrationKeys;
+import io.quorate.client.placement.OracleState;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
@@ -83,7 +87,7 @@ public final class ForwardingHost implements AutoCloseable {
     this.services = cluster.stream()
         .map(service -> service.getServiceDescriptor().getName().equals(HealthGrpc.SERVICE_NAME)
             ? service
-            : ForwardedServices.of(service, url, old, toCluster, gate))
+            : ForwardedServices.of(service, url, withoutOwnName(old), toCluster, gate))
         .toList();
     String name = InProcessServerBuilder.generateName();
     InProcessServerBuilder server = InProcessServerBuilder.forName(name).directExecutor();
@@ -98,6 +102,35 @@ public final class ForwardingHost implements AutoCloseable {
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .build();
     thread.execute(this::register);
+  }
+
+  /**
+   * Same as the other constructor.
+   *
+   * @deprecated use {@link io.quorate.client.migration.EtcdChannel}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public ForwardingHost(
+      QuorateClient client,
+      String address,
+      boolean tls,
+      io.quorate.migration.EtcdChannel old,
+      List<ServerServiceDefinition> cluster,
+      Channel toCluster) {
+    this(client, address, tls, (EtcdChannel) old, cluster, toCluster);
+  }
+
+  /**
+   * etcd takes the common name of the connection's certificate as the user of a call without a token. That certificate
+   * is the gateway's. With the header of its own JSON gateway, etcd ignores the name.
+   */
+  private static Channel withoutOwnName(Channel old) {
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER),
+        "application/grpc");
+    return ClientInterceptors.intercept(old, MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
   /** Returns the services for clients, instead of those of the new cluster. */
@@ -130,7 +163,7 @@ public final class ForwardingHost implements AutoCloseable {
   /** Reads the state of the migration, and watches it from there on. */
   private void read() {
     RangeResult found = client.range(MigrationKeys.ALL).join();
-    follow(find(found, MigrationKeys.PAUSE), find(found, MigrationKeys.OPEN).isPresent());
+    follow(find(found, MigrationKeys.PAUSE), find(found, MigrationKeys.OPEN));
     watch = client.watch(
         MigrationKeys.ALL, WatchOptions.DEFAULT.from(found.revision() + 1), new WatchListener() {
           @Override
@@ -157,7 +190,7 @@ public final class ForwardingHost implements AutoCloseable {
   private void refresh() {
     attempt(this::refresh, () -> {
       RangeResult found = client.range(MigrationKeys.ALL).join();
-      follow(find(found, MigrationKeys.PAUSE), find(found, MigrationKeys.OPEN).isPresent());
+      follow(find(found, MigrationKeys.PAUSE), find(found, MigrationKeys.OPEN));
     });
   }
 
@@ -165,9 +198,18 @@ public final class ForwardingHost implements AutoCloseable {
     return in.kvs().stream().filter(kv -> kv.key().equals(key)).findFirst();
   }
 
-  private void follow(Optional<KeyValue> pause, boolean open) {
-    if (open) {
-      gate.useNew();
+  private void follow(Optional<KeyValue> pause, Optional<KeyValue> open) {
+    if (open.isPresent()) {
+      long last = Long.parseLong(open.get().value().toUtf8());
+      List<CallGate.Held> streams = gate.useNew();
+      long compacted = client
+          .placement()
+          .oracle()
+          .current()
+          .thenApply(OracleState::compacted)
+          .exceptionally(unavailable -> last)
+          .join();
+      streams.forEach(stream -> stream.handOver(last, compacted, thread));
       LOG.info("the new cluster is open, calls are no longer forwarded");
     } else if (pause.isPresent()) {
       long revision = pause.get().modRevision();

@@ -121,6 +121,13 @@ public final class GatewayNode implements AutoCloseable {
     public Forwarding {
       members = List.copyOf(members);
     }
+
+    /** etcd's responses have no size limit. One of two fifths of the heap fits there and into the network buffers. */
+    private EtcdChannel open() {
+      long fitting = Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 5 * 2);
+      return new EtcdChannel(members, transport.withMaxMessageBytes((int)
+          Math.max(transport.maxMessageBytes(), fitting)));
+    }
   }
 
   private GatewayNode(Setup setup, MeterRegistry metrics, IoThreads io) {
@@ -169,7 +176,7 @@ public final class GatewayNode implements AutoCloseable {
             gateway.client(),
             address,
             setup.tls().isPresent(),
-            new EtcdChannel(to.members(), to.transport()),
+            to.open(),
             gateway.services(),
             gateway.inside()));
     forwarding.map(ForwardingHost::services).orElseGet(gateway::services).forEach(clients::serve);
