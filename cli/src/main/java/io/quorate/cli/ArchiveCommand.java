@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import io.quorate.datamove.archive.ArchiveCheck;
 import io.quorate.datamove.archive.ArchiveLoop;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -105,15 +104,7 @@ final class ArchiveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-      ArchiveCheck.Result result = ArchiveCheck.run(storage.open(directory));
-      output.print(result, out -> {
-        result
-            .restorable()
-            .forEach(range ->
-                out.println("restorable: revisions " + range.from() + " to " + range.to()));
-        out.println(result.bases() + " base backups, " + result.changes() + " changes");
-      });
-      return result.restorable().isEmpty() ? ExitCode.NO : ExitCode.OK;
+      return VerifyCommand.verifyArchive(storage.open(directory), output);
     }
   }
 }

@@ -6,27 +6,31 @@ import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.datamove.sink.ChangeJson;
-import io.quorate.file.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Prints changes to standard output, and then stores the checkpoint in a file if one was given. After a crash between the
+ * Prints changes to standard output, and stores the checkpoint in a file, if one was given, when the output has taken them. After a crash between the
  * two, the last batch is printed again.
  */
 final class ChangePrinter implements ChangeSink {
+  private static final long POLL_MILLIS = 2;
+  private static final long PROBE_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final ClientOptions cluster;
   private final Output output;
   private final Optional<Checkpoint> start;
-  private final @Nullable Path file;
+  private final Optional<CheckpointFile> file;
   private final ChangeJson json;
 
   ChangePrinter(
-      ClientOptions cluster, Output output, Optional<Checkpoint> start, @Nullable Path file) {
+      ClientOptions cluster,
+      Output output,
+      Optional<Checkpoint> start,
+      Optional<CheckpointFile> file) {
     this.cluster = cluster;
     this.output = output;
     this.start = start;
@@ -40,7 +44,7 @@ final class ChangePrinter implements ChangeSink {
   }
 
   @Override
-  public void store(ChangeBatch batch) {
+  public void store(ChangeBatch batch) throws InterruptedException {
     for (KeyValue kv : batch.copied()) {
       output.print(
           json.copied(kv),
@@ -56,20 +60,32 @@ final class ChangePrinter implements ChangeSink {
                   ? '\t' + cluster.text(event.kv().value())
                   : "")));
     }
-    Checkpoint checkpoint = batch.checkpoint();
-    output.print(
-        ChangeJson.checkpoint(checkpoint), out -> out.println("CHECKPOINT\t" + checkpoint));
-    if (file != null) {
-      store(checkpoint, file);
+    print(batch.checkpoint());
+    if (file.isPresent()) {
+      try {
+        awaitOutput(batch.checkpoint());
+        file.get().write(batch.checkpoint());
+      } catch (IOException e) {
+        // Unchecked, since a retry would print the batch again.
+        throw new UncheckedIOException("cannot store the checkpoint: " + e.getMessage(), e);
+      }
     }
   }
 
-  /** Does not throw {@link IOException}: a retry would print the batch again. */
-  private static void store(Checkpoint checkpoint, Path file) {
-    try {
-      DurableFile.replace(file, (checkpoint + "\n").getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private void print(Checkpoint checkpoint) {
+    output.print(
+        ChangeJson.checkpoint(checkpoint), out -> out.println("CHECKPOINT\t" + checkpoint));
+  }
+
+  /** What a pipe still contains is lost if its reader ends. Only a write notices that, so the checkpoint is repeated. */
+  private void awaitOutput(Checkpoint checkpoint) throws IOException, InterruptedException {
+    long printedNanos = System.nanoTime();
+    while (output.writer() instanceof StandardOutput out && !out.settle()) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      if (System.nanoTime() - printedNanos >= PROBE_NANOS) {
+        print(checkpoint);
+        printedNanos = System.nanoTime();
+      }
     }
   }
 

@@ -2,19 +2,21 @@ package io.quorate.cli;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.changes.ChangeFeedOptions;
-import io.quorate.client.changes.ChangeSinkLoop;
 import io.quorate.client.changes.ChangeSinkOptions;
 import io.quorate.client.changes.Checkpoint;
+import io.quorate.datamove.feed.FeedNames;
+import io.quorate.datamove.feed.FeedRunner;
 import io.quorate.datamove.sink.ChangeJson;
 import io.quorate.datamove.sink.ChangeTarget;
 import io.quorate.datamove.sink.ChangeTargetLoop;
+import io.quorate.datamove.sink.FeedPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -102,7 +104,7 @@ final class ChangesCommand implements Callable<Integer> {
             name == null ? sink.name().orElse("cli") : name, keys.range(cluster, true))
         .withKeepHistory(keepHistory);
     ChangeFeedOptions feed = previous ? options.withPrevious() : options;
-    Optional<Checkpoint> start = start();
+    Optional<Checkpoint> start = from();
     return cluster.withClient(client -> {
       try {
         if (toSink) {
@@ -117,22 +119,14 @@ final class ChangesCommand implements Callable<Integer> {
     });
   }
 
-  private Optional<Checkpoint> start() {
-    if (from != null) {
-      Checkpoint start = Checkpoint.parse(from);
-      if (sink.parallel() > 1 && !start.isCopied()) {
-        throw new IllegalArgumentException(
-            "--from " + from + " is in the middle of a copy, which --parallel cannot continue");
-      }
-      return Optional.of(start);
+  private Optional<Checkpoint> from() {
+    Optional<Checkpoint> start = Optional.ofNullable(from).map(Checkpoint::parse);
+    if (sink.parallel() > 1
+        && start.filter(at -> !at.isCopied() || at.isInsideRevision()).isPresent()) {
+      throw new IllegalArgumentException("--from " + from
+          + " is in the middle of a copy or revision, which --parallel cannot continue");
     }
-    try {
-      return file != null && Files.exists(file)
-          ? Optional.of(Checkpoint.parse(Files.readString(file).strip()))
-          : Optional.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return start;
   }
 
   private void store(QuorateClient client, ChangeFeedOptions feed) throws InterruptedException {
@@ -143,22 +137,49 @@ final class ChangesCommand implements Callable<Integer> {
               target,
               feed.withProgressEvery(SINK_PROGRESS),
               sink.parallel(),
-              ChangeSinkOptions.DEFAULT.withRetryFor(sink.retryFor()).withCopyOnly(copyOnly),
+              ChangeSinkOptions.DEFAULT
+                  .withRetryFor(sink.retryFor().orElse(keepHistory))
+                  .withCopyOnly(copyOnly),
               err::println)
           .run();
     }
   }
 
-  private void print(QuorateClient client, ChangeFeedOptions feed, Optional<Checkpoint> start)
+  private void print(QuorateClient client, ChangeFeedOptions feed, Optional<Checkpoint> given)
       throws InterruptedException {
-    try (ChangePrinter printer = new ChangePrinter(cluster, output, start, file)) {
-      new ChangeSinkLoop(
+    PrintWriter err = spec.commandLine().getErr();
+    // The id of the cluster is known from the first response on.
+    var unused = client.placement().oracle().current().join();
+    FeedPlan source = FeedPlan.of(client.placement().clusterId(), feed.range());
+    Optional<CheckpointFile> stored = Optional.ofNullable(file).map(CheckpointFile::new);
+    ChangeFeedOptions named = feed.withName(stored
+        .map(CheckpointFile::id)
+        .or(() -> name == null ? Optional.of(UUID.randomUUID().toString()) : Optional.empty())
+        .map(id -> FeedNames.of(feed.name(), id))
+        .orElse(feed.name()));
+    try (ChangePrinter printer =
+        new ChangePrinter(cluster, output, start(stored, source, given), stored)) {
+      new FeedRunner(
               client,
-              feed,
-              printer,
+              named,
               ChangeSinkOptions.DEFAULT.withLinger(Duration.ZERO).withCopyOnly(copyOnly),
-              failure -> {})
-          .run();
+              err::println,
+              status -> status.stalled().ifPresent(time -> err.println(status.text("printed"))))
+          .run(printer);
+    }
+  }
+
+  private static Optional<Checkpoint> start(
+      Optional<CheckpointFile> file, FeedPlan source, Optional<Checkpoint> given) {
+    if (file.isEmpty()) {
+      return given;
+    }
+    try {
+      Optional<Checkpoint> start = given.isPresent() ? given : file.get().read(source);
+      file.get().bind(source, start);
+      return start;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot use " + file.get().path() + ": " + e, e);
     }
   }
 }

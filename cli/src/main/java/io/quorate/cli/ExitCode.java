@@ -25,6 +25,9 @@ final class ExitCode {
   /** A process could not start, because of its data directory, port or identity. */
   static final int NOT_STARTED = 6;
 
+  /** Standard output is closed or full. The command may have been executed. */
+  static final int OUTPUT_FAILED = 7;
+
   static final String[] HELP = {
     "0:done",
     "1:the result is negative (key not found, conditions of the transaction not met, cluster not running)",
@@ -32,7 +35,8 @@ final class ExitCode {
     "3:the cluster could not be reached or did not respond in time; nothing was written",
     "4:the cluster rejected the request; nothing was written",
     "5:a write was sent but its outcome is unknown",
-    "6:a process could not start (data directory, port, identity)"
+    "6:a process could not start (data directory, port, identity)",
+    "7:standard output is closed or full; the command may have been executed"
   };
 
   private ExitCode() {}

@@ -8,6 +8,7 @@ import io.quorate.client.changes.ChangeSinkException;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
+import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.embedded.NotServingException;
 import io.quorate.placement.node.PlacementStartException;
@@ -53,7 +54,9 @@ record Failure(String message, int exitCode) {
             || pd.code() == PlacementError.Code.UNKNOWN_STORE)) {
       return new Failure(message, ExitCode.REFUSED);
     }
-    if (cause instanceof QuorateException || cause instanceof PlacementException) {
+    if (cause instanceof QuorateException
+        || cause instanceof PlacementException
+        || cause instanceof EtcdUnavailableException) {
       return new Failure(message, ExitCode.UNAVAILABLE);
     }
     if (cause instanceof LostException) {

@@ -82,6 +82,12 @@ final class MigrateCommand implements Callable<Integer> {
           "Delete the progress of a completed migration, once no gateway forwards calls, and exit.")
   private boolean finish;
 
+  @Option(
+      names = "--without-auth",
+      description =
+          "Copy no roles, and open this cluster even if etcd requires authentication and this cluster does not.")
+  private boolean withoutAuth;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -120,15 +126,12 @@ final class MigrateCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     try (EtcdClient etcd = etcdOptions.open(from)) {
       EtcdSource source = new EtcdSource(etcd);
-      List<String> users = source.users();
-      if (!users.isEmpty()) {
-        err.println("not copied: passwords and roles. Create these users with 'quorate user add': "
-            + String.join(", ", users));
-      }
+
       MigrationLoop.Opened opened = new MigrationLoop(
               source,
               client,
-              new MigrationLoop.Settings(cutOver, parallel, keepHistory, gatewayTimeout),
+              new MigrationLoop.Settings(
+                  cutOver, parallel, keepHistory, gatewayTimeout, withoutAuth),
               err::println)
           .run();
       err.println("This cluster continues after revision " + opened.revision() + " of etcd.");

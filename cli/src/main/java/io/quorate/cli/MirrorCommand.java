@@ -95,6 +95,11 @@ final class MirrorCommand implements Callable<Integer> {
           "Copy nothing: the target has the same keys already, as of this revision of the source.")
   private @Nullable Long equalAt;
 
+  @Option(
+      names = "--without-auth",
+      description = "Accept a target without authentication although the source requires it.")
+  private boolean withoutAuth;
+
   @Mixin
   private MetricsOptions metrics = new MetricsOptions();
 
@@ -109,7 +114,8 @@ final class MirrorCommand implements Callable<Integer> {
         from,
         into == null ? from : cluster.bytes(into),
         keepHistory,
-        Optional.ofNullable(equalAt));
+        Optional.ofNullable(equalAt),
+        withoutAuth);
     return cluster.withClient(source -> {
       if (target.toEtcd != null) {
         try (EtcdClient to = etcd.open(target.toEtcd)) {

@@ -10,6 +10,10 @@ import picocli.CommandLine.Spec;
 
 /** Prints the result of a command as text or as one line of JSON. Filled in by picocli. */
 final class Output {
+  static final Failure FAILED = new Failure(
+      "cannot write to standard output: its reader has ended, or the disk is full",
+      ExitCode.OUTPUT_FAILED);
+
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   @Spec(Spec.Target.MIXEE)
@@ -19,7 +23,7 @@ final class Output {
   @Option(names = "--json", description = "Print the result as one line of JSON.")
   private boolean json;
 
-  /** Prints one of the two forms. */
+  /** Prints one of the two forms. Ends the command if the output cannot be written. */
   void print(Object forPrograms, Consumer<PrintWriter> forPeople) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -27,10 +31,26 @@ final class Output {
     } else {
       forPeople.accept(out);
     }
-    out.flush();
+    requireWritten(out);
   }
 
-  private static String text(Object value) {
+  /** Flushes the output. A {@link PrintWriter} reports failures in no other way. */
+  static void requireWritten(PrintWriter out) {
+    if (out.checkError()) {
+      throw new CommandFailedException(FAILED);
+    }
+  }
+
+  boolean isJson() {
+    return json;
+  }
+
+  PrintWriter writer() {
+    return spec.commandLine().getOut();
+  }
+
+  /** Returns a value as JSON. */
+  static String text(Object value) {
     try {
       return MAPPER.writeValueAsString(value);
     } catch (JsonProcessingException e) {

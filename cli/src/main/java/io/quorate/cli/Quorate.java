@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
       "3:the cluster could not be reached or did not respond in time; nothing was written",
       "4:the cluster rejected the request; nothing was written",
       "5:a write was sent but its outcome is unknown",
-      "6:a process could not start (data directory, port, identity)"
+      "6:a process could not start (data directory, port, identity)",
+      "7:standard output is closed or full; the command may have been executed"
     },
     subcommands = {
       DevCommand.class,
@@ -55,6 +56,7 @@ import picocli.CommandLine.Spec;
       SafepointCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
+      VerifyCommand.class,
       ArchiveCommand.class,
       ChangesCommand.class,
       MirrorCommand.class,
@@ -89,10 +91,7 @@ public final class Quorate implements Runnable {
 
   public static void main(String[] arguments) {
     Logging.configure(List.of(arguments));
-    System.exit(execute(
-        new PrintWriter(System.out, true, UTF_8),
-        new PrintWriter(System.err, true, UTF_8),
-        arguments));
+    System.exit(execute(new StandardOutput(), new PrintWriter(System.err, true, UTF_8), arguments));
   }
 
   /** Executes one command line and returns its exit code. */
@@ -107,7 +106,12 @@ public final class Quorate implements Runnable {
       err.println("quorate: " + e.getMessage());
       return ExitCode.USAGE;
     }
-    return command.execute(arguments);
+    int exitCode = command.execute(arguments);
+    if (exitCode == ExitCode.OK && out.checkError()) {
+      err.println("quorate: " + Output.FAILED.message());
+      return Output.FAILED.exitCode();
+    }
+    return exitCode;
   }
 
   static CommandLine commandLine() {

@@ -1,12 +1,16 @@
 package io.quorate.cli;
 
+import io.quorate.client.KeyValue;
+import io.quorate.client.PageReader;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
+import io.quorate.model.KeyRange;
 import java.io.PrintWriter;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +49,8 @@ final class RangeCommand implements Callable<Integer> {
   @Option(
       names = "--sort-by",
       paramLabel = "WHAT",
-      description = "Sort field, one of: ${COMPLETION-CANDIDATES}. Default: key.")
+      description =
+          "Sort field, one of: ${COMPLETION-CANDIDATES}. Default: key. Other orders need memory for all keys.")
   private @Nullable SortTarget sortBy;
 
   @Option(names = "--descending", description = "Sort in descending order.")
@@ -59,18 +64,66 @@ final class RangeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    KeyRange range = keys.range(cluster, true);
+    boolean paged = !countOnly && !descending && (sortBy == null || sortBy == SortTarget.KEY);
     return cluster.withClient(client -> {
-      RangeResult result = client.range(keys.range(cluster, true), options()).join();
-      Map<String, Object> json = new LinkedHashMap<>();
-      json.put("revision", result.revision());
-      json.put("count", result.count());
-      json.put("more", result.more());
-      if (!countOnly) {
-        json.put("kvs", result.kvs().stream().map(cluster::json).toList());
+      if (paged) {
+        printPages(client, range);
+      } else {
+        RangeResult result = client.range(range, options()).join();
+        printHead(result.revision(), result.count(), result.more());
+        printKeys(result.kvs(), true);
       }
-      output.print(json, out -> print(out, result));
+      if (output.isJson()) {
+        output.writer().println(countOnly ? "}" : "]}");
+      }
       return ExitCode.OK;
     });
+  }
+
+  /** Holds one page in memory. */
+  private void printPages(QuorateClient client, KeyRange range) {
+    RangeOptions options = options();
+    if (output.isJson()) {
+      RangeResult all = client.range(range, options.withCountOnly()).join();
+      options = options.at(revision == 0 ? all.revision() : revision);
+      printHead(all.revision(), all.count(), limit > 0 && all.count() > limit);
+    }
+    PageReader pages = client.pages(range, options);
+    boolean first = true;
+    for (Optional<RangeResult> page = pages.next().join();
+        page.isPresent();
+        page = pages.next().join()) {
+      printKeys(page.get().kvs(), first);
+      first = false;
+    }
+  }
+
+  private void printHead(long at, long count, boolean more) {
+    if (output.isJson()) {
+      output
+          .writer()
+          .print("{\"revision\":" + at + ",\"count\":" + count + ",\"more\":" + more
+              + (countOnly ? "" : ",\"kvs\":["));
+    } else if (countOnly) {
+      output.writer().println(count);
+    }
+  }
+
+  private void printKeys(List<KeyValue> kvs, boolean first) {
+    PrintWriter out = output.writer();
+    String separator = first ? "" : ",";
+    for (KeyValue kv : kvs) {
+      if (output.isJson()) {
+        out.print(separator + Output.text(cluster.json(kv)));
+        separator = ",";
+      } else {
+        out.print(cluster.text(kv.key())
+            + (keysOnly ? "" : "\t" + cluster.text(kv.value()))
+            + System.lineSeparator());
+      }
+    }
+    Output.requireWritten(out);
   }
 
   private RangeOptions options() {
@@ -84,15 +137,5 @@ final class RangeCommand implements Callable<Integer> {
     return options.sortedBy(
         sortBy == null ? SortTarget.KEY : sortBy,
         descending ? SortOrder.DESCENDING : SortOrder.ASCENDING);
-  }
-
-  private void print(PrintWriter out, RangeResult result) {
-    if (countOnly) {
-      out.println(result.count());
-    }
-    result
-        .kvs()
-        .forEach(kv -> out.println(
-            cluster.text(kv.key()) + (keysOnly ? "" : "\t" + cluster.text(kv.value()))));
   }
 }

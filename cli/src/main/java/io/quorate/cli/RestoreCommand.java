@@ -1,17 +1,15 @@
 package io.quorate.cli;
 
 import io.quorate.datamove.archive.ArchiveSource;
-import io.quorate.datamove.archive.PrefixRestore;
 import io.quorate.datamove.backup.BackupSource;
-import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.PrefixRestore;
 import io.quorate.datamove.backup.RestoreLoop;
+import io.quorate.datamove.backup.RestoreOptions;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
-import io.quorate.raft.storage.NativeLibrary;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,33 +19,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate restore}. */
 @Command(
     name = "restore",
     description = {
-      "Restores a backup into a new cluster. Keys keep their revisions and versions, and new revisions start above them.",
+      "Restores a backup into a new cluster. Keys keep their revisions, versions and leases, users their passwords. New revisions start above them.",
       "No client may write to the cluster during the restore.",
-      "From an archive, --prefix restores some keys into a cluster that is in use. They get new revisions."
+      "--prefix restores some keys into a cluster that is in use. They get new revisions."
     })
 final class RestoreCommand implements Callable<Integer> {
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
 
-  @Parameters(
-      paramLabel = "DIR|FILE",
-      description =
-          "Directory or s3://BUCKET/PREFIX of a complete backup or of an archive, or a snapshot file saved by etcdctl.")
-  private Path directory = Path.of("");
+  @Mixin
+  private SourceOptions from = new SourceOptions();
 
   @Mixin
   private TransferOptions transfer = new TransferOptions();
-
-  @Mixin
-  private StorageOptions storage = new StorageOptions();
 
   @Option(names = "--resume", description = "Continue an interrupted restore of the same backup.")
   private boolean resume;
@@ -78,6 +69,27 @@ final class RestoreCommand implements Callable<Integer> {
       description = "Replace the prefix of the restored keys by this one.")
   private @Nullable String intoPrefix;
 
+  @Option(
+      names = "--bump-revision",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Start N revisions above the backup's, and count all earlier ones as compacted, so that clients drop what they have cached from the lost cluster. Default: ${DEFAULT-VALUE}.")
+  private long bumpRevision;
+
+  @Option(
+      names = "--without-auth",
+      description =
+          "Restore no users and roles, and accept a cluster without authentication although the source required it.")
+  private boolean withoutAuth;
+
+  @Option(
+      names = "--lease-ttl",
+      paramLabel = "TIME",
+      description =
+          "Time to live of the leases in a snapshot of an older version, which does not record it. Default: 10m.")
+  private Duration leaseTtl = SnapshotSource.UNKNOWN_LEASE_TTL;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -86,48 +98,58 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    boolean isFile = Files.isRegularFile(directory);
-    FileStorage from = storage.open(directory);
-    if (!isFile && ArchiveSource.isArchive(from)) {
-      if (resume && revision == 0) {
-        throw new IllegalArgumentException(
-            "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
-      }
-      // RocksDB's own loader leaves a copy of its library behind if the process is killed.
-      NativeLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
-      long to = time == null ? revision : ArchiveSource.revisionAt(from, time);
-      try (ArchiveSource archive = ArchiveSource.at(from, to)) {
-        spec.commandLine()
-            .getErr()
-            .println("restoring revision " + archive.manifest().revision());
-        return restore(archive);
-      }
+    if (intoPrefix != null && prefix == null) {
+      throw new IllegalArgumentException("--into-prefix needs --prefix");
     }
-    if (revision != 0 || time != null || prefix != null) {
-      throw new IllegalArgumentException(
-          "--to-revision, --to-time and --prefix need an archive; " + from + " is none");
+    RestoreOptions options =
+        new RestoreOptions(transfer.parallel(), transfer.rate(), resume, bumpRevision, withoutAuth);
+    try (BackupSource source = from.archive().map(this::openArchive).orElseGet(this::openBackup)) {
+      return restore(source, options);
     }
-    return restore(isFile ? new SnapshotSource(directory) : BackupStore.open(from));
   }
 
-  private int restore(BackupSource source) {
-    int parallel = transfer.parallel();
+  private BackupSource openArchive(FileStorage archive) {
+    if (revision < 0 || (revision > 0 && time != null)) {
+      throw new IllegalArgumentException(
+          "set --to-revision to a positive revision, or --to-time, but not both");
+    }
+    if (resume && revision == 0) {
+      throw new IllegalArgumentException(
+          "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
+    }
+    SourceOptions.loadRocksDb();
+    BackupSource source = ArchiveSource.at(
+        archive, time == null ? revision : ArchiveSource.revisionAt(archive, time));
+    spec.commandLine()
+        .getErr()
+        .println("restoring revision " + source.manifest().revision());
+    return source;
+  }
+
+  private BackupSource openBackup() {
+    if (revision != 0 || time != null) {
+      throw new IllegalArgumentException(
+          "--to-revision and --to-time need an archive; " + from + " is none");
+    }
+    return from.open(leaseTtl);
+  }
+
+  private int restore(BackupSource source, RestoreOptions options) {
     PrintWriter err = spec.commandLine().getErr();
     if (prefix != null) {
-      Bytes from = cluster.bytes(prefix);
-      Bytes into = intoPrefix == null ? from : cluster.bytes(intoPrefix);
-      long keys = cluster.withClient(client -> new PrefixRestore(client, source, from, into).run());
+      Bytes old = cluster.bytes(prefix);
+      Bytes into = intoPrefix == null ? old : cluster.bytes(intoPrefix);
+      long keys = cluster.withClient(
+          client -> new PrefixRestore(client, source, old, into, options, err::println).run());
       long of = source.manifest().revision();
       output.print(
           Map.of("revision", of, "keys", keys),
           out -> out.println("restored " + keys + " keys of revision " + of));
       return ExitCode.OK;
     }
-    if (intoPrefix != null) {
-      throw new IllegalArgumentException("--into-prefix needs --prefix");
-    }
-    RestoreLoop.Restored restored = cluster.withClient(client ->
-        new RestoreLoop(client, source, parallel, transfer.rate(), resume, err::println).run());
+
+    RestoreLoop.Restored restored =
+        cluster.withClient(client -> new RestoreLoop(client, source, options, err::println).run());
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("revision", restored.revision());
     json.put("keys", restored.keys());

@@ -65,17 +65,16 @@ final class SinkOptions {
   @Option(
       names = "--retry-for",
       paramLabel = "TIME",
-      defaultValue = "5m",
       description =
-          "Exit if the files or Kafka cannot be written for so long. Default: ${DEFAULT-VALUE}.")
-  private Duration retryFor = Duration.ZERO;
+          "Exit if the files or Kafka cannot be written for so long. Default: --keep-history.")
+  private @Nullable Duration retryFor;
 
   int parallel() {
     return parallel;
   }
 
-  Duration retryFor() {
-    return retryFor;
+  Optional<Duration> retryFor() {
+    return Optional.ofNullable(retryFor);
   }
 
   /** Returns whether the changes go to files or Kafka, not to standard output. */
@@ -100,7 +99,7 @@ final class SinkOptions {
     return kafka == null;
   }
 
-  /** Returns the default name of the feed: destinations with different names do not disturb each other. */
+  /** Returns the default name of the feed. */
   Optional<String> name() {
     return Optional.ofNullable(topic)
         .or(() -> Optional.ofNullable(files)

@@ -32,6 +32,14 @@ final class StorageOptions {
           "If variables and profile have no credentials, use the role of the EC2 instance or container.")
   private boolean instanceRole;
 
+  @Option(
+      names = "--s3-cacert",
+      paramLabel = "FILE",
+      defaultValue = "${env:AWS_CA_BUNDLE:-}",
+      description =
+          "Trust these certificate authorities (PEM) for S3. Default: AWS_CA_BUNDLE, else those of the JVM.")
+  private String cacert = "";
+
   /**
    * Opens the place of a backup or archive.
    *
@@ -44,7 +52,8 @@ final class StorageOptions {
     return new S3Settings(
             Optional.of(endpoint).filter(url -> !url.isEmpty()).map(StorageOptions::url),
             Optional.of(region).filter(name -> !name.isEmpty()),
-            instanceRole)
+            instanceRole,
+            Optional.of(cacert).filter(file -> !file.isEmpty()).map(Path::of))
         .open(S3Location.parse(place.toString()));
   }
 

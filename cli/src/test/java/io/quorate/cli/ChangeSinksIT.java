@@ -7,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +28,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -219,5 +223,43 @@ class ChangeSinksIT {
 
   private static boolean isCopy(String line) {
     return line.startsWith("{\"type\":\"copy\"");
+  }
+
+  @Test
+  void aNewTopicHoldsTheLargestValueAndAKilledTransactionDoesNotDelayTheRestart() throws Exception {
+    Bytes key = Bytes.utf8("large");
+    client.put(key, Bytes.wrap(new byte[Protocol.MAX_REQUEST_BYTES - 11])).join();
+    String[] options = {"large", "--to-kafka", kafka.address(), "--topic", "large", "--copy-only"};
+    try {
+      Command first = changes(options);
+      assertThat(first.awaitEnd()).as(first.err.toString()).isZero();
+    } finally {
+      client.delete(key).join();
+    }
+    // What a killed process leaves. Kafka would abort it after ten minutes.
+    KafkaProducer<byte[], byte[]> killed = new KafkaProducer<>(
+        Map.<String, Object>of(
+            "bootstrap.servers",
+            kafka.address(),
+            "transactional.id",
+            "quorate-changes-large/large/1",
+            "transaction.timeout.ms",
+            600_000),
+        new ByteArraySerializer(),
+        new ByteArraySerializer());
+    killed.initTransactions();
+    killed.beginTransaction();
+    killed
+        .send(new ProducerRecord<>(
+            "large-checkpoints",
+            0,
+            Bytes.utf8("checkpoint/large/1").toByteArray(),
+            Bytes.utf8("uncommitted").toByteArray()))
+        .get();
+    killed.close(Duration.ZERO);
+
+    Command second = changes(
+        Stream.concat(Stream.of(options), Stream.of("--retry-for", "30s")).toArray(String[]::new));
+    assertThat(second.awaitEnd()).as(second.err.toString()).isZero();
   }
 }

@@ -45,14 +45,18 @@ final class AppendedChanges implements ChangeWriter {
 
   @Override
   public void append(List<KeyValue> records) {
-    if (bytes >= FILE_BYTES) {
+    // A revision is never divided among files.
+    if (bytes >= FILE_BYTES && bytes == appended.bytes()) {
       close();
       from = appended.to();
       out = storage.append(ChangeFile.growingName(from));
       writeStart();
     }
     ChangeWriter.blocks(records).forEach(this::write);
-    appended = new ChangeReader.Extent(records.get(records.size() - 1).modRevision(), bytes);
+    KeyValue last = records.get(records.size() - 1);
+    if (ArchiveRecord.isCheckpoint(last)) {
+      appended = new ChangeReader.Extent(last.modRevision(), bytes);
+    }
   }
 
   private void write(byte[] block) {
@@ -72,7 +76,7 @@ final class AppendedChanges implements ChangeWriter {
     return synced.to();
   }
 
-  /** Completes the file, without the end of a failed write. */
+  /** Completes the file, without the end of a failed write or an incomplete revision. */
   @Override
   public void close() {
     out.close();

@@ -2,6 +2,7 @@ package io.quorate.datamove.archive;
 
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.archive.ArchiveStore.Base;
+import io.quorate.datamove.backup.BackupCheck;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.storage.FileStorage;
 import java.util.List;
@@ -16,8 +17,9 @@ public final class ArchiveCheck {
    * @param restorable ranges of revisions, both ends included
    * @param bases number of complete base backups
    * @param changes number of archived changes
+   * @param complete whether the last archived change can be restored; otherwise a file or base backup is missing
    */
-  public record Result(List<Range> restorable, int bases, long changes) {}
+  public record Result(List<Range> restorable, int bases, long changes, boolean complete) {}
 
   /** A range of revisions, both ends included. */
   public record Range(long from, long to) {}
@@ -27,9 +29,10 @@ public final class ArchiveCheck {
     ArchiveStore store = new ArchiveStore(storage);
     List<Base> bases = store.bases();
     for (Base base : bases) {
-      BackupStore backup = BackupStore.open(base.folder());
-      base.manifest().files().forEach(backup::verify);
+      BackupCheck.run(BackupStore.open(base.folder()));
     }
+    AuthFiles auth = new AuthFiles(storage);
+    auth.revisions().forEach(auth::read);
     long[] changes = {0};
     List<ChangeFile> files = store.readableChanges();
     for (ChangeFile file : files) {
@@ -43,11 +46,15 @@ public final class ArchiveCheck {
     if (bases.isEmpty() && files.isEmpty()) {
       throw new BackupException(storage + " contains no archive");
     }
+    Timeline timeline = new Timeline(
+        bases.stream().map(Base::revision).toList(),
+        files.stream().map(ChangeFile::span).toList());
     return new Result(
-        store.timeline().restorable().stream()
+        timeline.restorable().stream()
             .map(span -> new Range(span.from(), span.to()))
             .toList(),
         bases.size(),
-        changes[0]);
+        changes[0],
+        !bases.isEmpty() && !timeline.hasLooseEnd());
   }
 }

@@ -1,44 +1,53 @@
 package io.quorate.datamove.archive;
 
+import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.backup.BackupRecords;
 import io.quorate.datamove.archive.ArchiveStore.Base;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.KeyCensus;
+import io.quorate.datamove.backup.LatestChanges;
 import io.quorate.datamove.backup.Manifest;
 import io.quorate.datamove.storage.FileStorage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * An archive as of one revision, in the form of a backup: the keys of the newest base before it, with all changes up to
  * the revision applied. Blocks on I/O.
  */
-public final class ArchiveSource implements BackupSource, AutoCloseable {
+public final class ArchiveSource implements BackupSource {
   private static final String CHANGED_KEYS = "changed keys";
 
   private final BackupStore base;
   private final LatestChanges changes = new LatestChanges();
   private final Manifest manifest;
+  private final Optional<AuthImage> auth;
+  private final KeyCensus census = new KeyCensus();
+
+  /** Leases that had keys at any time since the base. */
+  private final Set<Long> used = new HashSet<>();
 
   private ArchiveSource(ArchiveStore store, Base from, List<ChangeFile> files, long revision) {
     this.base = BackupStore.open(from.folder());
     try {
-      Map<Long, Long> leases = new TreeMap<>(Long::compareUnsigned);
-      from.manifest().leases().forEach(lease -> leases.put(lease.id(), lease.ttlSeconds()));
+      from.manifest().leases().forEach(lease -> census.addLease(lease.id(), lease.ttlSeconds()));
       for (ChangeFile file : files) {
         if (file.span().to() > from.revision() && file.span().from() < revision) {
-          store.reader().read(file, records -> apply(records, from.revision(), revision, leases));
+          store.reader().read(file, records -> apply(records, from.revision(), revision));
         }
       }
-      this.manifest = manifest(from.manifest(), revision, leases);
+      this.manifest = manifest(from.manifest(), revision);
+      this.auth = new AuthFiles(store.storage()).last(from.revision(), revision).or(base::auth);
     } catch (RuntimeException e) {
       changes.close();
       throw e;
@@ -67,6 +76,12 @@ public final class ArchiveSource implements BackupSource, AutoCloseable {
     if (restorable.isEmpty()) {
       throw new BackupException(storage + " has no complete base backup yet");
     }
+    if (revision == 0 && timeline.hasLooseEnd()) {
+      throw new BackupException("the archive has changes after revision "
+          + restorable.get(restorable.size() - 1).to()
+          + " that cannot be restored, since a file or base backup before them is missing: complete the archive, or choose --to-revision from "
+          + text(restorable));
+    }
     long to = revision > 0 ? revision : restorable.get(restorable.size() - 1).to();
     long baseRevision = timeline
         .baseFor(to)
@@ -82,29 +97,28 @@ public final class ArchiveSource implements BackupSource, AutoCloseable {
   /**
    * Returns the last archived revision at a time, by the wall clock of the process that wrote the archive.
    *
-   * @throws BackupException if the archive starts later
+   * @throws BackupException if the archive starts later, ends earlier, or was not running at that time
    */
   public static long revisionAt(FileStorage storage, Instant time) {
     ArchiveStore store = new ArchiveStore(storage);
-    long[] found = {0};
-    for (Base base : store.bases()) {
-      if (base.manifest().takenMillis() <= time.toEpochMilli()) {
-        found[0] = Math.max(found[0], base.revision());
-      }
-    }
-    // The last file that was started before the time has the revision.
     List<ChangeFile> files = store.readableChanges();
-    for (int i = files.size() - 1; i >= 0 && files.get(i).span().to() > found[0]; i--) {
-      store.reader().read(files.get(i), records -> {
-        KeyValue checkpoint = records.get(records.size() - 1);
-        if (ArchiveRecord.millis(checkpoint) <= time.toEpochMilli()) {
-          found[0] = Math.max(found[0], checkpoint.modRevision());
-        }
-      });
+    TimeSearch search = new TimeSearch(time);
+    int first = files.size() - 1;
+    while (first > 0 && !has(store, files.get(first), search::isBefore)) {
+      first--;
     }
-    if (found[0] == 0) {
-      throw new BackupException("the archive starts after " + time);
+    for (int i = Math.max(0, first); i < files.size() && !search.isDone(); i++) {
+      if (i > first && files.get(i).span().from() > files.get(i - 1).span().to()) {
+        search.addGap();
+      }
+      store.reader().read(files.get(i), records -> records.forEach(search::add));
     }
+    return search.revision();
+  }
+
+  private static boolean has(ArchiveStore store, ChangeFile file, Predicate<KeyValue> wanted) {
+    boolean[] found = {false};
+    store.reader().read(file, records -> found[0] |= records.stream().anyMatch(wanted));
     return found[0];
   }
 
@@ -114,50 +128,53 @@ public final class ArchiveSource implements BackupSource, AutoCloseable {
         .collect(Collectors.joining(", "));
   }
 
-  private void apply(List<KeyValue> records, long above, long revision, Map<Long, Long> leases) {
+  private void apply(List<KeyValue> records, long above, long revision) {
     List<KeyValue> due = new ArrayList<>();
     for (KeyValue record : records) {
-      if (ArchiveRecord.isLease(record)) {
-        leases.merge(record.lease(), ArchiveRecord.ttlSeconds(record), Math::max);
+      if (BackupRecords.isLease(record)) {
+        census.addLease(record.lease(), BackupRecords.ttlSeconds(record));
+        used.add(record.lease());
       } else if (ArchiveRecord.isChange(record)
           && record.modRevision() > above
           && record.modRevision() <= revision) {
         due.add(record);
+        used.add(record.lease());
       }
     }
     changes.add(due);
   }
 
   /** Reads everything once: a restore compares the number of keys, and grants the leases that keys name. */
-  private Manifest manifest(Manifest of, long revision, Map<Long, Long> leases) {
+  private Manifest manifest(Manifest of, long revision) {
     List<Manifest.BackupFile> files = new ArrayList<>();
-    Set<Long> named = new HashSet<>();
-    long[] keys = {0, 0};
     for (Manifest.BackupFile file : of.files()) {
-      keys[1] = 0;
-      base.read(file, kvs -> count(changes.unchanged(kvs), keys, named));
+      long before = census.keys();
+      base.read(file, kvs -> {
+        kvs.forEach(kv -> used.add(kv.lease()));
+        changes.unchanged(kvs).forEach(census::add);
+      });
       files.add(new Manifest.BackupFile(
-          file.name(), file.kind(), keys[1], file.bytes(), file.checksum()));
+          file.name(), file.kind(), census.keys() - before, file.bytes(), file.checksum()));
     }
-    keys[1] = 0;
-    changes.puts(kvs -> count(kvs, keys, named));
-    files.add(new Manifest.BackupFile(CHANGED_KEYS, Manifest.BackupFile.KEYS, keys[1], 0, 0));
+    long unchanged = census.keys();
+    changes.puts(kvs -> kvs.forEach(census::add));
+    files.add(new Manifest.BackupFile(
+        CHANGED_KEYS, Manifest.BackupFile.KEYS, census.keys() - unchanged, 0, 0));
+    // A lease that has lost its keys has probably ended. Its owner must not find it alive.
+    used.forEach(census::dropLeaseWithoutKeys);
     return new Manifest(
         Manifest.FORMAT,
         of.clusterId(),
         revision,
         of.takenMillis(),
-        keys[0],
-        named.stream()
-            .map(id -> new Manifest.BackupLease(id, leases.getOrDefault(id, 0L)))
-            .toList(),
+        census.keys(),
+        census.leases(0),
         files);
   }
 
-  private static void count(List<KeyValue> kvs, long[] keys, Set<Long> named) {
-    keys[0] += kvs.size();
-    keys[1] += kvs.size();
-    kvs.stream().map(KeyValue::lease).filter(lease -> lease != 0).forEach(named::add);
+  @Override
+  public Optional<AuthImage> auth() {
+    return auth;
   }
 
   @Override

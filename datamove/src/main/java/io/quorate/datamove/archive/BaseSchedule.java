@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class BaseSchedule implements AutoCloseable {
   private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
   private static final int MAX_DOUBLINGS = 6;
+  private static final long STOP_SECONDS = 10;
 
   private final QuorateClient client;
   private final ArchiveLoop.Settings settings;
@@ -142,10 +144,17 @@ final class BaseSchedule implements AutoCloseable {
         store.storage().delete(file.name());
       }
     }
+    new AuthFiles(store.storage()).deleteBefore(first.get().revision());
   }
 
   @Override
   public void close() {
     thread.shutdownNow();
+    try {
+      // The next owner of the archive's lock deletes an incomplete base backup.
+      var unused = thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.datamove.archive;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.backup.BackupRecords;
 import io.quorate.datamove.backup.BlockReader;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.StorageException;
@@ -11,7 +12,6 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +36,9 @@ final class ChangeReader {
   }
 
   /**
-   * Passes on the records of a file, up to the end of its span, each time with a checkpoint at the end. A file that is
-   * missing was completed or merged since it was listed: then its changes are read from the new file.
+   * Passes on the changes of a file's span, with its other records, block by block: a revision of any size needs little
+   * memory. A file that is missing was completed or merged since it was listed: then its changes are read from the new
+   * file.
    */
   void read(ChangeFile file, Consumer<List<KeyValue>> records) {
     Extent read;
@@ -70,7 +71,6 @@ final class ChangeReader {
     byte[] magic = BackupBlock.magic();
     Extent complete = new Extent(file.span().from(), 0);
     long at = magic.length;
-    List<KeyValue> pending = new ArrayList<>();
     try (DataInputStream in = new DataInputStream(new BufferedInputStream(raw, BUFFER_BYTES))) {
       byte[] first = in.readNBytes(magic.length);
       if (file.isGrowing() && first.length < magic.length) {
@@ -88,16 +88,12 @@ final class ChangeReader {
           return complete;
         }
         at += BackupBlock.encodedBytes(block.get());
-        pending.addAll(block.get());
-        KeyValue last = pending.get(pending.size() - 1);
+        records.accept(within(file.span(), block.get()));
+        KeyValue last = block.get().get(block.get().size() - 1);
         if (ArchiveRecord.isCheckpoint(last)) {
           if (last.modRevision() > file.span().to()) {
-            return complete;
+            return new Extent(file.span().to(), at);
           }
-          if (last.modRevision() >= file.span().from()) {
-            records.accept(after(file.span().from(), pending));
-          }
-          pending = new ArrayList<>();
           complete = new Extent(Math.max(complete.to(), last.modRevision()), at);
         }
       }
@@ -107,10 +103,14 @@ final class ChangeReader {
     }
   }
 
-  /** Leaves out changes that were read from another file. */
-  private static List<KeyValue> after(long revision, List<KeyValue> records) {
+  /** Leaves out what is read from another file, and the incomplete revision at the end of a file that grows. */
+  private static List<KeyValue> within(Timeline.Span span, List<KeyValue> records) {
     return records.stream()
-        .filter(record -> !ArchiveRecord.isChange(record) || record.modRevision() > revision)
+        .filter(record -> BackupRecords.isLease(record)
+            || (record.modRevision() <= span.to()
+                && (ArchiveRecord.isChange(record)
+                    ? record.modRevision() > span.from()
+                    : record.modRevision() >= span.from())))
         .toList();
   }
 

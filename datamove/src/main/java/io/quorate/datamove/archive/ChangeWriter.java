@@ -2,15 +2,20 @@ package io.quorate.datamove.archive;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
+import io.quorate.datamove.transfer.Batcher;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Writes the changes of a running archive. Not thread-safe. Blocks on I/O. */
 interface ChangeWriter extends AutoCloseable {
-  /** Size from which a new block is started. */
-  int BLOCK_BYTES = 8 << 20;
+  /** Maximum size of a block with several records. */
+  int BLOCK_BYTES = 2 << 20;
 
-  /** Appends records that end with a checkpoint. */
+  /**
+   * Appends records. They end with a checkpoint, or with a change if they are a fragment of one revision. Further
+   * fragments of that revision follow, and the last one ends with the revision's checkpoint. A revision counts only
+   * with its checkpoint.
+   */
   void append(List<KeyValue> records);
 
   /**
@@ -27,16 +32,13 @@ interface ChangeWriter extends AutoCloseable {
   /** Returns records as blocks of a limited size. */
   static List<byte[]> blocks(List<KeyValue> records) {
     List<byte[]> blocks = new ArrayList<>();
-    int start = 0;
-    long size = 0;
-    for (int i = 0; i < records.size(); i++) {
-      size += records.get(i).key().length() + records.get(i).value().length();
-      if (size >= BLOCK_BYTES || i == records.size() - 1) {
-        blocks.add(BackupBlock.encode(records.subList(start, i + 1)));
-        start = i + 1;
-        size = 0;
-      }
-    }
+    Batcher<KeyValue> batcher = new Batcher<>(
+        Integer.MAX_VALUE,
+        BLOCK_BYTES,
+        Batcher::bytes,
+        block -> blocks.add(BackupBlock.encode(block)));
+    records.forEach(batcher::add);
+    batcher.flush();
     return blocks;
   }
 }

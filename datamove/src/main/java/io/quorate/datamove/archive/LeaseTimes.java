@@ -3,6 +3,7 @@ package io.quorate.datamove.archive;
 import io.quorate.client.KeyValue;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.backup.BackupRecords;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeaseStatus;
 import io.quorate.client.watch.WatchEvent;
@@ -62,7 +63,7 @@ final class LeaseTimes {
         LeaseStatus status =
             request.getValue().get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         records.add(
-            ArchiveRecord.lease(status.id(), status.exists() ? status.grantedTtlSeconds() : 0));
+            BackupRecords.lease(status.id(), status.exists() ? status.grantedTtlSeconds() : 0));
         requests.remove();
       } catch (TimeoutException e) {
         // Its response is used with later changes.

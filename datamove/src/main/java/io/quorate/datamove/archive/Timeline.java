@@ -54,4 +54,10 @@ record Timeline(List<Long> bases, List<Span> spans) {
     }
     return joined;
   }
+
+  /** Returns whether there are changes after the last revision that can be restored. */
+  boolean hasLooseEnd() {
+    long last = bases.stream().mapToLong(this::end).max().orElse(0);
+    return spans.stream().anyMatch(span -> span.to() > last);
+  }
 }

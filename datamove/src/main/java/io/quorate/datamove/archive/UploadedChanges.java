@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects changes for a few seconds and writes them as a complete file. {@link ChangeMerger} merges these files later.
@@ -21,6 +22,7 @@ final class UploadedChanges implements ChangeWriter {
   private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final int UPLOAD_BYTES = 8 << 20;
+  private static final int IDLE_BYTES = 64 << 10;
 
   private final FileStorage storage;
   private final LongSupplier nanoTime;
@@ -30,6 +32,9 @@ final class UploadedChanges implements ChangeWriter {
   private long since;
   private boolean hasChanges;
   private boolean failed;
+
+  /** File of a revision that arrives in fragments. */
+  private FileStorage.@Nullable NewFile fragments;
 
   UploadedChanges(FileStorage storage, long from, LongSupplier nanoTime) {
     this.storage = storage;
@@ -48,14 +53,49 @@ final class UploadedChanges implements ChangeWriter {
 
   @Override
   public void append(List<KeyValue> records) {
+    KeyValue last = records.get(records.size() - 1);
+    if (fragments != null || !ArchiveRecord.isCheckpoint(last)) {
+      appendFragment(records, last);
+      return;
+    }
     if (!hasChanges && records.stream().anyMatch(ArchiveRecord::isChange)) {
       hasChanges = true;
       since = nanoTime.getAsLong();
+    } else if (records.size() == 1
+        && last.modRevision() == from
+        && collected.size() >= IDLE_BYTES) {
+      // A cluster without writes would fill the memory with checkpoints of one revision.
+      start(from);
     }
     ChangeWriter.blocks(records).forEach(collected::writeBytes);
-    to = records.get(records.size() - 1).modRevision();
+    to = last.modRevision();
     if (collected.size() >= UPLOAD_BYTES) {
       write();
+    }
+  }
+
+  /** Streams the revision into a file of its own, whose name is known from the first fragment. */
+  private void appendFragment(List<KeyValue> records, KeyValue last) {
+    FileStorage.NewFile file = fragments;
+    if (file == null) {
+      write();
+      file = storage.create(ChangeFile.name(new Span(from, last.modRevision())));
+      fragments = file;
+      file.write(collected.toByteArray());
+    }
+    ChangeWriter.blocks(records).forEach(file::write);
+    if (ArchiveRecord.isCheckpoint(last)) {
+      file.finish();
+      closeFragments();
+      start(last.modRevision());
+    }
+  }
+
+  private void closeFragments() {
+    FileStorage.NewFile file = fragments;
+    fragments = null;
+    if (file != null) {
+      file.close();
     }
   }
 
@@ -78,6 +118,7 @@ final class UploadedChanges implements ChangeWriter {
 
   @Override
   public void close() {
+    closeFragments();
     // After a failure, the next run reads the changes from the cluster again.
     if (!failed) {
       write();

@@ -1,21 +1,42 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.BarrierKeeper;
-import io.quorate.client.placement.HistoryClient;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Keeps the history of a backup or a restore readable until it is closed. */
+/** Holds the GC barrier of a backup or a restore until it is closed. */
 final class BackupBarrier implements AutoCloseable {
-  private static final Duration TTL = Duration.ofSeconds(60);
+  private static final Duration BACKUP_TTL = Duration.ofSeconds(60);
+  private static final Duration RESTORE_TTL = Duration.ofDays(1);
 
   private final BarrierKeeper keeper;
+  private boolean keep;
+
+  private BackupBarrier(BarrierKeeper keeper, boolean keep) {
+    this.keeper = keeper;
+    this.keep = keep;
+  }
 
   /** Creates a barrier at the newest revision. */
-  BackupBarrier(HistoryClient history, String what) {
-    String name = what + "-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
-    this.keeper = BarrierKeeper.hold(history, name, "quorate " + what, 0, TTL);
+  static BackupBarrier ofBackup(QuorateClient client) {
+    String name = "backup-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+    return new BackupBarrier(
+        BarrierKeeper.hold(client.placement().history(), name, "quorate backup", 0, BACKUP_TTL),
+        false);
+  }
+
+  /**
+   * Continues the barrier of an interrupted restore, or creates one. Regions accept only versions above the GC safe
+   * point, so it remains for a day unless the restore is {@link #complete}.
+   */
+  static BackupBarrier ofRestore(QuorateClient client) {
+    long newest = client.snapshot().join().revision();
+    return new BackupBarrier(
+        BarrierKeeper.hold(
+            client.placement().history(), "restore", "quorate restore", newest, RESTORE_TTL),
+        true);
   }
 
   long revision() {
@@ -25,12 +46,21 @@ final class BackupBarrier implements AutoCloseable {
   /** Throws if the barrier has expired. */
   void check() {
     keeper.lost().ifPresent(why -> {
-      throw new BackupException("the GC barrier expired before the backup was complete: " + why);
+      throw new BackupException("the GC barrier expired or was released: " + why + "; start again");
     });
+  }
+
+  /** Declares that no later process needs the barrier. */
+  void complete() {
+    keep = false;
   }
 
   @Override
   public void close() {
-    keeper.close();
+    if (keep) {
+      keeper.leave();
+    } else {
+      keeper.close();
+    }
   }
 }

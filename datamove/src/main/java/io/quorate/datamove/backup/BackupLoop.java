@@ -1,18 +1,19 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
-import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
-import io.quorate.client.lease.LeaseStatus;
+import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.Progress;
+import io.quorate.datamove.transfer.Retries;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.nio.file.Path;
@@ -22,32 +23,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Creates a backup of all keys at one revision, which a GC barrier keeps readable. It uses ordinary reads, so splits,
+ * Creates a backup of leases, users, roles, and all keys at one revision, which a GC barrier keeps readable. It uses ordinary reads, so splits,
  * replica moves and lost stores do not disturb it. Used once. Blocks the caller's thread; its own threads read the
  * data.
  */
 public final class BackupLoop {
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
-  /** Maximum number of attempts to read a page before the backup fails. */
-  private static final int TRIES = 20;
-
-  private static final int LEASES_AT_ONCE = 256;
 
   private final QuorateClient client;
   private final BackupStore store;
   private final int parallel;
   private final RateLimiter rateLimiter;
   private final Consumer<String> progress;
+  private final Retries retries;
   private final AtomicLong keys = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
   /** Ids of all leases that keys are attached to. */
@@ -88,25 +83,36 @@ public final class BackupLoop {
     this.parallel = parallel;
     this.rateLimiter = new RateLimiter(bytesPerSecond, System::nanoTime);
     this.progress = progress;
+    this.retries = new Retries(progress);
   }
 
   /** Runs the backup. If it throws {@link BackupException} or an exception of the client, there is no valid backup. */
   public Taken run() {
-    try (BackupBarrier barrier = new BackupBarrier(client.placement().history(), "backup")) {
-      Map<Long, Long> leases = leases(barrier.revision());
+    try (BackupBarrier barrier = BackupBarrier.ofBackup(client)) {
+      RangeOptions atRevision = RangeOptions.DEFAULT
+          .at(barrier.revision())
+          .withBelowCompacted()
+          .withTimeout(PAGE_TIMEOUT);
+      Map<Long, Long> leases =
+          retries.join(() -> LeaseListing.read(client.leases(), barrier.revision()));
+      Optional<AuthImage> auth = auth();
       List<KeyRange> parts = parts();
       List<Callable<Manifest.BackupFile>> jobs = new ArrayList<>();
       for (int i = 0; i < parts.size(); i++) {
         String name = String.format("keys-%06d.qbk", i + 1);
         KeyRange part = parts.get(i);
-        jobs.add(() -> read(barrier, name, part));
+        jobs.add(() -> read(barrier, name, client.pages(part, atRevision)));
       }
-      List<Manifest.BackupFile> files = Together.run(parallel, jobs, () -> progress.accept(said()));
+      Progress done = new Progress(() ->
+          client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count));
+      List<Manifest.BackupFile> files = new ArrayList<>(
+          Together.run(parallel, jobs, () -> progress.accept(done.report(keys.get()))));
+      files.add(store.writeAuth(auth));
       barrier.check();
       // The time to live of a lease that ended meanwhile is unknown.
       named.forEach(lease -> leases.putIfAbsent(lease, 0L));
       Manifest manifest = new Manifest(
-          Manifest.FORMAT,
+          auth.isPresent() ? Manifest.FORMAT_WITH_AUTH : Manifest.FORMAT,
           Long.toHexString(client.placement().clusterId()),
           barrier.revision(),
           System.currentTimeMillis(),
@@ -116,31 +122,20 @@ public final class BackupLoop {
               .toList(),
           files);
       store.finish(manifest);
-      return new Taken(barrier.revision(), keys.get(), leases.size(), bytes.get(), files.size());
+      return new Taken(barrier.revision(), keys.get(), leases.size(), bytes.get(), parts.size());
     }
   }
 
-  /** Returns the granted time to live of each existing lease that was granted up to the revision. */
-  private Map<Long, Long> leases(long revision) {
-    Map<Long, Long> found = new TreeMap<>(Long::compareUnsigned);
-    List<Long> ids = client.leases().list().join();
-    for (int from = 0; from < ids.size(); from += LEASES_AT_ONCE) {
-      List<CompletableFuture<LeaseStatus>> asked = new ArrayList<>();
-      for (long id : ids.subList(from, Math.min(ids.size(), from + LEASES_AT_ONCE))) {
-        asked.add(client.leases().timeToLive(id, false));
-      }
-      for (CompletableFuture<LeaseStatus> each : asked) {
-        LeaseStatus lease = each.join();
-        if (lease.exists() && lease.grantRevision() <= revision) {
-          found.put(lease.id(), lease.grantedTtlSeconds());
-        }
-      }
+  /** Returns the users and roles; empty if there are none. */
+  private Optional<AuthImage> auth() {
+    AuthImage auth = retries.join(client.placement().auth()::export);
+    if (auth.enabled() && auth.users().isEmpty()) {
+      progress.accept(
+          "the placement driver is too old to export users and roles: the backup records only that authentication is enabled");
     }
-    return found;
-  }
-
-  private String said() {
-    return keys.get() + " keys, " + bytes.get() + " bytes";
+    return auth.enabled() || !auth.users().isEmpty() || !auth.roles().isEmpty()
+        ? Optional.of(auth)
+        : Optional.empty();
   }
 
   /** Divides the keyspace into ranges of about the same size, by the current regions. */
@@ -149,8 +144,8 @@ public final class BackupLoop {
     Bytes from = Bytes.EMPTY;
     boolean more = true;
     while (more) {
-      RegionListing listing =
-          client.placement().lookup(KeyRange.of(from, Bytes.EMPTY), 0).join();
+      KeyRange rest = KeyRange.of(from, Bytes.EMPTY);
+      RegionListing listing = retries.join(() -> client.placement().lookup(rest, 0));
       for (Located region : listing.regions()) {
         KeyRange range = region.region().range();
         // Each range starts at the end of the previous one. So no key is skipped or read twice if
@@ -169,16 +164,13 @@ public final class BackupLoop {
     return parts;
   }
 
-  private Manifest.BackupFile read(BackupBarrier barrier, String name, KeyRange range) {
-    PageReader pages = client.pages(
-        range,
-        RangeOptions.DEFAULT.at(barrier.revision()).withBelowCompacted().withTimeout(PAGE_TIMEOUT));
+  private Manifest.BackupFile read(BackupBarrier barrier, String name, PageReader pages) {
     try (BackupStore.Writer file = store.write(name)) {
       while (true) {
         barrier.check();
-        Optional<RangeResult> page = next(pages);
+        Optional<RangeResult> page = retries.join(pages::next);
         if (page.isEmpty()) {
-          return file.finish();
+          return file.finish(Manifest.BackupFile.KEYS);
         }
         List<KeyValue> kvs = page.get().kvs();
         long written = file.add(kvs);
@@ -186,20 +178,6 @@ public final class BackupLoop {
         keys.addAndGet(kvs.size());
         bytes.addAndGet(written);
         LockSupport.parkNanos(rateLimiter.done(written));
-      }
-    }
-  }
-
-  private static Optional<RangeResult> next(PageReader pages) {
-    for (int tries = 1; ; tries++) {
-      try {
-        return pages.next().join();
-      } catch (CompletionException e) {
-        boolean again =
-            e.getCause() instanceof QuorateException && !(e.getCause() instanceof RefusedException);
-        if (!again || tries == TRIES) {
-          throw e;
-        }
       }
     }
   }

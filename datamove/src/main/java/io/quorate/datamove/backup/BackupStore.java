@@ -1,8 +1,10 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.backup.BackupRecords;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.StorageException;
 import java.io.BufferedInputStream;
@@ -11,6 +13,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.zip.CRC32C;
 /** Files of a backup. Several threads may read and write them, each one a different file. Blocks on I/O. */
 public final class BackupStore implements BackupSource {
   private static final int BUFFER_BYTES = 1 << 20;
+  private static final String AUTH_FILE = "auth.qbk";
 
   private final FileStorage storage;
 
@@ -83,7 +87,26 @@ public final class BackupStore implements BackupSource {
   }
 
   @Override
+  public Optional<AuthImage> auth() {
+    return manifest().files().stream()
+        .filter(file -> file.kind().equals(Manifest.BackupFile.AUTH))
+        .findFirst()
+        .map(file -> {
+          verify(file);
+          List<KeyValue> records = new ArrayList<>();
+          readBlocks(file, records::addAll);
+          return records.isEmpty() ? AuthImage.EMPTY : BackupRecords.authImage(records.get(0));
+        });
+  }
+
+  @Override
   public void read(Manifest.BackupFile file, Consumer<List<KeyValue>> each) {
+    if (file.kind().equals(Manifest.BackupFile.KEYS)) {
+      readBlocks(file, each);
+    }
+  }
+
+  private void readBlocks(Manifest.BackupFile file, Consumer<List<KeyValue>> each) {
     try (DataInputStream in =
         new DataInputStream(new BufferedInputStream(storage.read(file.name()), BUFFER_BYTES))) {
       byte[] magic = BackupBlock.magic();
@@ -114,6 +137,14 @@ public final class BackupStore implements BackupSource {
     } catch (StorageException e) {
       file.close();
       throw e;
+    }
+  }
+
+  /** Writes the file of users and roles. */
+  Manifest.BackupFile writeAuth(Optional<AuthImage> auth) {
+    try (Writer file = write(AUTH_FILE)) {
+      auth.ifPresent(image -> file.append(BackupBlock.encode(List.of(BackupRecords.auth(image)))));
+      return file.finish(Manifest.BackupFile.AUTH);
     }
   }
 
@@ -158,9 +189,9 @@ public final class BackupStore implements BackupSource {
     }
 
     /** Completes the file. Durable on return. */
-    Manifest.BackupFile finish() {
+    Manifest.BackupFile finish(String kind) {
       out.finish();
-      return new Manifest.BackupFile(name, Manifest.BackupFile.KEYS, keys, bytes, sum.getValue());
+      return new Manifest.BackupFile(name, kind, keys, bytes, sum.getValue());
     }
 
     /** Removes the file, unless it is complete. */

@@ -4,6 +4,7 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.lease.LeaseStatus;
 import io.quorate.concurrent.Futures;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
@@ -20,6 +21,8 @@ import java.util.function.Function;
 public final class LeaseGrants {
   /** Added to the time to live. An interrupted copy can be continued for a day. */
   private static final Duration HOLD = Duration.ofHours(25);
+
+  private static final Duration HELD_MARGIN = Duration.ofHours(1);
 
   private static final long MAX_SECONDS = 9_000_000_000L;
 
@@ -55,6 +58,11 @@ public final class LeaseGrants {
               : CompletableFuture.failedFuture(
                   new BackupException("lease " + id + " expires before it can be held; retry"));
         });
+  }
+
+  /** Returns whether a lease is held. An owner's lease never has that much more time than it was granted. */
+  public static boolean isHeld(LeaseStatus lease) {
+    return lease.ttlSeconds() > lease.grantedTtlSeconds() + HELD_MARGIN.toSeconds();
   }
 
   private static Duration holdTime(long ttlSeconds) {

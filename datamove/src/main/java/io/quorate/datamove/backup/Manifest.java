@@ -27,7 +27,11 @@ public record Manifest(
     List<BackupLease> leases,
     List<BackupFile> files) {
   public static final String NAME = "manifest.json";
+  /** Format of a backup without users and roles, which all versions read. */
   public static final int FORMAT = 2;
+
+  /** Format of a backup with users or roles. Older versions refuse it, since they would restore it without them. */
+  static final int FORMAT_WITH_AUTH = 3;
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -42,6 +46,9 @@ public record Manifest(
    */
   public record BackupFile(String name, String kind, long keys, long bytes, long checksum) {
     public static final String KEYS = "keys";
+
+    /** Kind of the file with the users and roles. It has no block if there are none. */
+    static final String AUTH = "auth";
   }
 
   /**
@@ -73,9 +80,9 @@ public record Manifest(
     }
     try {
       int format = MAPPER.readTree(lines[0]).path("format").asInt();
-      if (format != FORMAT) {
+      if (format != FORMAT && format != FORMAT_WITH_AUTH) {
         throw new BackupException("the backup has format " + format + ", this version reads "
-            + FORMAT + ": use the version that wrote it");
+            + FORMAT + " and " + FORMAT_WITH_AUTH + ": use the version that wrote it");
       }
       return MAPPER.readValue(lines[0], Manifest.class);
     } catch (JsonProcessingException e) {

@@ -1,120 +1,125 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.backup.BackupRecords;
 import io.quorate.client.backup.SnapshotFile;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** A snapshot file, which {@code etcdctl snapshot save} writes from a store's stream. Not thread-safe. */
+/** A snapshot file, which {@code etcdctl snapshot save} writes from a store's stream. Thread-safe. Blocks on I/O. */
 public final class SnapshotSource implements BackupSource {
+  /** Default time to live for the leases of a snapshot that names them without their times. */
+  public static final Duration UNKNOWN_LEASE_TTL = Duration.ofMinutes(10);
+
   private static final int BUFFER_BYTES = 1 << 20;
 
   private final Path file;
+  private final Duration unknownLeaseTtl;
+  private @Nullable Content content;
+
+  private record Content(Manifest manifest, Optional<AuthImage> auth) {}
 
   public SnapshotSource(Path file) {
+    this(file, UNKNOWN_LEASE_TTL);
+  }
+
+  /**
+   * Opens a snapshot.
+   *
+   * @param unknownLeaseTtl time to live of the leases if an older version wrote the file, which did not record it
+   */
+  public SnapshotSource(Path file, Duration unknownLeaseTtl) {
     this.file = file;
+    this.unknownLeaseTtl = unknownLeaseTtl;
   }
 
   @Override
   public Manifest manifest() {
-    try (FileChannel in = FileChannel.open(file)) {
-      SnapshotFile.Head head = SnapshotFile.Head.decode(
-          bytes(in, 0, (int) Math.min(in.size(), SnapshotFile.HEAD_BYTES)));
-      long keys = keys(in);
-      return new Manifest(
-          Manifest.FORMAT,
-          Long.toHexString(head.clusterId()),
-          head.revision(),
-          head.takenMillis(),
-          keys,
-          List.of(),
-          List.of(new Manifest.BackupFile(
-              String.valueOf(file.getFileName()), Manifest.BackupFile.KEYS, keys, in.size(), 0)));
-    } catch (IOException e) {
-      throw unreadable(e);
-    }
+    return content().manifest();
   }
 
-  /** Returns the number of keys from the trailer. Up to 1,023 zeros and the checksum follow it. */
-  private long keys(FileChannel in) throws IOException {
-    long sum = in.size() - SnapshotFile.SUM_BYTES;
-    int tail = (int) Math.min(1024, Math.max(0, sum));
-    ByteBuffer last = ByteBuffer.wrap(bytes(in, sum - tail, tail));
-    for (int at = tail - SnapshotFile.END_BYTES; at >= 0; at--) {
-      if (last.getInt(at) == SnapshotFile.END) {
-        return last.getLong(at + Integer.BYTES);
-      }
-    }
-    throw new BackupException(file + " is not a complete snapshot: its end is missing");
+  @Override
+  public Optional<AuthImage> auth() {
+    return content().auth();
   }
 
-  private static byte[] bytes(FileChannel in, long from, int length) throws IOException {
-    ByteBuffer into = ByteBuffer.allocate(length);
-    int read = 0;
-    while (into.hasRemaining() && read >= 0) {
-      read = in.read(into, from + into.position());
+  /** Reads the file once, to find the leases that keys name. */
+  private synchronized Content content() {
+    Content known = content;
+    if (known == null) {
+      long bytes = FileChecksum.verifySha256(file);
+      KeyCensus census = new KeyCensus();
+      List<AuthImage> auth = new ArrayList<>(1);
+      SnapshotFile.Head head = readBlocks(records -> records.forEach(record -> {
+        if (BackupRecords.isAuth(record)) {
+          auth.add(BackupRecords.authImage(record));
+        } else if (BackupRecords.isLease(record)) {
+          census.addLease(record.lease(), BackupRecords.ttlSeconds(record));
+        } else {
+          census.add(record);
+        }
+      }));
+      // A lease that a snapshot with records does not list ended while it was taken.
+      long unlistedTtl = auth.isEmpty() ? unknownLeaseTtl.toSeconds() : 0;
+      known = new Content(
+          new Manifest(
+              Manifest.FORMAT,
+              Long.toHexString(head.clusterId()),
+              head.revision(),
+              head.takenMillis(),
+              census.keys(),
+              census.leases(unlistedTtl),
+              List.of(new Manifest.BackupFile(
+                  String.valueOf(file.getFileName()),
+                  Manifest.BackupFile.KEYS,
+                  census.keys(),
+                  bytes,
+                  0))),
+          auth.stream().findFirst());
+      content = known;
     }
-    return into.array();
+    return known;
   }
 
   @Override
   public void verify(Manifest.BackupFile all) {
-    try (InputStream in = Files.newInputStream(file)) {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      long left = all.bytes() - SnapshotFile.SUM_BYTES;
-      byte[] buffer = new byte[BUFFER_BYTES];
-      while (left > 0) {
-        int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
-        if (read <= 0) {
-          break;
-        }
-        digest.update(buffer, 0, read);
-        left -= read;
-      }
-      if (left != 0 || !Arrays.equals(digest.digest(), in.readAllBytes())) {
-        throw new BackupException(file + " is corrupt or incomplete: checksum mismatch");
-      }
-    } catch (IOException e) {
-      throw unreadable(e);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    // The manifest exists only if the checksum is right.
+    var unused = content();
   }
 
   @Override
   public void read(Manifest.BackupFile all, Consumer<List<KeyValue>> each) {
+    var unused = readBlocks(records ->
+        each.accept(records.stream().filter(record -> !record.key().isEmpty()).toList()));
+  }
+
+  private SnapshotFile.Head readBlocks(Consumer<List<KeyValue>> each) {
     try (DataInputStream in =
         new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES))) {
-      in.skipNBytes(SnapshotFile.HEAD_BYTES);
+      SnapshotFile.Head head = SnapshotFile.Head.decode(in.readNBytes(SnapshotFile.HEAD_BYTES));
       while (true) {
         Optional<List<KeyValue>> block = BlockReader.next(in, file.toString(), SnapshotFile.END);
         if (block.isEmpty()) {
-          return;
+          return head;
         }
         each.accept(block.get());
       }
     } catch (EOFException e) {
       throw new BackupException(file + " is truncated", e);
     } catch (IOException e) {
-      throw unreadable(e);
+      throw new BackupException("cannot read " + file + ": " + e, e);
     }
-  }
-
-  private BackupException unreadable(IOException e) {
-    return new BackupException("cannot read " + file + ": " + e, e);
   }
 }

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs jobs in parallel on temporary threads. */
 final class Together {
-  private static final long TELL_SECONDS = 5;
+  private static final long REPORT_SECONDS = 5;
+  private static final long STOP_SECONDS = 120;
 
   private Together() {}
 
@@ -25,21 +26,36 @@ final class Together {
       List<Future<T>> running = new ArrayList<>();
       jobs.forEach(job -> running.add(threads.submit(job)));
       List<T> results = new ArrayList<>();
+      Reports reports = new Reports(everyFewSeconds);
       for (Future<T> each : running) {
-        results.add(await(each, everyFewSeconds));
+        results.add(await(each, reports));
       }
       return results;
     } finally {
       threads.shutdownNow();
+      awaitEnd(threads);
     }
   }
 
-  private static <T> T await(Future<T> job, Runnable everyFewSeconds) {
+  /** The caller closes what the jobs read, which may be native memory. */
+  private static void awaitEnd(ExecutorService threads) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      var unused = threads.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static <T> T await(Future<T> job, Reports reports) {
     while (true) {
       try {
-        return job.get(TELL_SECONDS, TimeUnit.SECONDS);
+        return job.get(reports.dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        everyFewSeconds.run();
+        reports.run();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new BackupException("interrupted", e);
@@ -49,6 +65,21 @@ final class Together {
         }
         throw new BackupException(String.valueOf(e.getCause()), e);
       }
+    }
+  }
+
+  /** Reports at a fixed interval, however short the jobs are. */
+  private static final class Reports {
+    private final Runnable report;
+    private long dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPORT_SECONDS);
+
+    Reports(Runnable report) {
+      this.report = report;
+    }
+
+    void run() {
+      report.run();
+      dueNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPORT_SECONDS);
     }
   }
 }

@@ -7,7 +7,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.auth.AuthError;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.changes.Outage;
 import io.quorate.client.migration.EtcdChannel;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthenticateRequest;
@@ -24,9 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdClient implements AutoCloseable {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+  /** Makes a member that is cut off from the others refuse requests and end watches, instead of staying silent. */
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
   private static final Duration ATTEMPT = Duration.ofSeconds(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final long RETRY_MILLIS = 200;
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final EtcdChannel channel;
   private final Optional<Login> login;
@@ -54,58 +59,84 @@ public final class EtcdClient implements AutoCloseable {
   /**
    * Sends a request that may be repeated.
    *
-   * @throws BackupException if etcd refuses it, or is unavailable for too long
+   * @throws BackupException if etcd refuses it
+   * @throws EtcdUnavailableException if etcd is unavailable or overloaded for 20 seconds
    */
   public <T> T ask(Function<Channel, T> call) {
-    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    Outage outage = new Outage(TIMEOUT);
     while (true) {
       try {
-        return call.apply(authenticated());
-      } catch (StatusRuntimeException e) {
-        if (!canRetry(e.getStatus()) || System.nanoTime() - deadlineNanos > 0) {
-          throw new BackupException("etcd refused a request: " + e.getStatus(), e);
+        return sendOnce(call);
+      } catch (EtcdUnavailableException e) {
+        if (!awaitRetry(outage)) {
+          throw e;
         }
       }
-      pause();
+    }
+  }
+
+  /** Same as {@link #ask} with one attempt, for a write that must not take effect after a later one. */
+  public <T> T sendOnce(Function<Channel, T> call) {
+    try {
+      return call.apply(authenticated());
+    } catch (StatusRuntimeException e) {
+      if (canRetry(e.getStatus())) {
+        throw new EtcdUnavailableException("etcd is unavailable: " + e.getMessage());
+      }
+      throw new BackupException("etcd refused a request: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns whether the cluster requires authentication. etcd 3.4 reports that only in response to a login. */
+  public boolean isAuthEnabled() {
+    AuthenticateRequest unknownUser = AuthenticateRequest.getDefaultInstance();
+    try {
+      var unused = ask(to -> within(AuthGrpc.newBlockingStub(to)).authenticate(unknownUser));
+      return true;
+    } catch (BackupException e) {
+      return !AuthError.NOT_ENABLED.text().equals(Status.fromThrowable(e).getDescription());
     }
   }
 
   /** Returns whether a repeated request can succeed. Forgets a token that is not valid any more. */
   public boolean canRetry(Status status) {
-    if (status.getCode() == Status.Code.UNAUTHENTICATED && token != null) {
+    if (EtcdFailures.isStaleToken(status) && token != null) {
       token = null;
       return true;
     }
-    return status.getCode() == Status.Code.UNAVAILABLE
-        || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+    return EtcdFailures.isTemporary(status);
   }
 
-  private static void pause() {
+  private static boolean awaitRetry(Outage outage) {
     try {
-      TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+      return outage.awaitRetry(() -> {});
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new BackupException("interrupted", e);
     }
   }
 
-  /** Returns a channel whose calls carry the user's token. */
+  /** Returns a channel whose calls carry the user's token, and need a member with a leader. */
   public Channel authenticated() {
-    if (login.isEmpty()) {
-      return channel;
-    }
-    String known = token;
-    if (known == null) {
-      known = within(AuthGrpc.newBlockingStub(channel))
-          .authenticate(AuthenticateRequest.newBuilder()
-              .setName(login.get().user())
-              .setPassword(login.get().password())
-              .build())
-          .getToken();
-      token = known;
-    }
     Metadata headers = new Metadata();
-    headers.put(TOKEN, known);
+    headers.put(HAS_LEADER, "true");
+    if (login.isPresent()) {
+      String known = token;
+      if (known == null) {
+        known = within(AuthGrpc.newBlockingStub(with(headers)))
+            .authenticate(AuthenticateRequest.newBuilder()
+                .setName(login.get().user())
+                .setPassword(login.get().password())
+                .build())
+            .getToken();
+        token = known;
+      }
+      headers.put(TOKEN, known);
+    }
+    return with(headers);
+  }
+
+  private Channel with(Metadata headers) {
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }

@@ -1,11 +1,20 @@
 package io.quorate.datamove.migrate;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.auth.AuthImage;
+import io.quorate.auth.Role;
+import io.quorate.auth.User;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.etcd.EtcdFailures;
+import io.quorate.datamove.etcd.EtcdMessages;
 import io.quorate.model.Bytes;
 import io.quorate.proto.etcd.AuthGrpc;
+import io.quorate.proto.etcd.AuthRoleGetRequest;
+import io.quorate.proto.etcd.AuthRoleListRequest;
+import io.quorate.proto.etcd.AuthUserGetRequest;
 import io.quorate.proto.etcd.AuthUserListRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrpc;
@@ -17,6 +26,10 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Reads from the etcd cluster that is copied. Thread-safe. Blocks. */
 public final class EtcdSource {
@@ -31,8 +44,9 @@ public final class EtcdSource {
    * @param kvs in key order
    * @param next where the next page starts; empty after the last one
    * @param revision revision at which the page was read
+   * @param left number of keys from the start of this page on
    */
-  record Page(List<KeyValue> kvs, Optional<Bytes> next, long revision) {}
+  record Page(List<KeyValue> kvs, Optional<Bytes> next, long revision, long left) {}
 
   public EtcdSource(EtcdClient etcd) {
     this.etcd = etcd;
@@ -61,30 +75,34 @@ public final class EtcdSource {
     return etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(any));
   }
 
-  /** Reads the current keys from a key on. */
-  Page page(Bytes from, int keys) {
-    RangeRequest request = RangeRequest.newBuilder()
+  private static RangeRequest.Builder allFrom(Bytes from) {
+    return RangeRequest.newBuilder()
         .setKey(from.isEmpty() ? TO_THE_END : from.toByteString())
-        .setRangeEnd(TO_THE_END)
-        .setLimit(keys)
-        .build();
+        .setRangeEnd(TO_THE_END);
+  }
+
+  /** Reads the current keys from a key on; fewer than requested if they do not fit into one message. */
+  Page page(Bytes from, int keys) {
+    try {
+      return read(from, keys);
+    } catch (BackupException e) {
+      if (keys == 1 || !EtcdFailures.isTooLarge(e)) {
+        throw e;
+      }
+      return page(from, PageSize.afterTooLarge(keys));
+    }
+  }
+
+  private Page read(Bytes from, int keys) {
+    RangeRequest request = allFrom(from).setLimit(keys).build();
     RangeResponse found =
         etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(request));
-    List<KeyValue> kvs = found.getKvsList().stream().map(EtcdSource::keyValue).toList();
+    List<KeyValue> kvs = found.getKvsList().stream().map(EtcdMessages::keyValue).toList();
     return new Page(
         kvs,
         found.getMore() ? Optional.of(kvs.get(kvs.size() - 1).key().next()) : Optional.empty(),
-        found.getHeader().getRevision());
-  }
-
-  static KeyValue keyValue(io.quorate.proto.etcd.mvcc.KeyValue message) {
-    return new KeyValue(
-        Bytes.of(message.getKey()),
-        Bytes.of(message.getValue()),
-        message.getCreateRevision(),
-        message.getModRevision(),
-        message.getVersion(),
-        message.getLease());
+        found.getHeader().getRevision(),
+        found.getCount());
   }
 
   List<Long> leases() {
@@ -101,7 +119,7 @@ public final class EtcdSource {
    * Time to live of a lease.
    *
    * @param granted in seconds
-   * @param left remaining seconds, at least one
+   * @param left remaining seconds, rounded up
    */
   record LeaseTime(long granted, long left) {}
 
@@ -111,19 +129,49 @@ public final class EtcdSource {
         LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
     LeaseTimeToLiveResponse found =
         etcd.ask(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to)).leaseTimeToLive(request));
-    return found.getTTL() > 0
-        ? Optional.of(new LeaseTime(found.getGrantedTTL(), found.getTTL()))
+    // The remaining time is rounded down, and negative while an expired lease still has its keys.
+    return found.getGrantedTTL() > 0
+        ? Optional.of(new LeaseTime(
+            found.getGrantedTTL(),
+            Math.min(found.getGrantedTTL(), Math.max(0, found.getTTL()) + 1)))
         : Optional.empty();
   }
 
-  /** Returns the users of the source; empty if there are none, or this user may not list them. */
-  public List<String> users() {
+  /**
+   * Returns the users, without their passwords, and the roles. If this client may not read them, the result only says
+   * that authentication is enabled.
+   */
+  AuthImage auth() {
+    boolean enabled = etcd.isAuthEnabled();
+    SortedMap<String, User> users = new TreeMap<>();
+    SortedMap<String, Role> roles = new TreeMap<>();
     try {
-      return etcd.ask(to -> EtcdClient.within(AuthGrpc.newBlockingStub(to))
-              .userList(AuthUserListRequest.getDefaultInstance()))
-          .getUsersList();
+      for (String name :
+          auth(stub -> stub.userList(AuthUserListRequest.getDefaultInstance())).getUsersList()) {
+        List<String> granted = auth(stub ->
+                stub.userGet(AuthUserGetRequest.newBuilder().setName(name).build()))
+            .getRolesList();
+        users.put(name, new User(name, "", false, new TreeSet<>(granted), 0));
+      }
+      for (String name :
+          auth(stub -> stub.roleList(AuthRoleListRequest.getDefaultInstance())).getRolesList()) {
+        roles.put(
+            name,
+            new Role(
+                name,
+                auth(stub -> stub.roleGet(
+                        AuthRoleGetRequest.newBuilder().setRole(name).build()))
+                    .getPermList()));
+      }
     } catch (BackupException e) {
-      return List.of();
+      if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED) {
+        throw e;
+      }
     }
+    return new AuthImage(0, enabled, users, roles, 0);
+  }
+
+  private <T> T auth(Function<AuthGrpc.AuthBlockingStub, T> call) {
+    return etcd.ask(to -> call.apply(EtcdClient.within(AuthGrpc.newBlockingStub(to))));
   }
 }

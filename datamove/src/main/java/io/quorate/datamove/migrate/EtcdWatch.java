@@ -7,6 +7,8 @@ import io.grpc.stub.ClientResponseObserver;
 import io.quorate.client.CopiedChange;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.etcd.EtcdMessages;
+import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.model.Bytes;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
@@ -36,7 +38,7 @@ final class EtcdWatch implements AutoCloseable {
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
   private final EtcdSource source;
-  private final Duration patience;
+  private final Duration timeout;
   private long revision;
   private long last;
   private int sub;
@@ -63,12 +65,12 @@ final class EtcdWatch implements AutoCloseable {
    * Creates a watch that opens with the first {@link #poll}.
    *
    * @param after revision of the last change that is not needed
-   * @param patience how long the source may be unavailable
+   * @param timeout how long the watch is opened again before {@link EtcdUnavailableException} is thrown
    */
-  EtcdWatch(EtcdSource source, long after, Duration patience) {
+  EtcdWatch(EtcdSource source, long after, Duration timeout) {
     this.source = source;
     this.revision = after;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** Returns the revision up to which all changes were returned. */
@@ -82,7 +84,7 @@ final class EtcdWatch implements AutoCloseable {
    * @return empty if there were none in time
    * @throws CompactedException if changes are missing
    */
-  Optional<Changes> poll(Duration timeout) throws InterruptedException {
+  Optional<Changes> poll(Duration wait) throws InterruptedException {
     Object pending = ended;
     if (pending != null) {
       ended = null;
@@ -94,7 +96,7 @@ final class EtcdWatch implements AutoCloseable {
       stream = open;
       open.start(revision + 1);
     }
-    Object next = open.received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    Object next = open.received.poll(wait.toMillis(), TimeUnit.MILLISECONDS);
     List<CopiedChange> changes = new ArrayList<>();
     long bytes = 0;
     while (next instanceof WatchResponse response && !response.getCanceled()) {
@@ -121,22 +123,25 @@ final class EtcdWatch implements AutoCloseable {
       if (response.getCompactRevision() > 0) {
         throw new CompactedException(response.getCompactRevision());
       }
-      throw new BackupException("etcd cancelled the watch: " + response.getCancelReason());
+      retryLater(Status.UNKNOWN.withDescription(response.getCancelReason()));
     }
   }
 
   private void retryLater(Status status) throws InterruptedException {
     long now = System.nanoTime();
     failingSinceNanos = failingSinceNanos == 0 ? now : failingSinceNanos;
-    if (!source.client().canRetry(status) || now - failingSinceNanos > patience.toNanos()) {
-      throw new BackupException("the watch on etcd ended: " + status);
+    if (!source.client().canRetry(status)) {
+      throw new BackupException("etcd ended the watch: " + status.getDescription());
+    }
+    if (now - failingSinceNanos > timeout.toNanos()) {
+      throw new EtcdUnavailableException("the watch on etcd fails: " + status.getDescription());
     }
     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
   }
 
   private void add(WatchResponse response, List<CopiedChange> to) {
     for (Event event : response.getEventsList()) {
-      KeyValue kv = EtcdSource.keyValue(event.getKv());
+      KeyValue kv = EtcdMessages.keyValue(event.getKv());
       sub = kv.modRevision() == last ? sub + 1 : 0;
       last = kv.modRevision();
       to.add(new CopiedChange(

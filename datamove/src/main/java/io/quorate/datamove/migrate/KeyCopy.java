@@ -2,17 +2,19 @@ package io.quorate.datamove.migrate;
 
 import io.quorate.client.CopiedChange;
 import io.quorate.client.KeyValue;
+import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
+import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.Progress;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,6 @@ import java.util.concurrent.atomic.LongAdder;
  * source may be compacted meanwhile; the changes of all revisions are applied by others. Thread-safe.
  */
 final class KeyCopy implements AutoCloseable {
-  private static final int PAGE_KEYS = 1_000;
 
   /** Position among the changes of a revision. Above those of the source's own changes. */
   private static final int COPIED = 1 << 30;
@@ -40,6 +41,8 @@ final class KeyCopy implements AutoCloseable {
   private volatile MigrationState state;
   private final LongAdder keys = new LongAdder();
   private volatile boolean closed;
+  private final CompletableFuture<Long> total = new CompletableFuture<>();
+  private final Progress progress = new Progress(() -> total);
 
   /** A page that is being written. */
   private record Written(EtcdSource.Page page, CompletableFuture<Void> done) {}
@@ -72,10 +75,14 @@ final class KeyCopy implements AutoCloseable {
   private void run() {
     Deque<Written> writing = new ArrayDeque<>();
     Optional<Bytes> next = state.copyFrom();
+    int pageKeys = PageSize.FIRST;
     while ((next.isPresent() || !writing.isEmpty()) && !closed) {
       if (next.isPresent() && writing.size() < parallel) {
         Bytes from = next.get();
-        EtcdSource.Page page = source.page(from, PAGE_KEYS);
+        EtcdSource.Page page = source.page(from, pageKeys);
+        total.complete(page.left());
+        pageKeys = PageSize.after(
+            page.kvs().size(), page.kvs().stream().mapToLong(Batcher::bytes).sum());
         boolean again = state.again();
         writing.add(
             new Written(page, CompletableFuture.runAsync(() -> write(from, page, again), threads)));
@@ -90,33 +97,31 @@ final class KeyCopy implements AutoCloseable {
   }
 
   private void write(Bytes from, EtcdSource.Page page, boolean again) {
-    List<CopiedChange> changes = new ArrayList<>();
-    for (KeyValue kv : page.kvs()) {
-      changes.add(new CopiedChange(kv, COPIED | (kv.key().hashCode() & (COPIED - 2))));
-    }
+    target.write(page.kvs().stream().map(KeyCopy::copied).toList());
     if (again) {
-      changes.addAll(deleted(from, page));
+      deleteMissing(from, page);
     }
-    target.write(changes);
   }
 
-  /** Returns deletions of the keys that the new cluster has and the source has not. */
-  private List<CopiedChange> deleted(Bytes from, EtcdSource.Page page) {
+  /** Deletes the keys that the new cluster has and the source has not. */
+  private void deleteMissing(Bytes from, EtcdSource.Page page) {
     Set<Bytes> there = new HashSet<>();
     page.kvs().forEach(kv -> there.add(kv.key()));
-    KeyRange range = KeyRange.of(from, page.next().orElse(Bytes.EMPTY));
-    List<CopiedChange> changes = new ArrayList<>();
-    for (KeyValue kv : client
-        .range(range, RangeOptions.DEFAULT.withKeysOnly().withoutCount())
-        .join()
-        .kvs()) {
-      if (!there.contains(kv.key())) {
-        changes.add(new CopiedChange(
-            new KeyValue(kv.key(), Bytes.EMPTY, 0, page.revision(), 0, 0),
-            COPIED | (kv.key().hashCode() & (COPIED - 2))));
-      }
+    PageReader here = client.pages(
+        KeyRange.of(from, page.next().orElse(Bytes.EMPTY)),
+        RangeOptions.DEFAULT.withKeysOnly().withBelowCompacted());
+    for (Optional<RangeResult> next = here.next().join();
+        next.isPresent();
+        next = here.next().join()) {
+      target.write(next.get().kvs().stream()
+          .filter(kv -> !there.contains(kv.key()))
+          .map(kv -> copied(new KeyValue(kv.key(), Bytes.EMPTY, 0, page.revision(), 0, 0)))
+          .toList());
     }
-    return changes;
+  }
+
+  private static CopiedChange copied(KeyValue kv) {
+    return new CopiedChange(kv, COPIED | (kv.key().hashCode() & (COPIED - 2)));
   }
 
   /** Returns the state with the progress of the copy: everything before its {@code copyFrom} is written. */
@@ -124,9 +129,9 @@ final class KeyCopy implements AutoCloseable {
     return state;
   }
 
-  /** Returns the number of copied keys. */
-  long keys() {
-    return keys.sum();
+  /** Describes the progress. Called by one thread. */
+  String report() {
+    return progress.report(keys.sum());
   }
 
   /** Throws the failure that ended the copy, if any. */

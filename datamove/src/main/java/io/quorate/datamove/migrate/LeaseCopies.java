@@ -4,6 +4,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.lease.LeaseStatus;
 import io.quorate.datamove.backup.LeaseGrants;
+import io.quorate.datamove.etcd.EtcdUnavailableException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -53,18 +54,33 @@ final class LeaseCopies {
     return lease;
   }
 
-  /**
-   * Ends the leases that have ended in the source, and grants those without keys.
-   *
-   * @param existing leases of the source, read before the last changes that were applied
-   */
-  synchronized void settle(List<Long> existing) {
-    Set<Long> ended = new HashSet<>(held.keySet());
+  /** Applies all changes of the source up to its current revision. */
+  interface Drain {
+    void run() throws InterruptedException;
+  }
+
+  /** Ends the leases that have ended in the source, and grants those without keys. */
+  void settle(Drain drain) throws InterruptedException {
+    // Only leases from before the listing: a later one is missing there although it is alive.
+    Set<Long> ended = ids();
+    List<Long> existing = source.leases();
     existing.forEach(ended::remove);
+    // A member that lags also lacks leases. The time to live comes from the leader.
+    ended.removeIf(lease -> source.timeToLive(lease).isPresent());
+    drain.run();
     // Their keys were deleted with the changes of the source.
-    LeaseGrants.forEach(ended, lease -> target.leases().revoke(lease));
-    held.keySet().removeAll(ended);
+    revoke(ended);
     existing.forEach(this::of);
+  }
+
+  private synchronized Set<Long> ids() {
+    return new HashSet<>(held.keySet());
+  }
+
+  private synchronized void revoke(Set<Long> ended) {
+    // First: a revocation with an unknown outcome must not leave a lease that counts as held.
+    held.keySet().removeAll(ended);
+    LeaseGrants.forEach(ended, lease -> target.leases().revoke(lease));
   }
 
   /** Holds the leases for longer, if it is time. */
@@ -89,7 +105,7 @@ final class LeaseCopies {
       if (available) {
         try {
           left = source.timeToLive(lease.id()).map(EtcdSource.LeaseTime::left).orElse(1L);
-        } catch (BackupException stopped) {
+        } catch (BackupException | EtcdUnavailableException stopped) {
           // The others get their whole time, as after a change of etcd's leader.
           available = false;
         }
@@ -99,13 +115,13 @@ final class LeaseCopies {
     held.clear();
   }
 
-  /** Returns the leases that are held. An owner's lease never has that much more time than it was granted. */
+  /** Returns the leases that are held. */
   private List<LeaseStatus> copies(Collection<Long> leases) {
     ConcurrentLinkedQueue<LeaseStatus> found = new ConcurrentLinkedQueue<>();
     LeaseGrants.forEach(
         leases,
         lease -> target.leases().timeToLive(lease, false).thenAccept(status -> {
-          if (status.ttlSeconds() > status.grantedTtlSeconds() + RENEW_EVERY.toSeconds()) {
+          if (LeaseGrants.isHeld(status)) {
             found.add(status);
           }
         }));

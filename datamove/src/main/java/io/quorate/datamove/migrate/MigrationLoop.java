@@ -1,19 +1,24 @@
 package io.quorate.datamove.migrate;
 
+import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.changes.Outage;
 import io.quorate.client.lease.Session;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.placement.BarrierKeeper;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
+import io.quorate.client.recipe.LostException;
+import io.quorate.concurrent.Futures;
+import io.quorate.datamove.etcd.EtcdUnavailableException;
+import io.quorate.datamove.transfer.Compaction;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MigrationLoop {
   private static final Duration POLL = Duration.ofMillis(200);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long SAVE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long REPORT_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long SETTLE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -44,6 +49,9 @@ public final class MigrationLoop {
   private final Consumer<String> progress;
   private final LeaseCopies leases;
   private final CopyTarget target;
+  private final AuthMigration auth;
+  private final Outage outage;
+  private @Nullable MigrationState saved;
 
   /**
    * Settings of a migration.
@@ -52,9 +60,26 @@ public final class MigrationLoop {
    * @param parallel number of pages that are copied at the same time
    * @param keepHistory how long a stopped migration can be continued, at most a day
    * @param gatewayTimeout time for forwarding gateways to finish the calls in progress
+   * @param withoutAuth whether to copy no roles, and to open the new cluster even if it is less closed than the source
    */
   public record Settings(
-      boolean cutOver, int parallel, Duration keepHistory, Duration gatewayTimeout) {}
+      boolean cutOver,
+      int parallel,
+      Duration keepHistory,
+      Duration gatewayTimeout,
+      boolean withoutAuth) {
+    /** Creates the settings of a migration into a cluster that must be as closed as the source. */
+    public Settings(boolean cutOver, int parallel, Duration keepHistory, Duration gatewayTimeout) {
+      this(cutOver, parallel, keepHistory, gatewayTimeout, false);
+    }
+  }
+
+  /** The lock of the migration has expired, or another process has it. */
+  private static final class LockLostException extends RuntimeException {
+    LockLostException() {
+      super("this process lost the lock of the migration");
+    }
+  }
 
   /**
    * Result of a migration.
@@ -72,10 +97,40 @@ public final class MigrationLoop {
     this.progress = progress;
     this.leases = new LeaseCopies(source, client);
     this.target = new CopyTarget(client, leases);
+    this.auth = new AuthMigration(source, client, progress);
+    this.outage = new Outage(settings.keepHistory());
   }
 
-  /** Runs until the new cluster is open, the thread is interrupted, or the migration cannot continue. */
+  /**
+   * Runs until the new cluster is open, the thread is interrupted, or the migration cannot continue. Waits while one of
+   * the clusters is unavailable, unless it has been so from the start.
+   */
   public Opened run() throws InterruptedException {
+    if (client.get(MigrationKeys.OPEN).join().isEmpty()) {
+      var unused = source.cluster();
+      if (!settings.withoutAuth()) {
+        auth.todo().ifPresent(progress);
+      }
+    }
+    while (true) {
+      try {
+        return attempt();
+      } catch (RuntimeException e) {
+        Throwable cause = Futures.cause(e);
+        boolean temporary = Outage.isTemporary(cause)
+            || cause instanceof EtcdUnavailableException
+            || cause instanceof LockLostException
+            || cause instanceof LostException;
+        if (!temporary
+            || !outage.awaitRetry(() -> progress.accept(
+                "the migration is interrupted and retried: " + cause.getMessage()))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Opened attempt() throws InterruptedException {
     Session session = client.leases().session(SESSION_SECONDS).join();
     try (Held lock = acquire(session)) {
       Optional<KeyValue> open = client.get(MigrationKeys.OPEN).join();
@@ -132,7 +187,7 @@ public final class MigrationLoop {
 
   /** A cluster that has just started raises its level within seconds. */
   private void awaitFeatureLevel() throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+    long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       long level = client.placement().oracle().current().join().featureLevel();
       if (level >= Protocol.COPY_CHANGES) {
@@ -176,7 +231,7 @@ public final class MigrationLoop {
     save(lock, state);
     while (true) {
       try (KeyCopy copy = new KeyCopy(source, client, target, settings.parallel(), state);
-          EtcdWatch watch = new EtcdWatch(source, state.followed(), PATIENCE)) {
+          EtcdWatch watch = new EtcdWatch(source, state.followed(), TIMEOUT)) {
         copy.start();
         return follow(lock, copy, watch);
       } catch (EtcdWatch.CompactedException e) {
@@ -188,16 +243,16 @@ public final class MigrationLoop {
   }
 
   private Opened follow(Held lock, KeyCopy copy, EtcdWatch watch) throws InterruptedException {
-    long saved = System.nanoTime();
-    long reported = saved;
-    long settled = saved;
+    long savedNanos = System.nanoTime();
+    long reported = savedNanos;
+    long settled = savedNanos;
     while (true) {
       watch.poll(POLL).ifPresent(changes -> target.write(changes.changes()));
       copy.check();
       long now = System.nanoTime();
       MigrationState state = copy.state().followed(watch.revision());
-      if (now - saved >= SAVE_NANOS) {
-        saved = now;
+      if (now - savedNanos >= SAVE_NANOS) {
+        savedNanos = now;
         save(lock, state);
       }
       if (now - settled >= SETTLE_NANOS) {
@@ -221,34 +276,43 @@ public final class MigrationLoop {
     progress.accept(
         whole
             ? "copied; followed up to revision " + state.followed() + ", " + behind + " behind"
-            : "copied " + copy.keys() + " keys, followed up to revision " + state.followed() + ", "
+            : "copied " + copy.report() + "; followed up to revision " + state.followed() + ", "
                 + behind + " behind");
   }
 
   /** Ends the copies of leases that have ended. All changes up to now are applied first, since they delete the keys. */
   private void settle(EtcdWatch watch) throws InterruptedException {
-    List<Long> existing = source.leases();
-    drain(watch, source.revision());
-    leases.settle(existing);
+    leases.settle(() -> drain(watch, source.revision()));
     leases.renew();
+    outage.end();
   }
 
   private void drain(EtcdWatch watch, long revision) throws InterruptedException {
+    long receivedNanos = System.nanoTime();
     while (watch.revision() < revision) {
-      watch.poll(POLL).ifPresent(changes -> target.write(changes.changes()));
+      Optional<EtcdWatch.Changes> next = watch.poll(POLL);
+      if (next.isPresent()) {
+        target.write(next.get().changes());
+        receivedNanos = System.nanoTime();
+      } else if (System.nanoTime() - receivedNanos > TIMEOUT.toNanos()) {
+        throw new EtcdUnavailableException("etcd has revision " + revision
+            + ", but its watch stays at revision " + watch.revision());
+      }
     }
   }
 
   private Opened open(Held lock, EtcdWatch watch, MigrationState state)
       throws InterruptedException {
+    Optional<AuthImage> copied =
+        settings.withoutAuth() ? Optional.empty() : Optional.of(auth.copy());
     settle(watch);
     // The history before the last copied page is incomplete: no client may ever read it.
-    client.compact(state.copiedAt()).exceptionally(compactedAlready -> null).join();
+    target.raiseAbove(state.copiedAt());
+    Compaction.upTo(client, state.copiedAt());
     CutOver.Opened opened = new CutOver(
             source, client, lock, settings.gatewayTimeout(), revision -> {
-              List<Long> existing = source.leases();
-              drain(watch, revision);
-              leases.settle(existing);
+              leases.settle(() -> drain(watch, Math.max(revision, source.revision())));
+              copied.ifPresent(auth::requireUnchanged);
             })
         .run(target::raiseAbove);
     progress.accept("the new cluster is open: revision " + opened.revision() + ", calls waited for "
@@ -265,7 +329,11 @@ public final class MigrationLoop {
         .join()
         .succeeded();
     if (!ours) {
-      throw new BackupException("another process continues the migration");
+      throw new LockLostException();
+    }
+    if (!state.equals(saved)) {
+      saved = state;
+      outage.end();
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.datamove.mirror;
 
+import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.transfer.Batcher;
 import io.quorate.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,34 +13,32 @@ final class Chunks {
   /** Below etcd's default limit of operations in a transaction. */
   private static final int MAX_WRITES = 100;
 
-  /** Below etcd's default limit of a request. */
-  private static final int MAX_BYTES = 1 << 20;
+  /** Well below the default limit of a request. */
+  private static final int MAX_BYTES = 512 << 10;
 
   private Chunks() {}
 
   /** Returns the writes in chunks of limited size. One write that exceeds the limit alone is a chunk of its own. */
   static List<List<Map.Entry<Bytes, Optional<Bytes>>>> of(Map<Bytes, Optional<Bytes>> writes) {
     List<List<Map.Entry<Bytes, Optional<Bytes>>>> chunks = new ArrayList<>();
-    List<Map.Entry<Bytes, Optional<Bytes>>> last = new ArrayList<>();
-    long size = 0;
-    for (Map.Entry<Bytes, Optional<Bytes>> write : writes.entrySet()) {
-      int more = bytes(write);
-      if (!last.isEmpty() && (last.size() == MAX_WRITES || size + more > MAX_BYTES)) {
-        chunks.add(last);
-        last = new ArrayList<>();
-        size = 0;
-      }
-      last.add(write);
-      size += more;
-    }
-    if (!last.isEmpty()) {
-      chunks.add(last);
-    }
+    Batcher<Map.Entry<Bytes, Optional<Bytes>>> batcher =
+        new Batcher<>(MAX_WRITES, MAX_BYTES, Chunks::bytes, chunks::add);
+    writes.entrySet().forEach(batcher::add);
+    batcher.flush();
     return chunks;
   }
 
-  /** Returns the size of a write in bytes, with a margin for the message around it. */
+  /** Returns the size of a write in bytes, with a margin for the message around it. A deletion names its key twice. */
   private static int bytes(Map.Entry<Bytes, Optional<Bytes>> write) {
-    return 32 + write.getKey().length() + write.getValue().map(Bytes::length).orElse(0);
+    return 32
+        + write.getKey().length()
+        + write.getValue().map(Bytes::length).orElse(write.getKey().length());
+  }
+
+  /** Returns the failure of a mirror that lost its lock around a write without the lock's condition. */
+  static BackupException unfenced(Bytes key) {
+    return new BackupException(
+        "the mirror lost its lock while it wrote the large value of key " + key
+            + ", and may have overwritten a later one: write this key again in the source, and start the mirror again");
   }
 }

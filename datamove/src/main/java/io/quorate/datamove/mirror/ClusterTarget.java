@@ -1,39 +1,43 @@
 package io.quorate.datamove.mirror;
 
 import io.quorate.client.KeyValue;
-import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.client.UnavailableException;
-import io.quorate.client.backup.BackupException;
 import io.quorate.client.lease.Session;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
+import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
+import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.transfer.Batcher;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.RefusalCode;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Another Quorate cluster as target. Not thread-safe. */
 public final class ClusterTarget implements MirrorTarget {
   private static final long SESSION_SECONDS = 20;
   private static final int TRANSACTIONS_AT_ONCE = 8;
-  private static final long RETRY_MILLIS = 200;
 
   /** More keys than waiting mirrors can have. */
   private static final int LOCK_KEYS = 1_000;
 
   private final QuorateClient client;
+  private @Nullable Session session;
   private @Nullable Held lock;
 
   public ClusterTarget(QuorateClient client) {
@@ -41,11 +45,32 @@ public final class ClusterTarget implements MirrorTarget {
   }
 
   @Override
-  public void acquire(String name) {
-    Session session = client.leases().session(SESSION_SECONDS).join();
-    lock = new FairLock(client, OWN_KEYS.concat(Bytes.utf8(name + "/lock")))
-        .acquire(session)
-        .join();
+  public void acquire(String name) throws IOException, InterruptedException {
+    close();
+    Session next = client.leases().session(SESSION_SECONDS).join();
+    session = next;
+    try {
+      lock = new FairLock(client, OWN_KEYS.concat(Bytes.utf8(name + "/lock")))
+          .acquire(next)
+          .get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof LostException) {
+        throw new IOException("the session ended while the mirror waited for its lock", e);
+      }
+      throw new CompletionException(e.getCause());
+    }
+  }
+
+  @Override
+  public long cluster() {
+    // The id is known from the first response on.
+    var unused = client.placement().oracle().current().join();
+    return client.placement().clusterId();
+  }
+
+  @Override
+  public boolean isAuthEnabled() {
+    return new AuthTarget(client).isEnabled();
   }
 
   @Override
@@ -66,41 +91,54 @@ public final class ClusterTarget implements MirrorTarget {
   }
 
   @Override
-  public void write(Map<Bytes, Optional<Bytes>> keys) throws InterruptedException {
-    List<List<Map.Entry<Bytes, Optional<Bytes>>>> left = Chunks.of(keys);
-    while (true) {
-      left = writeOnce(left);
-      if (left.isEmpty()) {
-        return;
+  public void write(Map<Bytes, Optional<Bytes>> keys) throws IOException, InterruptedException {
+    List<List<Map.Entry<Bytes, Optional<Bytes>>>> chunks = Chunks.of(keys);
+    Semaphore free = new Semaphore(TRANSACTIONS_AT_ONCE);
+    List<CompletableFuture<TxnResult>> writes = new ArrayList<>();
+    AtomicBoolean failed = new AtomicBoolean();
+    for (int i = 0; i < chunks.size() && !failed.get(); i++) {
+      free.acquire();
+      writes.add(commit(chunks.get(i)).whenComplete((done, failure) -> {
+        if (failure != null && !isTooLarge(failure)) {
+          failed.set(true);
+        }
+        free.release();
+      }));
+    }
+    for (int i = 0; i < writes.size(); i++) {
+      try {
+        requireLock(writes.get(i).join());
+      } catch (CompletionException e) {
+        Map.Entry<Bytes, Optional<Bytes>> first = chunks.get(i).get(0);
+        if (!isTooLarge(e) || chunks.get(i).size() > 1 || first.getValue().isEmpty()) {
+          throw e;
+        }
+        putAlone(first.getKey(), first.getValue().get());
       }
-      TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
   }
 
-  /** Returns the chunks whose transaction the cluster did not confirm. A repeated one has the same result. */
-  private List<List<Map.Entry<Bytes, Optional<Bytes>>>> writeOnce(
-      List<List<Map.Entry<Bytes, Optional<Bytes>>>> chunks) throws InterruptedException {
-    Semaphore free = new Semaphore(TRANSACTIONS_AT_ONCE);
-    List<CompletableFuture<TxnResult>> writes = new ArrayList<>();
-    for (List<Map.Entry<Bytes, Optional<Bytes>>> chunk : chunks) {
-      free.acquire();
-      writes.add(commit(chunk).whenComplete((done, failure) -> free.release()));
+  private static boolean isTooLarge(Throwable failure) {
+    return Futures.cause(failure) instanceof RefusedException refused
+        && refused.code() == RefusalCode.REQUEST_TOO_LARGE;
+  }
+
+  private void putAlone(Bytes key, Bytes value) throws IOException {
+    requireLock(commit(List.of()).join());
+    try {
+      client.put(key, value).join();
+    } catch (CompletionException e) {
+      throw Batcher.explained(e, key);
     }
-    List<List<Map.Entry<Bytes, Optional<Bytes>>>> left = new ArrayList<>();
-    for (int i = 0; i < writes.size(); i++) {
-      try {
-        if (!writes.get(i).join().succeeded()) {
-          throw new BackupException("the mirror lost its lock in the target: start it again");
-        }
-      } catch (CompletionException e) {
-        Throwable why = Futures.cause(e);
-        if (!(why instanceof UnavailableException || why instanceof OutcomeUnknownException)) {
-          throw e;
-        }
-        left.add(chunks.get(i));
-      }
+    if (!commit(List.of()).join().succeeded()) {
+      throw Chunks.unfenced(key);
     }
-    return left;
+  }
+
+  private static void requireLock(TxnResult result) throws IOException {
+    if (!result.succeeded()) {
+      throw new IOException("the mirror lost its lock in the target");
+    }
   }
 
   private CompletableFuture<TxnResult> commit(List<Map.Entry<Bytes, Optional<Bytes>>> chunk) {
@@ -122,10 +160,12 @@ public final class ClusterTarget implements MirrorTarget {
 
   @Override
   public void close() {
-    Held held = lock;
-    if (held != null) {
-      held.close();
-      held.session().close();
+    Session last = session;
+    session = null;
+    lock = null;
+    if (last != null) {
+      // If the target is unavailable, the lease expires with the lock.
+      last.end().exceptionally(failure -> null).join();
     }
   }
 }

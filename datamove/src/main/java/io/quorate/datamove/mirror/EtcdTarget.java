@@ -1,10 +1,14 @@
 package io.quorate.datamove.mirror;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.client.backup.BackupException;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.etcd.EtcdFailures;
+import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.model.Bytes;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -18,6 +22,8 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.TxnResponse;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +43,7 @@ public final class EtcdTarget implements MirrorTarget {
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("etcd-lease"));
   private ByteString lock = ByteString.EMPTY;
-  private long lease;
+  private volatile long lease;
   private long owned;
 
   /**
@@ -47,15 +53,16 @@ public final class EtcdTarget implements MirrorTarget {
    */
   public EtcdTarget(EtcdClient etcd) {
     this.etcd = etcd;
+    var unused = thread.scheduleWithFixedDelay(
+        this::keepAlive, LEASE_SECONDS / 4, LEASE_SECONDS / 4, TimeUnit.SECONDS);
   }
 
   @Override
-  public void acquire(String name) throws InterruptedException {
+  public void acquire(String name) throws IOException, InterruptedException {
+    release();
     lease = etcd.ask(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to))
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build()))
         .getID();
-    var unused = thread.scheduleWithFixedDelay(
-        this::keepAlive, LEASE_SECONDS / 4, LEASE_SECONDS / 4, TimeUnit.SECONDS);
     lock = OWN_KEYS.concat(Bytes.utf8(name + "/lock")).toByteString();
     TxnRequest take = TxnRequest.newBuilder()
         .addCompare(created(0))
@@ -65,7 +72,7 @@ public final class EtcdTarget implements MirrorTarget {
             RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(lock)))
         .build();
     while (owned == 0) {
-      var taken = etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(take));
+      TxnResponse taken = take(take);
       if (taken.getSucceeded()) {
         owned = taken.getHeader().getRevision();
       } else if (taken.getResponses(0).getResponseRange().getKvsCount() > 0
@@ -76,6 +83,45 @@ public final class EtcdTarget implements MirrorTarget {
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       }
     }
+  }
+
+  private TxnResponse take(TxnRequest request) throws IOException {
+    try {
+      return etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(request));
+    } catch (BackupException e) {
+      if (Status.fromThrowable(e).getCode() == Status.Code.NOT_FOUND) {
+        throw new IOException("the lease expired while the mirror waited for its lock", e);
+      }
+      throw e;
+    }
+  }
+
+  /** Revokes the lease with the lock. If that fails, the lease expires. */
+  private void release() {
+    LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+    lease = 0;
+    owned = 0;
+    if (revoke.getID() != 0) {
+      try {
+        var unused = etcd.sendOnce(
+            to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to)).leaseRevoke(revoke));
+      } catch (EtcdUnavailableException | BackupException e) {
+        // It is no longer kept alive.
+      }
+    }
+  }
+
+  @Override
+  public long cluster() {
+    return etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to))
+            .range(RangeRequest.newBuilder().setKey(OWN_KEYS.toByteString()).build()))
+        .getHeader()
+        .getClusterId();
+  }
+
+  @Override
+  public boolean isAuthEnabled() {
+    return etcd.isAuthEnabled();
   }
 
   private Compare created(long revision) {
@@ -100,11 +146,19 @@ public final class EtcdTarget implements MirrorTarget {
       @Override
       public void onCompleted() {}
     };
-    var stream = LeaseGrpc.newStub(etcd.authenticated())
-        .withDeadlineAfter(LEASE_SECONDS / 4, TimeUnit.SECONDS)
-        .leaseKeepAlive(ignored);
-    stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-    stream.onCompleted();
+    long id = lease;
+    if (id == 0) {
+      return;
+    }
+    try {
+      var stream = LeaseGrpc.newStub(etcd.authenticated())
+          .withDeadlineAfter(LEASE_SECONDS / 4, TimeUnit.SECONDS)
+          .leaseKeepAlive(ignored);
+      stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+      stream.onCompleted();
+    } catch (StatusRuntimeException e) {
+      // The login failed. An exception would end all later attempts.
+    }
   }
 
   @Override
@@ -135,15 +189,48 @@ public final class EtcdTarget implements MirrorTarget {
   }
 
   @Override
-  public void write(Map<Bytes, Optional<Bytes>> keys) {
+  public void write(Map<Bytes, Optional<Bytes>> keys) throws IOException {
     for (List<Map.Entry<Bytes, Optional<Bytes>>> chunk : Chunks.of(keys)) {
-      TxnRequest.Builder writes = TxnRequest.newBuilder().addCompare(created(owned));
-      chunk.forEach(each -> writes.addSuccess(write(each.getKey(), each.getValue())));
-      TxnRequest request = writes.build();
-      if (!etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(request))
-          .getSucceeded()) {
-        throw new BackupException("the mirror lost its lock in the target: start it again");
+      try {
+        requireLock(commit(chunk));
+      } catch (BackupException e) {
+        Map.Entry<Bytes, Optional<Bytes>> first = chunk.get(0);
+        if (!EtcdFailures.isTooLarge(e) || chunk.size() > 1 || first.getValue().isEmpty()) {
+          throw e;
+        }
+        putAlone(first.getKey(), write(first.getKey(), first.getValue()).getRequestPut());
       }
+    }
+  }
+
+  private boolean commit(List<Map.Entry<Bytes, Optional<Bytes>>> chunk) {
+    TxnRequest.Builder writes = TxnRequest.newBuilder().addCompare(created(owned));
+    chunk.forEach(each -> writes.addSuccess(write(each.getKey(), each.getValue())));
+    return etcd.sendOnce(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(writes.build()))
+        .getSucceeded();
+  }
+
+  private void putAlone(Bytes key, PutRequest put) throws IOException {
+    requireLock(commit(List.of()));
+    try {
+      var unused =
+          etcd.sendOnce(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).put(put));
+    } catch (BackupException e) {
+      throw EtcdFailures.isTooLarge(e)
+          ? new BackupException(
+              "key " + key
+                  + " and its value exceed the request limit of etcd: raise its --max-request-bytes",
+              e)
+          : e;
+    }
+    if (!commit(List.of())) {
+      throw Chunks.unfenced(key);
+    }
+  }
+
+  private static void requireLock(boolean held) throws IOException {
+    if (!held) {
+      throw new IOException("the mirror lost its lock in the target");
     }
   }
 
@@ -163,9 +250,6 @@ public final class EtcdTarget implements MirrorTarget {
   @Override
   public void close() {
     thread.shutdownNow();
-    if (lease != 0) {
-      etcd.ask(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to))
-          .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build()));
-    }
+    release();
   }
 }

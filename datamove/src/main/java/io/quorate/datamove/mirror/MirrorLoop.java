@@ -1,21 +1,18 @@
 package io.quorate.datamove.mirror;
 
-import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
-import io.quorate.client.changes.ChangeBatch;
-import io.quorate.client.changes.ChangeFeed;
 import io.quorate.client.changes.ChangeFeedOptions;
-import io.quorate.client.changes.Checkpoint;
-import io.quorate.client.migration.MigrationKeys;
-import io.quorate.client.watch.WatchEvent;
+import io.quorate.client.changes.ChangeSinkOptions;
+import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.feed.FeedNames;
+import io.quorate.datamove.feed.FeedRunner;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the keys with a prefix into another cluster and applies every later change there. The checkpoint is a key of the
@@ -23,16 +20,12 @@ import java.util.function.Consumer;
  * mirrors with the same name one works and the others wait.
  */
 public final class MirrorLoop {
-  private static final Duration POLL = Duration.ofSeconds(1);
-  private static final long MEASURE_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final int MEASURES_PER_REPORT = 10;
 
   private final QuorateClient source;
   private final MirrorTarget target;
   private final Settings settings;
   private final Consumer<String> progress;
-  private final Bytes checkpointKey;
-  private volatile long behind;
+  private volatile @Nullable FeedRunner runner;
 
   /**
    * Settings of a mirror.
@@ -42,9 +35,21 @@ public final class MirrorLoop {
    * @param into replaces the prefix in the target
    * @param keepHistory how long the source keeps changes for a mirror that is not running
    * @param equalAt revision of the source at which the target has the same keys already, and no copy is needed
+   * @param withoutAuth whether to accept a target without authentication although the source requires it
    */
   public record Settings(
-      String name, Bytes prefix, Bytes into, Duration keepHistory, Optional<Long> equalAt) {
+      String name,
+      Bytes prefix,
+      Bytes into,
+      Duration keepHistory,
+      Optional<Long> equalAt,
+      boolean withoutAuth) {
+    /** Creates the settings of a mirror whose target must be as closed as its source. */
+    public Settings(
+        String name, Bytes prefix, Bytes into, Duration keepHistory, Optional<Long> equalAt) {
+      this(name, prefix, into, keepHistory, equalAt, false);
+    }
+
     /** Creates the settings of a mirror that begins with a copy. */
     public Settings(String name, Bytes prefix, Bytes into, Duration keepHistory) {
       this(name, prefix, into, keepHistory, Optional.empty());
@@ -63,80 +68,56 @@ public final class MirrorLoop {
     this.target = target;
     this.settings = settings;
     this.progress = progress;
-    this.checkpointKey = MirrorTarget.OWN_KEYS.concat(Bytes.utf8(settings.name() + "/checkpoint"));
   }
 
   /** Returns the number of revisions of the source that are not in the target yet, measured once a second. */
   public long behind() {
-    return behind;
+    FeedRunner running = runner;
+    return running == null ? 0 : running.behind();
   }
 
-  /** Runs until the thread is interrupted or the mirror cannot continue. */
+  /**
+   * Runs until the thread is interrupted or the mirror cannot continue. Waits while the source or the target is
+   * unavailable, unless it has been so from the start.
+   */
   public void run() throws InterruptedException {
-    try (MirrorTarget acquired = target) {
-      acquired.acquire(settings.name());
-      Optional<Checkpoint> start = acquired
-          .get(checkpointKey)
-          .map(value -> Checkpoint.parse(value.toUtf8()))
-          .or(() -> settings.equalAt().map(Checkpoint::after));
-      if (start.isEmpty() && acquired.hasKeys(settings.into())) {
-        throw new BackupException("the target already has keys with the prefix " + settings.into()
-            + ": delete them first, or choose another --into-prefix");
-      }
-      ChangeFeedOptions options = ChangeFeedOptions.of(
-              "mirror-" + settings.name(), KeyRange.prefix(settings.prefix()))
-          .withKeepHistory(settings.keepHistory());
-      try (ChangeFeed feed = ChangeFeed.open(source, start.map(options::from).orElse(options))) {
-        follow(feed);
-      }
-    }
-  }
-
-  private void follow(ChangeFeed feed) throws InterruptedException {
-    long measured = System.nanoTime();
-    for (int measures = 0; true; ) {
-      Optional<ChangeBatch> batch = feed.poll(POLL);
-      if (batch.isPresent()) {
-        apply(batch.get());
-        feed.commit(batch.get().checkpoint());
-      }
-      if (System.nanoTime() - measured >= MEASURE_NANOS) {
-        measured = System.nanoTime();
-        behind =
-            Math.max(0, source.snapshot().join().revision() - feed.position().revision());
-        if (++measures % MEASURES_PER_REPORT == 0) {
-          report(feed.position());
+    try (MirrorTarget to = target) {
+      boolean closedSource = new AuthTarget(source).isEnabled();
+      long cluster = source.placement().clusterId();
+      MirrorSink sink = new MirrorSink(to, settings, cluster);
+      requireDistinct(cluster);
+      // Before the lock: a process with other options must not wait as a standby.
+      sink.requireSameSource();
+      if (closedSource && !settings.withoutAuth() && !to.isAuthEnabled()) {
+        if (!sink.hasStarted()) {
+          throw AuthTarget.openTarget();
         }
+        progress.accept("warning: the source requires authentication and the target does not");
       }
+      ChangeFeedOptions feed = ChangeFeedOptions.of(
+              FeedNames.of("mirror-" + settings.name(), Long.toHexString(to.cluster())),
+              KeyRange.prefix(settings.prefix()))
+          .withKeepHistory(settings.keepHistory());
+      FeedRunner running = new FeedRunner(
+          source,
+          feed,
+          ChangeSinkOptions.DEFAULT.withRetryFor(settings.keepHistory()),
+          progress,
+          status -> progress.accept(
+              sink.isLocked()
+                  ? status.text("mirrored")
+                  : "waiting for the lock of mirror " + settings.name() + " in the target"));
+      runner = running;
+      running.run(sink);
     }
   }
 
-  private void report(Checkpoint at) {
-    progress.accept(
-        at.isCopied()
-            ? "mirrored up to revision " + at.revision() + ", " + behind + " revisions behind"
-            : "copying revision " + at.revision());
-  }
-
-  /** Applies the last change of each key, and then the checkpoint. Safe to repeat. */
-  private void apply(ChangeBatch batch) throws InterruptedException {
-    Map<Bytes, Optional<Bytes>> last = new LinkedHashMap<>();
-    for (KeyValue kv : batch.copied()) {
-      put(last, kv.key(), Optional.of(kv.value()));
-    }
-    for (WatchEvent event : batch.changes()) {
-      put(
-          last,
-          event.key(),
-          event.type() == WatchEvent.Type.PUT ? Optional.of(event.kv().value()) : Optional.empty());
-    }
-    target.write(last);
-    target.write(Map.of(checkpointKey, Optional.of(Bytes.utf8(batch.checkpoint().toString()))));
-  }
-
-  private void put(Map<Bytes, Optional<Bytes>> last, Bytes key, Optional<Bytes> value) {
-    if (!key.startsWith(MirrorTarget.OWN_KEYS) && !key.startsWith(MigrationKeys.PREFIX)) {
-      last.put(settings.into().concat(key.slice(settings.prefix().length(), key.length())), value);
+  /** A mirror into its own keys would copy its copies without end. */
+  private void requireDistinct(long cluster) {
+    if (cluster == target.cluster()
+        && KeyRange.prefix(settings.prefix()).overlaps(KeyRange.prefix(settings.into()))) {
+      throw new BackupException(
+          "the target is the source, and the prefixes overlap: check the addresses, or choose another --into-prefix");
     }
   }
 }

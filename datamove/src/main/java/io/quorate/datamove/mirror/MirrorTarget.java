@@ -1,6 +1,7 @@
 package io.quorate.datamove.mirror;
 
 import io.quorate.model.Bytes;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,8 +10,19 @@ public interface MirrorTarget extends AutoCloseable {
   /** Prefix of the keys that mirrors create. They are not copied. */
   Bytes OWN_KEYS = Bytes.utf8("quorate.mirror/");
 
-  /** Waits until no other mirror with this name works. */
-  void acquire(String name) throws InterruptedException;
+  /**
+   * Waits until no other mirror with this name works. A repeated call takes the lock again, so that earlier writes
+   * with an unknown outcome can no longer take effect.
+   *
+   * @throws IOException if a later attempt can succeed
+   */
+  void acquire(String name) throws IOException, InterruptedException;
+
+  /** Returns the id of the cluster. */
+  long cluster();
+
+  /** Returns whether the cluster requires authentication. */
+  boolean isAuthEnabled();
 
   /** Returns the value of a key. */
   Optional<Bytes> get(Bytes key);
@@ -20,11 +32,13 @@ public interface MirrorTarget extends AutoCloseable {
 
   /**
    * Writes keys, and returns when all are confirmed. Each write takes effect only while this mirror is the one that
-   * works, so that a paused process cannot overwrite later values.
+   * works, so that a paused process cannot overwrite later values. A value that leaves no room for this condition
+   * in its request is written between two checks of the lock.
    *
    * @param keys new values; absent: the key is deleted
+   * @throws IOException if the lock was lost
    */
-  void write(Map<Bytes, Optional<Bytes>> keys) throws InterruptedException;
+  void write(Map<Bytes, Optional<Bytes>> keys) throws IOException, InterruptedException;
 
   /** Lets the next mirror work. */
   @Override

@@ -12,6 +12,9 @@ public interface ChangeTarget extends AutoCloseable {
    */
   FeedPlan plan(FeedPlan fresh) throws IOException, InterruptedException;
 
+  /** Returns what distinguishes this destination from all others. */
+  String id();
+
   /**
    * Creates the sink of a part.
    *

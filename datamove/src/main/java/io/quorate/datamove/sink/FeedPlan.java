@@ -26,7 +26,13 @@ public record FeedPlan(long cluster, KeyRange range, List<KeyRange> parts) {
     parts = List.copyOf(parts);
   }
 
-  String encode() {
+  /** Returns the plan of a feed with one part. */
+  public static FeedPlan of(long cluster, KeyRange range) {
+    return new FeedPlan(cluster, range, List.of(range));
+  }
+
+  /** Returns the stored form. */
+  public String encode() {
     try {
       return MAPPER.writeValueAsString(new Stored(
           Long.toHexString(cluster),
@@ -43,7 +49,7 @@ public record FeedPlan(long cluster, KeyRange range, List<KeyRange> parts) {
    *
    * @param place where it was found, for the error message
    */
-  static FeedPlan parse(String text, String place) {
+  public static FeedPlan parse(String text, String place) {
     try {
       Stored stored = MAPPER.readValue(text, Stored.class);
       KeyRange range = KeyRange.of(Bytes.fromHex(stored.start()), Bytes.fromHex(stored.end()));
@@ -66,16 +72,17 @@ public record FeedPlan(long cluster, KeyRange range, List<KeyRange> parts) {
    *
    * @param wanted plan of a new feed
    * @param place where this plan was found, for the error message
+   * @param remedy what the user can do
    * @throws ChangeSinkException if the cluster or the range differs
    */
-  void requireSameSource(FeedPlan wanted, String place) {
+  public void requireSameSource(FeedPlan wanted, String place, String remedy) {
     if (cluster != wanted.cluster()) {
-      throw new ChangeSinkException(place + " has changes of another cluster, "
-          + Long.toHexString(cluster) + ": choose another destination or --name");
+      throw new ChangeSinkException(
+          place + " has changes of another cluster, " + Long.toHexString(cluster) + ": " + remedy);
     }
     if (!range.equals(wanted.range())) {
-      throw new ChangeSinkException(place + " has changes of the keys " + range + ", not "
-          + wanted.range() + ": choose another destination or --name");
+      throw new ChangeSinkException(
+          place + " has changes of the keys " + range + ", not " + wanted.range() + ": " + remedy);
     }
   }
 }

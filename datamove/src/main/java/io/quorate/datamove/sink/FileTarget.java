@@ -2,6 +2,7 @@ package io.quorate.datamove.sink;
 
 import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.ChangeSinkException;
+import io.quorate.datamove.feed.FeedNames;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.StorageException;
@@ -17,6 +18,7 @@ import java.util.Optional;
 public final class FileTarget implements ChangeTarget {
   private static final String PLAN = "feed.json";
 
+  private static final String ID = "feed.id";
   private static final String LOCK = "LOCK";
 
   private final Path directory;
@@ -63,8 +65,13 @@ public final class FileTarget implements ChangeTarget {
     }
     String place = file.toString();
     FeedPlan plan = FeedPlan.parse(Files.readString(file), place);
-    plan.requireSameSource(fresh, place);
+    plan.requireSameSource(fresh, place, "choose an empty directory");
     return plan;
+  }
+
+  @Override
+  public String id() {
+    return FeedNames.storedId(new DirectoryStorage(directory), ID);
   }
 
   @Override

@@ -96,7 +96,7 @@ public record KafkaSettings(String servers, Map<String, Object> properties) {
         ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
         false,
         ConsumerConfig.ISOLATION_LEVEL_CONFIG,
-        "read_committed",
+        isolation.toString(),
         ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
         false,
         ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG,

@@ -2,6 +2,7 @@ package io.quorate.datamove.sink;
 
 import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.ChangeSinkException;
+import io.quorate.model.Protocol;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -23,6 +25,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class KafkaTarget implements ChangeTarget {
   private static final int TIMEOUT_MILLIS = 15_000;
 
+  /** Holds the largest key with its value, and a checkpoint that contains the largest key as text. */
+  private static final int MESSAGE_BYTES = 2 * Protocol.MAX_REQUEST_BYTES;
+
   /** Small, because only full segments are compacted, and every start reads the topic. */
   private static final int SEGMENT_BYTES = 16 << 20;
 
@@ -35,8 +40,11 @@ public final class KafkaTarget implements ChangeTarget {
   private final String name;
   private final KafkaCheckpoints checkpoints;
   private final KafkaOwner owner;
+  private final String cluster;
 
-  private KafkaTarget(Admin admin, KafkaSettings settings, String topic, String name) {
+  private KafkaTarget(Admin admin, KafkaSettings settings, String topic, String name)
+      throws IOException, InterruptedException {
+    this.cluster = clusterId(admin);
     this.admin = admin;
     this.settings = settings;
     this.topic = topic;
@@ -70,6 +78,17 @@ public final class KafkaTarget implements ChangeTarget {
     }
   }
 
+  private static String clusterId(Admin admin) throws IOException, InterruptedException {
+    try {
+      return String.valueOf(admin
+          .describeCluster(new DescribeClusterOptions().timeoutMs(TIMEOUT_MILLIS))
+          .clusterId()
+          .get());
+    } catch (ExecutionException e) {
+      throw KafkaFailures.retriable(e);
+    }
+  }
+
   private static ChangeSinkException unusable(KafkaSettings settings, IOException cause) {
     return new ChangeSinkException(
         "cannot use Kafka at " + settings.servers() + ", check that it is running: "
@@ -79,11 +98,17 @@ public final class KafkaTarget implements ChangeTarget {
 
   private void ensureTopics() throws IOException, InterruptedException {
     ensure(new NewTopic(topic, Optional.empty(), Optional.empty())
-        .configs(Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)));
+        .configs(Map.of(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_COMPACT,
+            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+            Integer.toString(MESSAGE_BYTES))));
     ensure(new NewTopic(KafkaCheckpoints.topic(topic), Optional.of(1), Optional.empty())
         .configs(Map.of(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.CLEANUP_POLICY_COMPACT,
+            TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+            Integer.toString(MESSAGE_BYTES),
             TopicConfig.COMPRESSION_TYPE_CONFIG,
             "producer",
             TopicConfig.SEGMENT_BYTES_CONFIG,
@@ -133,7 +158,7 @@ public final class KafkaTarget implements ChangeTarget {
   private FeedPlan checked(String stored, FeedPlan fresh) {
     String place = "topic " + topic;
     FeedPlan plan = FeedPlan.parse(stored, place);
-    plan.requireSameSource(fresh, place);
+    plan.requireSameSource(fresh, place, "choose another topic or --name");
     return plan;
   }
 
@@ -158,6 +183,11 @@ public final class KafkaTarget implements ChangeTarget {
     owner.check();
     return new KafkaProducer<>(
         settings.producer("quorate-changes-" + topic + "/" + name + "/" + part));
+  }
+
+  @Override
+  public String id() {
+    return cluster + "/" + topic;
   }
 
   @Override

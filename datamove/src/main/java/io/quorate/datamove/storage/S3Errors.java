@@ -20,7 +20,7 @@ final class S3Errors {
     if (!(failure instanceof AwsServiceException answer)) {
       return new StorageException(
           failed + "no valid response from the S3 server (" + rootCause(failure)
-              + "); check --s3-endpoint, --s3-region and the network",
+              + "); check --s3-endpoint, --s3-region, --s3-cacert and the network",
           failure);
     }
     if (answer.statusCode() == NOT_FOUND && !code(answer).equals("NoSuchBucket")) {
@@ -53,7 +53,13 @@ final class S3Errors {
           default -> "the server reported an error";
         };
     };
-    return text + " (" + answer.statusCode() + " " + code + ")";
+    return text + " (" + answer.statusCode() + " " + code + serverText(answer) + ")";
+  }
+
+  private static String serverText(AwsServiceException answer) {
+    String text =
+        answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorMessage();
+    return text == null || text.isBlank() ? "" : ": " + text;
   }
 
   private static String code(AwsServiceException answer) {

@@ -15,6 +15,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** A prefix of a bucket. Its objects are complete or absent. */
 final class S3Storage implements FileStorage {
@@ -88,7 +89,10 @@ final class S3Storage implements FileStorage {
     var unused = request(
         "write " + path(name),
         () -> client.putObject(
-            request -> request.bucket(location.bucket()).key(location.key(name)),
+            request -> request
+                .bucket(location.bucket())
+                .key(location.key(name))
+                .contentMD5(Md5Utils.md5AsBase64(content)),
             RequestBody.fromBytes(content)));
   }
 

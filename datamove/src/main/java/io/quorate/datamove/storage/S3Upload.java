@@ -1,6 +1,8 @@
 package io.quorate.datamove.storage;
 
 import java.io.ByteArrayInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +10,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.utils.BinaryUtils;
 
 /** Uploads an object, in parts if it is large. Needs memory for one part. Not thread-safe. */
 final class S3Upload implements FileStorage.NewFile {
@@ -49,6 +52,17 @@ final class S3Upload implements FileStorage.NewFile {
         () -> new ByteArrayInputStream(part, 0, length), length, "application/octet-stream");
   }
 
+  /** Buckets with object lock refuse an upload without a checksum. */
+  private String md5() {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("MD5");
+      digest.update(part, 0, filled);
+      return BinaryUtils.toBase64(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   private void sendPart() {
     String upload = uploadId;
     if (upload == null) {
@@ -73,6 +87,7 @@ final class S3Upload implements FileStorage.NewFile {
                     .key(key)
                     .uploadId(id)
                     .partNumber(number)
+                    .contentMD5(md5())
                     .contentLength((long) filled),
                 body())
             .eTag());
@@ -90,7 +105,8 @@ final class S3Upload implements FileStorage.NewFile {
       var unused = S3Storage.request(
           "write " + path,
           location,
-          () -> client.putObject(request -> request.bucket(location.bucket()).key(key), body()));
+          () -> client.putObject(
+              request -> request.bucket(location.bucket()).key(key).contentMD5(md5()), body()));
       return;
     }
     sendPart();

@@ -12,6 +12,7 @@ import io.quorate.client.changes.ChangeFeed;
 import io.quorate.client.changes.ChangeFeedOptions;
 import io.quorate.client.changes.Checkpoint;
 import io.quorate.client.watch.WatchEvent;
+import io.quorate.datamove.backup.PrefixRestore;
 import io.quorate.datamove.backup.RestoreLoop;
 import io.quorate.datamove.mirror.MirrorLoop;
 import io.quorate.datamove.storage.DirectoryStorage;
@@ -210,8 +211,7 @@ class ArchiveIT {
         disk, "disk", Duration.ofHours(1), Duration.ofDays(1), Duration.ofMinutes(5), 2, 0);
     ArchiveStore store = new ArchiveStore(disk);
     BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-    Future<?> run = thread.submit(
-        () -> new ArchiveLoop(client, settings, messages::add, Duration.ofMillis(100)).run());
+    Future<?> run = thread.submit(() -> new ArchiveLoop(client, settings, messages::add).run());
     Awaitility.await().atMost(PATIENCE).until(() -> !store.bases().isEmpty());
     // There is no file of changes yet.
     disk.setFree(0);

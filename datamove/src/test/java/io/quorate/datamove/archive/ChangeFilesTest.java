@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.changes.ChangeBatch;
+import io.quorate.client.changes.Checkpoint;
+import io.quorate.client.watch.WatchEvent;
 import io.quorate.datamove.archive.Timeline.Span;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage.Entry;
@@ -11,10 +14,13 @@ import io.quorate.datamove.storage.LimitedStorage;
 import io.quorate.datamove.storage.MemoryStorage;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.model.Bytes;
+import io.quorate.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -192,5 +198,53 @@ class ChangeFilesTest {
           .hasSizeLessThan(3 * MergePlan.FILES);
     }
     assertThat(merged).isLessThan(4 * written);
+  }
+
+  /** Revision r has r changes. They arrive in batches that end anywhere, and the writer is killed after any batch. */
+  @Seeds(40)
+  void aRevisionInFragmentsCountsWholeOrNotAtAll(long seed, @TempDir Path directory) {
+    Random random = new Random(seed);
+    List<Long> all = LongStream.rangeClosed(2, 12)
+        .flatMap(revision -> LongStream.range(0, revision).map(sub -> revision))
+        .boxed()
+        .toList();
+    ArchiveStore store = new ArchiveStore(
+        random.nextBoolean() ? new MemoryStorage() : new DirectoryStorage(directory));
+    for (long from = 1; from < 12; from = store.recover().orElse(1L)) {
+      int next = all.indexOf(from + 1);
+      assertThat(read(store)).isEqualTo(all.subList(0, next));
+      ChangeWriter file = store.write(from);
+      BatchWriter batches = new BatchWriter(file, from, revision -> 0);
+      do {
+        int end = Math.min(all.size(), next + 1 + random.nextInt(15));
+        long complete = end == all.size() ? 12 : all.get(end) - 1;
+        int sub = end == all.size() ? 0 : end - all.indexOf(complete + 1);
+        List<WatchEvent> changes = all.subList(next, end).stream()
+            .map(revision ->
+                new WatchEvent(WatchEvent.Type.PUT, records(revision).get(0), Optional.empty()))
+            .toList();
+        batches.append(
+            new ChangeBatch(List.of(), changes, new Checkpoint(complete, Optional.empty(), sub)),
+            List.of());
+        next = end;
+      } while (next < all.size() && random.nextInt(4) > 0);
+      if (random.nextBoolean()) {
+        file.close();
+      }
+    }
+    assertThat(read(store)).isEqualTo(all);
+  }
+
+  @Test
+  void aLargeRevisionIsReadInBlocks() {
+    ArchiveStore store = new ArchiveStore(new MemoryStorage());
+    KeyValue large = new KeyValue(Bytes.utf8("key"), Bytes.wrap(new byte[1 << 20]), 1, 1, 1, 0);
+    try (ChangeWriter out = store.write(0)) {
+      out.append(Collections.nCopies(12, large));
+      out.append(records(1));
+    }
+    List<Integer> sizes = new ArrayList<>();
+    store.reader().read(store.changes().get(0), records -> sizes.add(records.size()));
+    assertThat(sizes).hasSize(13).allMatch(size -> size <= 2);
   }
 }

@@ -59,4 +59,11 @@ class TimelineTest {
     }
     return base <= revision;
   }
+
+  @Test
+  void changesAfterAMissingFileAreALooseEnd() {
+    List<Span> spans = List.of(new Span(0, 10), new Span(20, 30));
+    assertThat(new Timeline(List.of(5L), spans).hasLooseEnd()).isTrue();
+    assertThat(new Timeline(List.of(5L, 25L), spans).hasLooseEnd()).isFalse();
+  }
 }

@@ -1,14 +1,19 @@
 package io.quorate.datamove.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -17,7 +22,9 @@ import io.quorate.client.migration.EtcdChannel;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.datamove.TestCluster;
 import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.etcd.EtcdMessages;
 import io.quorate.datamove.mirror.EtcdTarget;
 import io.quorate.datamove.mirror.MirrorLoop;
 import io.quorate.datamove.mirror.MirrorTarget;
@@ -27,28 +34,40 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrpc;
+import io.quorate.proto.etcd.LeaseRevokeRequest;
+import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.store.GatewayNode;
 import io.quorate.store.StoreLimits;
+import io.quorate.testing.AwkwardData;
 import io.quorate.testing.EtcdProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -314,7 +333,132 @@ class MigrationIT {
             .build())
         .getKvsList()
         .stream()
-        .map(EtcdSource::keyValue)
+        .map(EtcdMessages::keyValue)
         .toList();
+  }
+
+  private static MigrationLoop loop(QuorateClient target, EtcdClient etcd, boolean cutOver) {
+    return new MigrationLoop(
+        new EtcdSource(etcd),
+        target,
+        new MigrationLoop.Settings(cutOver, 2, Duration.ofHours(1), Duration.ofSeconds(30)),
+        line -> {});
+  }
+
+  private EtcdProcess startEtcd() throws IOException {
+    return EtcdProcess.start(EtcdProcess.installed().orElseThrow(), directory, FreePorts.take(2));
+  }
+
+  @Test
+  void awkwardDataArrivesWholeAndAsClosedAsItWas() throws Exception {
+    try (EtcdProcess etcd = startEtcd();
+        TestCluster target = TestCluster.start();
+        // The two largest values do not fit into one message together.
+        FaultyEtcd channel = new FaultyEtcd(etcd, 2_500_000);
+        EtcdClient client = new EtcdClient(
+            channel, Optional.of(new EtcdClient.Login("root", AwkwardData.ROOT_PASSWORD)))) {
+      AwkwardData source = new AwkwardData(etcd.channel()).write(Protocol.MAX_REQUEST_BYTES - 100);
+      source.writeMany(5_000);
+      source.addUsers().addRoles().enableAuth();
+      // Every lease is in its last second whenever the migration looks, as a short one often is.
+      channel.responses = response ->
+          response instanceof LeaseTimeToLiveResponse lease && lease.getTTL() > 0
+              ? lease.toBuilder().setTTL(0).build()
+              : response;
+      channel.overloaded.set(3);
+      assertThatThrownBy(loop(target.client(), client, true)::run)
+          .hasMessageContainingAll("app, certified, root", "auth enable", "--without-auth");
+      assertThat(target.client().get(MigrationKeys.OPEN).join()).isEmpty();
+
+      channel.responses = UnaryOperator.identity();
+      source.deleteMany();
+      source.writeExpiring();
+      target.data.addUsers().enableAuth();
+      // The system's client cannot administer users.
+      try (QuorateClient root = QuorateClient.open(ClientConfig.of(target.processes.pdAddresses())
+          .withCredentials(Credentials.user("root", AwkwardData.ROOT_PASSWORD)))) {
+        await().atMost(PATIENCE).until(() -> !source.has(AwkwardData.EXPIRING_KEY));
+        loop(root, client, true).run();
+      }
+      target.assertHas(source.read());
+      assertThat(channel.withoutLeader).isEmpty();
+    }
+  }
+
+  @Test
+  void aLeaseThatIsGrantedWhileLeasesAreSettledKeepsItsKeys() throws Exception {
+    try (EtcdProcess etcd = startEtcd();
+        EtcdClient client = client(etcd);
+        EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start()) {
+      LeaseGrpc.LeaseBlockingStub source = LeaseGrpc.newBlockingStub(etcd.channel());
+      LeaseCopies leases = new LeaseCopies(new EtcdSource(client), cluster.client());
+      var ended = leases.of(source
+          .leaseGrant(
+              LeaseGrantRequest.newBuilder().setID(1).setTTL(TTL_SECONDS).build())
+          .getID());
+      var unused =
+          source.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(ended).build());
+      leases.settle(() -> leases.of(source
+          .leaseGrant(
+              LeaseGrantRequest.newBuilder().setID(2).setTTL(TTL_SECONDS).build())
+          .getID()));
+      assertThat(cluster.client().leases().list().join()).containsExactly(2L);
+    }
+  }
+
+  /** Opens a watch as etcd's clients do, and returns its responses and its end. */
+  private static BlockingQueue<Object> watch(Channel channel, long from) {
+    BlockingQueue<Object> received = new LinkedBlockingQueue<>();
+    WatchGrpc.newStub(channel)
+        .watch(new StreamObserver<WatchResponse>() {
+          @Override
+          public void onNext(WatchResponse response) {
+            received.add(response);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            received.add(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        })
+        .onNext(WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(0)).setStartRevision(from))
+            .build());
+    return received;
+  }
+
+  @Test
+  void aQuietWatchContinuesAfterTheCutOver() throws Exception {
+    try (EtcdProcess etcd = startEtcd();
+        EtcdClient client = client(etcd);
+        EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();
+        GatewayNode gateway = gateway(cluster, etcd)) {
+      ManagedChannel channel = Grpc.newChannelBuilder(
+              gateway.address(), InsecureChannelCredentials.create())
+          .build();
+      try {
+        BlockingQueue<Object> before = watch(channel, 0);
+        long next = ((WatchResponse) before.take()).getHeader().getRevision();
+        for (int i = 1; i <= 3; i++) {
+          putThrough(gateway, i).get(60, TimeUnit.SECONDS);
+        }
+        loop(cluster.client(), client, true).run();
+        putThrough(gateway, 0).get(60, TimeUnit.SECONDS);
+        while (before.poll(60, TimeUnit.SECONDS) instanceof WatchResponse progress) {
+          next = progress.getHeader().getRevision();
+        }
+        BlockingQueue<Object> after = watch(channel, next);
+        assertThat(((WatchResponse) after.take()).getCanceled()).isFalse();
+        WatchResponse change = (WatchResponse) after.poll(60, TimeUnit.SECONDS);
+        assertThat(change.getCompactRevision()).isZero();
+        assertThat(change.getEventsCount()).isOne();
+      } finally {
+        channel.shutdownNow();
+        threads.shutdownNow();
+      }
+    }
   }
 }

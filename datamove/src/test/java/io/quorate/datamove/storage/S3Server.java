@@ -43,7 +43,7 @@ public final class S3Server {
   }
 
   /** System properties of a client: credentials, and no files or services of this machine. */
-  private static Map<String, String> settings(Path directory) {
+  static Map<String, String> settings(Path directory) {
     return Map.of(
         "aws.accessKeyId",
         KEY,

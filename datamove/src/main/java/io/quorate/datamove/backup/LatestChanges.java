@@ -1,8 +1,9 @@
-package io.quorate.datamove.archive;
+package io.quorate.datamove.backup;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.transfer.Batcher;
 import io.quorate.model.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +25,8 @@ import org.rocksdb.WriteOptions;
  * The last change of each key, in key order. Kept in a temporary directory, so that the number of changes is limited by
  * disk space only. Changes are added on one thread; afterwards several threads can read.
  */
-final class LatestChanges implements AutoCloseable {
-  private static final int PAGE_KEYS = 1_000;
+public final class LatestChanges implements AutoCloseable {
+
   private static final long WRITE_BUFFER_BYTES = 32L << 20;
 
   private final Path directory;
@@ -33,7 +34,8 @@ final class LatestChanges implements AutoCloseable {
   private final WriteOptions writes;
   private final RocksDB database;
 
-  LatestChanges() {
+  /** Creates the temporary directory. */
+  public LatestChanges() {
     try {
       this.directory = Files.createTempDirectory("quorate-restore-");
       RocksDB.loadLibrary();
@@ -48,8 +50,8 @@ final class LatestChanges implements AutoCloseable {
     }
   }
 
-  /** Adds changes. A later change of the same key replaces an earlier one. */
-  void add(List<KeyValue> changes) {
+  /** Adds changes; a deletion has version 0. A later change of the same key replaces an earlier one. */
+  public void add(List<KeyValue> changes) {
     try (WriteBatch batch = new WriteBatch()) {
       for (KeyValue change : changes) {
         batch.put(change.key().unsafeArray(), BackupBlock.encode(List.of(change)));
@@ -61,7 +63,7 @@ final class LatestChanges implements AutoCloseable {
   }
 
   /** Returns the keys that have no later change. */
-  List<KeyValue> unchanged(List<KeyValue> sorted) {
+  public List<KeyValue> unchanged(List<KeyValue> sorted) {
     if (sorted.isEmpty()) {
       return sorted;
     }
@@ -84,26 +86,20 @@ final class LatestChanges implements AutoCloseable {
   }
 
   /** Passes on the keys whose last change is a put. */
-  void puts(Consumer<List<KeyValue>> each) {
-    List<KeyValue> page = new ArrayList<>();
+  public void puts(Consumer<List<KeyValue>> each) {
+    Batcher<KeyValue> pages = Batcher.ofRequests(kv -> kv, each);
     try (RocksIterator changes = database.newIterator()) {
       for (changes.seekToFirst(); changes.isValid(); changes.next()) {
         KeyValue change = BackupBlock.decode(changes.value()).get(0);
-        if (!ArchiveRecord.isDelete(change)) {
-          page.add(change);
-        }
-        if (page.size() == PAGE_KEYS) {
-          each.accept(page);
-          page = new ArrayList<>();
+        if (change.version() != 0) {
+          pages.add(change);
         }
       }
       changes.status();
     } catch (RocksDBException e) {
       throw unreadable(e);
     }
-    if (!page.isEmpty()) {
-      each.accept(page);
-    }
+    pages.flush();
   }
 
   private static BackupException unreadable(RocksDBException e) {

@@ -1,0 +1,102 @@
+package io.quorate.datamove.auth;
+
+import io.quorate.auth.AuthImage;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.backup.BackupException;
+import io.quorate.client.placement.AuthClient;
+import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.AdministerResponse;
+import io.quorate.proto.ExportRules;
+import io.quorate.proto.etcd.AuthEnableRequest;
+import io.quorate.proto.etcd.AuthStatusRequest;
+import io.quorate.proto.etcd.AuthUserListRequest;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Users, roles and authentication of the cluster that receives a copy. Thread-safe. Blocks. */
+public final class AuthTarget {
+  /** End of the messages that refuse an open copy. */
+  public static final String OR_WITHOUT_AUTH =
+      "; --without-auth accepts a copy that every client can read and write";
+
+  private final AuthClient auth;
+
+  public AuthTarget(QuorateClient client) {
+    this.auth = client.placement().auth();
+  }
+
+  /** Returns whether authentication is enabled. */
+  public boolean isEnabled() {
+    return send(AdministerRequest.newBuilder().setStatus(AuthStatusRequest.getDefaultInstance()))
+        .getEnabled();
+  }
+
+  /** Returns the refusal of a copy from a source with authentication into a target without it. */
+  public static BackupException openTarget() {
+    return new BackupException(
+        "the source requires authentication and the target does not: add its users and enable authentication first"
+            + OR_WITHOUT_AUTH);
+  }
+
+  /**
+   * Checks, before anything is written, that {@link #copy} and {@link #enable} can make the target as closed as a
+   * backup.
+   */
+  public void requireRestorable(AuthImage source) {
+    if (!source.enabled() && source.users().isEmpty()) {
+      return;
+    }
+    AdministerResponse target =
+        send(AdministerRequest.newBuilder().setExportRules(ExportRules.getDefaultInstance()));
+    if (!target.hasRules() && !source.users().isEmpty()) {
+      throw new BackupException(
+          "the placement drivers are too old to restore users: upgrade them" + OR_WITHOUT_AUTH);
+    }
+    if (source.enabled() && !target.getEnabled()) {
+      if (source.users().isEmpty()) {
+        throw openTarget();
+      }
+      if (!target.getHasClusterKey()) {
+        throw new BackupException(
+            "the source requires authentication, which this cluster cannot enable: start every placement driver and store with --cluster-key FILE"
+                + OR_WITHOUT_AUTH);
+      }
+    }
+  }
+
+  /** Returns the names of those users of the source that the target lacks. */
+  public List<String> missingUsers(AuthImage source) {
+    List<String> present = send(AdministerRequest.newBuilder()
+            .setUserList(AuthUserListRequest.getDefaultInstance()))
+        .getNamesList();
+    Set<String> missing = new TreeSet<>(source.users().keySet());
+    present.forEach(missing::remove);
+    return List.copyOf(missing);
+  }
+
+  /** Adds the users and roles of the source, with exactly their grants. May be repeated. */
+  public void copy(AuthImage source) {
+    if (source.users().isEmpty() && source.roles().isEmpty()) {
+      return;
+    }
+    AuthPlan.calls(source, auth.export().join())
+        .forEach(call -> auth.administer(call).join());
+    if (!AuthPlan.calls(source, auth.export().join()).isEmpty()) {
+      throw new BackupException(
+          "users and roles changed while they were copied, or a placement driver has an older version: upgrade it and run the command again");
+    }
+  }
+
+  /** Enables authentication. From then on, this client needs a user. May be repeated. */
+  public void enable() {
+    if (!isEnabled()) {
+      var unused =
+          send(AdministerRequest.newBuilder().setEnable(AuthEnableRequest.getDefaultInstance()));
+    }
+  }
+
+  private AdministerResponse send(AdministerRequest.Builder call) {
+    return auth.administer(call.build()).join();
+  }
+}

@@ -1,0 +1,19 @@
+package io.quorate.datamove.etcd;
+
+import io.quorate.client.KeyValue;
+import io.quorate.model.Bytes;
+
+/** Converts messages of etcd's API. Pure. */
+public final class EtcdMessages {
+  private EtcdMessages() {}
+
+  public static KeyValue keyValue(io.quorate.proto.etcd.mvcc.KeyValue message) {
+    return new KeyValue(
+        Bytes.of(message.getKey()),
+        Bytes.of(message.getValue()),
+        message.getCreateRevision(),
+        message.getModRevision(),
+        message.getVersion(),
+        message.getLease());
+  }
+}

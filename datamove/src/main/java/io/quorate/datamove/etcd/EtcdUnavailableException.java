@@ -1,0 +1,8 @@
+package io.quorate.datamove.etcd;
+
+/** An etcd cluster did not execute a request, or did not say so, for a reason that can end by itself. */
+public final class EtcdUnavailableException extends RuntimeException {
+  public EtcdUnavailableException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,205 @@
+package io.quorate.datamove.feed;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.changes.ChangeFeedOptions;
+import io.quorate.client.changes.ChangeSink;
+import io.quorate.client.changes.ChangeSinkLoop;
+import io.quorate.client.changes.ChangeSinkOptions;
+import io.quorate.client.changes.Checkpoint;
+import io.quorate.client.changes.Outage;
+import io.quorate.client.placement.OracleState;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.datamove.transfer.Progress;
+import io.quorate.model.KeyRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs a feed into its sinks, with a {@link ChangeSinkLoop} and a thread for each part. The caller's thread measures the
+ * lag and reports the progress, also while a sink blocks. Used once.
+ */
+public final class FeedRunner {
+  private static final Duration MEASURE_EVERY = Duration.ofSeconds(1);
+  private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+
+  /** A feed counts as stalled if its next batch is overdue by this time. */
+  private static final Duration OVERDUE = Duration.ofSeconds(8);
+
+  /** Time for the parts to finish their requests when the feed ends. */
+  private static final Duration STOP = Duration.ofSeconds(30);
+
+  private final QuorateClient client;
+  private final ChangeFeedOptions feed;
+  private final ChangeSinkOptions options;
+  private final Consumer<String> retries;
+  private final Consumer<FeedStatus> reports;
+  private final List<ChangeSinkLoop> loops = new ArrayList<>();
+  private final List<KeyRange> ranges = new ArrayList<>();
+  private final Progress copy = new Progress(this::countKeys);
+  private CompletableFuture<OracleState> measure = new CompletableFuture<>();
+  private Optional<Long> newest = Optional.empty();
+  private volatile long behind;
+
+  /**
+   * Creates a runner without parts.
+   *
+   * @param feed options of the whole feed; large revisions always arrive in fragments
+   * @param retries receives the reason of each retry, on the thread of the part
+   * @param reports receives the status every ten seconds
+   */
+  public FeedRunner(
+      QuorateClient client,
+      ChangeFeedOptions feed,
+      ChangeSinkOptions options,
+      Consumer<String> retries,
+      Consumer<FeedStatus> reports) {
+    this.client = client;
+    this.feed = feed;
+    this.options = options;
+    this.retries = retries;
+    this.reports = reports;
+  }
+
+  /** Returns the number of revisions that are not stored yet, measured once a second. Thread-safe. */
+  public long behind() {
+    return behind;
+  }
+
+  /** Runs the whole range into one sink, which remains open. */
+  public void run(ChangeSink sink) throws InterruptedException {
+    run(List.of(feed.range()), List.of(sink));
+  }
+
+  /**
+   * Runs until the thread is interrupted, a part fails, or all copies are complete and only they were requested.
+   *
+   * @param sinks one for each part; they remain open
+   */
+  public void run(List<KeyRange> parts, List<ChangeSink> sinks) throws InterruptedException {
+    ExecutorService threads =
+        Executors.newFixedThreadPool(parts.size(), DaemonThreads.named("changes"));
+    try {
+      CompletionService<Boolean> running = new ExecutorCompletionService<>(threads);
+      ranges.addAll(parts);
+      for (int i = 0; i < parts.size(); i++) {
+        ChangeSinkLoop loop = new ChangeSinkLoop(
+            client,
+            part(i),
+            sinks.get(i),
+            options,
+            failure ->
+                retries.accept("storing changes failed and is retried: " + failure.getMessage()));
+        loops.add(loop);
+        var unused = running.submit(() -> {
+          loop.run();
+          return true;
+        });
+      }
+      monitor(running);
+    } finally {
+      threads.shutdownNow();
+      var unused = threads.awaitTermination(STOP.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  private ChangeFeedOptions part(int index) {
+    return new ChangeFeedOptions(
+            ranges.size() == 1 ? feed.name() : feed.name() + "/" + (index + 1),
+            ranges.get(index),
+            feed.start(),
+            feed.previous(),
+            feed.keepHistory(),
+            feed.progressEvery())
+        .withFragments();
+  }
+
+  private void monitor(CompletionService<Boolean> running) throws InterruptedException {
+    long reportedNanos = System.nanoTime();
+    measure = client.placement().oracle().current();
+    for (int left = loops.size(); left > 0; ) {
+      Future<Boolean> ended = running.poll(MEASURE_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+      if (ended != null) {
+        requireSuccess(ended);
+        left--;
+        continue;
+      }
+      measure();
+      if (System.nanoTime() - reportedNanos >= REPORT_EVERY.toNanos()) {
+        reportedNanos = System.nanoTime();
+        long copied = loops.stream().mapToLong(ChangeSinkLoop::copiedKeys).sum();
+        reports.accept(status(FeedStatus.isCopied(stored()) ? "" : copy.report(copied)));
+      }
+    }
+  }
+
+  private static void requireSuccess(Future<Boolean> ended) throws InterruptedException {
+    try {
+      var unused = ended.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException known
+          ? known
+          : new CompletionException(e.getCause());
+    }
+  }
+
+  /** Ends the feed if another cluster responds at the address, or this one refuses the client. */
+  private void measure() {
+    if (measure.isDone()) {
+      try {
+        newest = Optional.of(measure.join().revision());
+        FeedStatus status = status("");
+        behind = status.revision() == 0 ? 0 : status.behind();
+      } catch (CompletionException e) {
+        if (!Outage.isTemporary(e)) {
+          throw e;
+        }
+        newest = Optional.empty();
+      }
+      measure = client.placement().oracle().current();
+    }
+  }
+
+  private List<Optional<Checkpoint>> stored() {
+    return loops.stream().map(ChangeSinkLoop::stored).toList();
+  }
+
+  private FeedStatus status(String copyText) {
+    Optional<Duration> stalled = loops.stream()
+        .filter(loop -> !options.copyOnly() || !FeedStatus.isCopied(List.of(loop.stored())))
+        .map(ChangeSinkLoop::sinceStored)
+        .max(Comparator.naturalOrder())
+        .filter(time -> time.compareTo(feed.progressEvery().plus(OVERDUE)) > 0);
+    return new FeedStatus(stored(), newest, stalled, copyText);
+  }
+
+  /** Counts the keys that this process has copied or has yet to copy. */
+  private CompletableFuture<Long> countKeys() {
+    CompletableFuture<Long> total = CompletableFuture.completedFuture(0L);
+    for (int i = 0; i < loops.size(); i++) {
+      KeyRange range = ranges.get(i);
+      long copied = loops.get(i).copiedKeys();
+      CompletableFuture<Long> left = loops
+          .get(i)
+          .stored()
+          .map(Checkpoint::copyFrom)
+          .orElse(Optional.of(range.start()))
+          .map(from -> client.count(KeyRange.of(from, range.end())))
+          .orElse(CompletableFuture.completedFuture(0L));
+      total = total.thenCombine(left, (sum, more) -> sum + copied + more);
+    }
+    return total;
+  }
+}

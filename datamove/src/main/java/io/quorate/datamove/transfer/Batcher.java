@@ -1,0 +1,85 @@
+package io.quorate.datamove.transfer;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.RefusedException;
+import io.quorate.client.backup.BackupException;
+import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
+import io.quorate.proto.RefusalCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * Collects items into batches that are bounded by count and by bytes. An item that exceeds the byte limit alone is a
+ * batch of its own. Not thread-safe.
+ */
+public final class Batcher<T> {
+  /** Allows for the revisions of a key and the message around it. */
+  private static final int KEY_OVERHEAD_BYTES = 64;
+
+  private static final int REQUEST_KEYS = 1_000;
+  private static final int REQUEST_BYTES = 512 << 10;
+
+  private final int maxItems;
+  private final long maxBytes;
+  private final ToLongFunction<T> size;
+  private final Consumer<List<T>> batches;
+  private List<T> items = new ArrayList<>();
+  private long bytes;
+
+  /**
+   * Creates an empty batcher.
+   *
+   * @param batches receives each batch, which is never empty, and may keep it
+   */
+  public Batcher(int maxItems, long maxBytes, ToLongFunction<T> size, Consumer<List<T>> batches) {
+    this.maxItems = maxItems;
+    this.maxBytes = maxBytes;
+    this.size = size;
+    this.batches = batches;
+  }
+
+  /** Creates a batcher of keys whose batches fit into one request to a region. */
+  public static <T> Batcher<T> ofRequests(Function<T, KeyValue> key, Consumer<List<T>> batches) {
+    return new Batcher<>(REQUEST_KEYS, REQUEST_BYTES, item -> bytes(key.apply(item)), batches);
+  }
+
+  /** Returns the size with which a key counts. */
+  public static long bytes(KeyValue kv) {
+    return (long) KEY_OVERHEAD_BYTES + kv.key().length() + kv.value().length();
+  }
+
+  /** Returns the failure of a batch, with the name of its only key if that is too large for a request. */
+  public static RuntimeException explained(RuntimeException failure, Bytes firstKey) {
+    return Futures.cause(failure) instanceof RefusedException refused
+            && refused.code() == RefusalCode.REQUEST_TOO_LARGE
+        ? new BackupException(
+            "key " + firstKey
+                + " and its value exceed the request limit of the target: check --max-request-bytes of its stores, or make the value smaller in the source",
+            failure)
+        : failure;
+  }
+
+  /** Adds an item. Passes on the current batch first if the item does not fit into it. */
+  public void add(T item) {
+    long more = size.applyAsLong(item);
+    if (items.size() == maxItems || bytes + more > maxBytes) {
+      flush();
+    }
+    items.add(item);
+    bytes += more;
+  }
+
+  /** Passes on the current batch, unless it is empty. */
+  public void flush() {
+    if (!items.isEmpty()) {
+      List<T> full = items;
+      items = new ArrayList<>();
+      bytes = 0;
+      batches.accept(full);
+    }
+  }
+}

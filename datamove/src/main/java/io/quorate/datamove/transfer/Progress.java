@@ -1,0 +1,45 @@
+package io.quorate.datamove.transfer;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Describes how far a copy of keys is: done, total, rate and time left. Not thread-safe. */
+public final class Progress {
+  private final long startNanos = System.nanoTime();
+  private final Supplier<CompletableFuture<Long>> count;
+  private @Nullable CompletableFuture<Long> total;
+
+  /**
+   * Starts the clock.
+   *
+   * @param count counts all keys; first called with the first report, so that a short copy needs no count
+   */
+  public Progress(Supplier<CompletableFuture<Long>> count) {
+    this.count = count;
+  }
+
+  /** Returns a line for operators. Never blocks: the total is left out until it is known. */
+  public String report(long done) {
+    CompletableFuture<Long> known = total;
+    if (known == null || known.isCompletedExceptionally()) {
+      known = count.get();
+      total = known;
+    }
+    return text(
+        done,
+        known.exceptionally(failure -> 0L).getNow(0L),
+        Duration.ofNanos(System.nanoTime() - startNanos));
+  }
+
+  /** Formats the progress; a total of 0 is unknown. Pure. */
+  static String text(long done, long total, Duration elapsed) {
+    long rate = done * 1_000 / Math.max(1, elapsed.toMillis());
+    if (total == 0 || total < done) {
+      return done + " keys, " + rate + " keys/s";
+    }
+    String text = done + " of " + total + " keys, " + rate + " keys/s";
+    return rate == 0 ? text : text + ", " + (total - done + rate - 1) / rate + " s left";
+  }
+}
