@@ -3,12 +3,19 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.StoreId;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.store.StoreConfig.RaftTimings;
 import io.quorate.store.StoreNode;
+import io.quorate.testing.HeardAnswers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -37,11 +44,23 @@ class FailedDiskIT {
           .findFirst()
           .orElseThrow();
       StoreNode failed = cluster.store(leading).orElseThrow();
+      ManagedChannel channel =
+          NettyChannelBuilder.forTarget(failed.clientAddress()).usePlaintext().build();
+      HeardAnswers<WatchResponse> watch = new HeardAnswers<>();
+      WatchGrpc.newStub(channel)
+          .watch(watch)
+          .onNext(WatchRequest.newBuilder()
+              .setCreateRequest(WatchCreateRequest.getDefaultInstance())
+              .build());
+      assertThat(watch.next().getCreated()).isTrue();
       fail(failed.engine().database());
       assertThat(failed.failure()).isCompleted();
 
       CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> cluster.stopStore(leading));
       assertThat(closed).succeedsWithin(PATIENCE.dividedBy(2));
+      // etcd's clients resume their watches after this status, and give up after CANCELLED.
+      assertThat(watch.failure()).hasMessage("UNAVAILABLE: etcdserver: server stopped");
+      channel.shutdownNow();
       Awaitility.await()
           .atMost(PATIENCE.dividedBy(2))
           .until(() -> !leader(cluster).equals(failed.identity().store()));

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * A client of one store's JSON API over HTTP/1.1. It watches a key on one connection for the whole run, and puts the
- * key on another. The store must close neither, and each acknowledged put must arrive as an event. Thread-safe.
+ * key on another. The watch may end only with the message that the store stops, as it does when its disk is full; it
+ * then starts again. While it runs, each acknowledged put must arrive as an event. Thread-safe.
  */
 final class JsonClient {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
@@ -51,6 +52,7 @@ final class JsonClient {
   private final List<String> violations = new ArrayList<>();
   private long lastEvent;
   private boolean watching;
+  private boolean storeStopped;
 
   JsonClient(String address, OutcomeCounts counts) {
     this.address = address;
@@ -58,7 +60,7 @@ final class JsonClient {
     this.counts = counts;
   }
 
-  /** Puts the key once. Starts the watch at the first acknowledged put. */
+  /** Puts the key once. Starts the watch after an acknowledged put, unless it is running. */
   void step(int turn) {
     try {
       PutRequest put = PutRequest.newBuilder()
@@ -76,7 +78,7 @@ final class JsonClient {
     } catch (HttpTimeoutException e) {
       counts.add("json_puts_timeout", 1);
     } catch (IOException e) {
-      violated("a put failed: " + e);
+      counts.add("json_puts_failed", 1);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -88,6 +90,8 @@ final class JsonClient {
     }
     if (!watching) {
       watching = true;
+      // The history of the time in which the store was down may be compacted.
+      awaited.headSet(revision).clear();
       DaemonThreads.unstarted(() -> watch(revision), "json-watch").start();
     }
   }
@@ -105,13 +109,25 @@ final class JsonClient {
     } catch (IOException | UncheckedIOException | InterruptedException e) {
       cause = e.toString();
     }
-    violated("the watch ended after "
-        + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s: " + cause);
+    ended(Duration.ofNanos(System.nanoTime() - began), cause);
+  }
+
+  private synchronized void ended(Duration after, String cause) {
+    if (storeStopped) {
+      counts.add("json_watches_restarted", 1);
+      storeStopped = false;
+      watching = false;
+    } else {
+      violated("the watch ended after " + after.toSeconds() + " s: " + cause);
+    }
   }
 
   private synchronized void received(String line) {
     if (!line.startsWith(RESULT)) {
-      violated("the watch received " + line);
+      storeStopped = line.contains("etcdserver: server stopped");
+      if (!storeStopped) {
+        violated("the watch received " + line);
+      }
       return;
     }
     WatchResponse.Builder response =
@@ -163,8 +179,8 @@ final class JsonClient {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (!watching) {
-      violated("no put was acknowledged");
+    if (lastEvent == 0) {
+      violated("no event was received");
     } else if (!awaited.isEmpty()) {
       violated(awaited.size() + " acknowledged puts had no event, the first at revision "
           + awaited.first());

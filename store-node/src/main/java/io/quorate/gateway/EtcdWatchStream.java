@@ -3,6 +3,7 @@ package io.quorate.gateway;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
+import io.quorate.client.ClientClosedException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
@@ -216,6 +217,12 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   /** Cancels a watch that cannot continue. */
   void ended(ServedWatch watch, Throwable why) {
     if (watch.isClosed()) {
+      return;
+    }
+    if (why instanceof ClientClosedException) {
+      // The process stops. A client resumes after the end of its stream, but not after a
+      // cancellation.
+      fail(why);
       return;
     }
     remove(watch);

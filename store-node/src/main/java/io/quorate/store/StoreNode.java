@@ -29,6 +29,7 @@ import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
+
+  /** Time to tell etcd's clients that their streams must continue at another store. */
+  private static final Duration STREAM_END_GRACE = Duration.ofMillis(200);
 
   private final StoreConfig config;
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -415,7 +419,8 @@ public final class StoreNode implements AutoCloseable {
     long begun = System.nanoTime();
     if (engine.database().hasFailed()) {
       // The store can neither answer nor transfer a leadership: its log takes no entry.
-      disconnect();
+      disconnectPeers();
+      clients.close(STREAM_END_GRACE);
     } else {
       endGracefully();
     }
@@ -435,11 +440,10 @@ public final class StoreNode implements AutoCloseable {
     clients.close(config.shutdownTimeout().dividedBy(4));
   }
 
-  /** Ends all connections at once. Other replicas then elect new leaders without waiting for an election timeout. */
-  private void disconnect() {
+  /** Ends the connections to other stores at once. Other replicas then elect new leaders without waiting for an election timeout. */
+  private void disconnectPeers() {
     engine.raft().disconnect();
     peers.close();
-    clients.close();
   }
 
   /**
@@ -448,7 +452,8 @@ public final class StoreNode implements AutoCloseable {
   public synchronized void kill() {
     if (!closed) {
       closed = true;
-      disconnect();
+      disconnectPeers();
+      clients.close();
       closeAll(parts);
     }
   }

@@ -234,6 +234,16 @@ class ClientPortTest {
     }
   }
 
+  @Test
+  void stoppedPortEndsAConnectionWhoseRequestIsNotAnsweredInTime() throws Exception {
+    serve();
+    try (Socket socket = connect()) {
+      var unused = sendPut(socket);
+      port.close(Duration.ZERO);
+      assertThat(response(socket)).isEmpty();
+    }
+  }
+
   private boolean refusesConnections() {
     try {
       connect().close();

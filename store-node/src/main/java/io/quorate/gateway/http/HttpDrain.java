@@ -25,16 +25,12 @@ final class HttpDrain extends ChannelDuplexHandler {
   private boolean draining;
   private boolean lingered;
 
-  /** Returns the handler for the end of the pipeline, where gRPC closes the connections of a port. */
+  /** Returns the handler for the end of the pipeline, where gRPC closes the connections of a port. When the time for a
+   * graceful stop is over, gRPC's own handler before it closes the connection. */
   ChannelHandler trigger() {
     return new ChannelOutboundHandlerAdapter() {
       @Override
       public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-        // gRPC closes a second time when the time for a graceful stop is over.
-        if (draining) {
-          var unused = ctx.close(promise);
-          return;
-        }
         draining = true;
         var unusedListener =
             ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());

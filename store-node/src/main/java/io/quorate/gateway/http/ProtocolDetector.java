@@ -168,7 +168,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         new HttpServerKeepAliveHandler(),
         drain));
     handlers.addAll(requestHandlers());
-    handlers.add(drain.trigger());
+    ctx.pipeline().addLast(drain.trigger());
     // Each handler is inserted directly after this one, before those that were added earlier.
     Collections.reverse(handlers);
     handlers.forEach(handler -> ctx.pipeline().addAfter(ctx.name(), null, handler));
