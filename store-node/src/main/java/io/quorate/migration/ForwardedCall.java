@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.quorate.proto.etcd.WatchGrpc;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -240,7 +241,12 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
     }
 
     @Override
-    public void onClose(Status status, Metadata trailers) {
+    public void onClose(Status closed, Metadata trailers) {
+      // gRPC reports the refusal of a marshaller as the cause of a cancellation.
+      Status status = closed.getCode() == Status.Code.CANCELLED
+              && closed.getCause() instanceof StatusRuntimeException refused
+          ? refused.getStatus()
+          : closed;
       boolean tooLarge = status.getCode() == Status.Code.RESOURCE_EXHAUSTED
           && String.valueOf(status.getDescription()).contains("exceeds maximum size");
       finish(

@@ -106,6 +106,13 @@ final class ForwardedServices {
         if (!(stream instanceof KnownLength)) {
           return stream.readAllBytes();
         }
+        if (stream.available() > ForwardingHost.messageBytesMax()) {
+          // A response of the new cluster, whose channel in this process has no limit of its own.
+          throw Status.RESOURCE_EXHAUSTED
+              .withDescription("quorate: the response exceeds maximum size "
+                  + ForwardingHost.messageBytesMax() + " of a forwarding gateway")
+              .asRuntimeException();
+        }
         // Without a second copy of a large message.
         byte[] message = new byte[stream.available()];
         new DataInputStream(stream).readFully(message);

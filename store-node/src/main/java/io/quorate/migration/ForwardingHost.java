@@ -44,6 +44,7 @@ public final class ForwardingHost implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardingHost.class);
   private static final long RETRY_MILLIS = 200;
   private static final long CLOSE_SECONDS = 2;
+  private static final int MESSAGE_BYTES_MIN = 64 << 20;
 
   /** Calls that may wait while the clusters change places. */
   private static final int MAX_HELD = 10_000;
@@ -131,6 +132,12 @@ public final class ForwardingHost implements AutoCloseable {
         Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER),
         "application/grpc");
     return ClientInterceptors.intercept(old, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /** Returns the maximum size of a forwarded response. It must fit into the heap and the network buffers. */
+  public static int messageBytesMax() {
+    return (int) Math.max(
+        MESSAGE_BYTES_MIN, Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 5 * 2));
   }
 
   /** Returns the services for clients, instead of those of the new cluster. */

@@ -122,11 +122,11 @@ public final class GatewayNode implements AutoCloseable {
       members = List.copyOf(members);
     }
 
-    /** etcd's responses have no size limit. One of two fifths of the heap fits there and into the network buffers. */
     private EtcdChannel open() {
-      long fitting = Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 5 * 2);
-      return new EtcdChannel(members, transport.withMaxMessageBytes((int)
-          Math.max(transport.maxMessageBytes(), fitting)));
+      return new EtcdChannel(
+          members,
+          transport.withMaxMessageBytes(
+              Math.max(transport.maxMessageBytes(), ForwardingHost.messageBytesMax())));
     }
   }
 
