@@ -107,6 +107,7 @@ class ClosedClientTest {
     calls.put("grant", () -> leases.grant(10));
     calls.put("revoke", () -> leases.revoke(1));
     calls.put("timeToLive", () -> leases.timeToLive(1, true));
+    calls.put("keysWithin", () -> leases.keysWithin(1, List.of(RANGE)));
     calls.put("list", leases::list);
     calls.put("keepAliveOnce", () -> leases.keepAliveOnce(1));
     calls.put("keepAlive", () -> leases.keepAlive(1));
