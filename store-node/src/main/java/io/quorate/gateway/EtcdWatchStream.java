@@ -61,6 +61,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   private long lastId = -1;
   private int depth;
+  private boolean changed;
   private boolean over;
 
   /**
@@ -88,11 +89,14 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (over) {
       return;
     }
-    depth++;
+    changed = true;
+    // A task can run inside another one, if a future is already complete. The outer one continues
+    // for both.
+    boolean outermost = depth++ == 0;
     try {
       task.run();
-      // A task can run inside another one, if a future is already complete.
-      if (depth == 1) {
+      while (outermost && changed && !over) {
+        changed = false;
         proceed();
       }
     } finally {

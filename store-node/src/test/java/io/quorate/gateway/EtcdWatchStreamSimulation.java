@@ -139,6 +139,13 @@ class EtcdWatchStreamSimulation {
     }
 
     private void step() {
+      act();
+      if (ready && disk.isEmpty()) {
+        assertThat(stream.sender().isReady()).as("NoResponseWaitsWithoutACause").isTrue();
+      }
+    }
+
+    private void act() {
       int lot = random.nextInt(200);
       if (lot < 16) {
         write();
@@ -347,7 +354,14 @@ class EtcdWatchStreamSimulation {
 
     @Override
     public LargeMessage newLargeMessage() {
-      return new LargeMessage(memory, disk::add);
+      return new LargeMessage(memory, task -> {
+        // A task can be complete before its caller adds the next step.
+        if (disk.isEmpty() && random.nextBoolean()) {
+          task.run();
+        } else {
+          disk.add(task);
+        }
+      });
     }
 
     @Override
