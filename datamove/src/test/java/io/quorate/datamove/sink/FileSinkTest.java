@@ -163,7 +163,7 @@ class FileSinkTest {
           .isEqualTo(plan);
       KeyRange other = KeyRange.prefix(Bytes.utf8("a"));
       assertThatThrownBy(() -> target.plan(new FeedPlan(7, other, List.of(other))))
-          .hasMessageContaining("choose another destination or --name");
+          .hasMessageContaining("not [a, b): choose an empty directory");
       assertThatThrownBy(() -> target.plan(new FeedPlan(8, KeyRange.ALL, plan.parts())))
           .hasMessageContaining("another cluster, 7");
     }
