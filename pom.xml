@@ -8,7 +8,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
-  <description>etcd's data model at TiKV's scale: an ordered keyspace cut into Raft groups.</description>
+  <description>etcd's data model at TiKV's scale: an ordered keyspace split into Raft groups.</description>
 
   <modules>
     <module>proto</module>
@@ -69,13 +69,14 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <nullaway.jspecify>false</nullaway.jspecify>
-    <!-- What the JVM that runs the tests needs; JDK 24 and later warn of native access without leave. -->
+    <!-- JDK 24 and later warn of native access unless it is enabled. -->
     <jvm.native.access></jvm.native.access>
-    <!-- Most of a compilation's time. Who only wants to run it leaves them out: -Dcompiler.checks=-Xdiags:compact (the launcher does). -->
+    <!-- These checks take most of the compilation time. -Dcompiler.checks=-Xdiags:compact disables them, as the launcher does. -->
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</compiler.checks>
-    <surefire.memory>-Xmx1g</surefire.memory>
+    <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves. -->
+    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseParallelGC</test.jvm.options>
     <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute. -->
-    <cluster.test.forks>1</cluster.test.forks>
+    <cluster.test.forks>2</cluster.test.forks>
     <!-- Set by the profile coverage. -->
     <argLine/>
     <!-- Profile release: how the published POM is made (flatten-maven-plugin). -->
@@ -268,7 +269,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.native.access} ${surefire.memory}</argLine>
+            <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Script.java</include>
@@ -281,8 +282,7 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
           <configuration>
             <forkCount>${cluster.test.forks}</forkCount>
-            <argLine>@{argLine} ${jvm.native.access} ${surefire.memory}</argLine>
-            <!-- Processes of tests live for seconds: compiling them fast helps more than fast code. -->
+            <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
             <systemPropertyVariables><quorate.process.options>-XX:TieredStopAtLevel=1</quorate.process.options></systemPropertyVariables>
           </configuration>
           <executions>

@@ -10,7 +10,6 @@
   <artifactId>quorate-cli</artifactId>
   <name>Quorate cli</name>
   <description>The command quorate: runs processes and clusters, reads and writes, inspects.</description>
-  <properties><cluster.test.forks>2</cluster.test.forks></properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>

@@ -10,7 +10,6 @@
   <artifactId>quorate-datamove</artifactId>
   <name>Quorate datamove</name>
   <description>Backup, restore, archive, feeds into files and Kafka, mirror, and migration from etcd.</description>
-  <properties><cluster.test.forks>2</cluster.test.forks></properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>

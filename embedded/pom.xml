@@ -10,7 +10,6 @@
   <artifactId>quorate-embedded</artifactId>
   <name>Quorate embedded</name>
   <description>A whole cluster in one JVM, for development and for tests.</description>
-  <properties><cluster.test.forks>2</cluster.test.forks></properties>
 
   <dependencyManagement>
     <dependencies>

@@ -1,5 +1,7 @@
 package io.quorate.datamove.archive;
 
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,6 +62,13 @@ class ArchiveIT {
   @BeforeEach
   void open() {
     storage = new DirectoryStorage(directory);
+  }
+
+  /** A cancelled archive may still write. It must have ended before its directory is deleted. */
+  @AfterEach
+  void awaitLoops() throws InterruptedException {
+    thread.shutdownNow();
+    assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
   }
 
   @BeforeAll
