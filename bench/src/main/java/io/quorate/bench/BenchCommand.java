@@ -9,6 +9,7 @@ import io.quorate.bench.load.TxnLoadCommand;
 import io.quorate.bench.micro.MicroCommand;
 import io.quorate.bench.multiraft.GroupCostCommand;
 import io.quorate.bench.watch.CatchUpCommand;
+import io.quorate.bench.watch.ExpiryCommand;
 import io.quorate.bench.watch.FanOutCommand;
 import io.quorate.bench.watch.LeaseLoadCommand;
 import io.quorate.bench.watch.OverwriteCommand;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Command;
       FanOutCommand.class,
       CatchUpCommand.class,
       LeaseLoadCommand.class,
+      ExpiryCommand.class,
       OverwriteCommand.class,
       SummaryCommand.class,
       BalanceCommand.class,

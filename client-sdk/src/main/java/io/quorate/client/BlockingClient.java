@@ -4,11 +4,14 @@ import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionStatus;
+import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,15 +34,58 @@ public final class BlockingClient {
   }
 
   public PutResult put(Bytes key, Bytes value, PutOptions options) {
-    return CallResults.await(client.put(key, value, options, /* direct= */ true), true);
+    return CallResults.await(client.keys().put(key, value, options, /* direct= */ true), true);
+  }
+
+  public PutResult put(Bytes key, Bytes value, Duration ttl) {
+    return put(key, value, PutOptions.DEFAULT.withTtl(ttl));
+  }
+
+  public long putAll(Map<Bytes, Bytes> values) {
+    return putAll(values, PutOptions.DEFAULT);
+  }
+
+  public long putAll(Map<Bytes, Bytes> values, PutOptions options) {
+    return CallResults.await(client.keys().putAll(values, options), true);
+  }
+
+  public NumberResult add(Bytes key, long delta) {
+    return update(TxnOp.add(key, delta));
+  }
+
+  public NumberResult min(Bytes key, long number) {
+    return update(TxnOp.min(key, number));
+  }
+
+  public NumberResult max(Bytes key, long number) {
+    return update(TxnOp.max(key, number));
+  }
+
+  private NumberResult update(TxnOp update) {
+    return CallResults.await(client.keys().update(update, /* direct= */ true), true);
+  }
+
+  public AppendResult append(Bytes prefix, Bytes value) {
+    return CallResults.await(
+        client.keys().append(TxnOp.append(prefix, value), /* direct= */ true), true);
+  }
+
+  public AppendResult append(Bytes prefix, Bytes value, Duration ttl) {
+    return CallResults.await(
+        client.keys().append(TxnOp.append(prefix, value, ttl), /* direct= */ true), true);
+  }
+
+  public Map<Bytes, KeyValue> getAll(Collection<Bytes> keys) {
+    return CallResults.await(client.keys().getAll(keys), false);
   }
 
   public Optional<KeyValue> get(Bytes key) {
-    return CallResults.await(client.get(key, Optional.empty(), /* direct= */ true), false);
+    return CallResults.await(client.keys().get(key, Optional.empty(), /* direct= */ true), false);
   }
 
   public Optional<KeyValue> get(Bytes key, Duration timeout) {
-    return CallResults.await(client.get(key, Optional.of(timeout), /* direct= */ true), false);
+    return CallResults.await(
+        client.keys().get(key, Optional.of(timeout), /* direct= */ true), false);
   }
 
   public DeleteResult delete(Bytes key) {
@@ -69,6 +115,22 @@ public final class BlockingClient {
 
   public Snapshot snapshot() {
     return CallResults.await(client.snapshotDirect(), false);
+  }
+
+  public BlockingLeases leases() {
+    return new BlockingLeases(client.leases());
+  }
+
+  /** Starts a watch, and returns when its first revision is fixed: it has every later change. */
+  public BlockingWatch watch(KeyRange range, WatchOptions options) {
+    BlockingWatch watch = new BlockingWatch(client, range, options);
+    try {
+      var unused = CallResults.await(client.withinTimeout(watch.started()), false);
+      return watch;
+    } catch (RuntimeException e) {
+      watch.close();
+      throw e;
+    }
   }
 
   public TxnBuilder<TxnResult> txn() {

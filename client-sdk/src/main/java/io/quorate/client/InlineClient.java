@@ -17,7 +17,7 @@ public final class InlineClient {
   }
 
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-    return client.put(key, value, options, /* direct= */ true);
+    return client.keys().put(key, value, options, /* direct= */ true);
   }
 
   public CompletableFuture<DeleteResult> deleteRange(KeyRange range, DeleteOptions options) {

@@ -4,6 +4,8 @@ package io.quorate.client;
 enum OpKind {
   GET,
   PUT,
+  UPDATE,
+  APPEND,
   DELETE,
   RANGE,
   TXN,

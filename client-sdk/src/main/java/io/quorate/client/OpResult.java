@@ -1,7 +1,8 @@
 package io.quorate.client;
 
 /** Result of one operation, alone or in a transaction. */
-public sealed interface OpResult permits PutResult, DeleteResult, RangeResult, TxnResult {
+public sealed interface OpResult
+    permits PutResult, NumberResult, AppendResult, DeleteResult, RangeResult, TxnResult {
   /** Returns the revision of a write, or the revision at which a read was executed. */
   long revision();
 }

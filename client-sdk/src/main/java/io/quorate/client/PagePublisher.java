@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,9 +25,9 @@ final class PagePublisher implements Flow.Publisher<KeyValue> {
 
   @Override
   public void subscribe(Flow.Subscriber<? super KeyValue> subscriber) {
-    Reading reading = new Reading(subscriber, pages.get());
+    Reading reading = new Reading(Objects.requireNonNull(subscriber), pages.get());
     subscriber.onSubscribe(reading);
-    reading.wake();
+    callbacks.execute(reading::signal);
   }
 
   /** Subscription of one subscriber. {@link #signal} never runs concurrently. */
@@ -34,7 +35,8 @@ final class PagePublisher implements Flow.Publisher<KeyValue> {
     private final Flow.Subscriber<? super KeyValue> subscriber;
     private final PageReader reader;
     private final AtomicLong demand = new AtomicLong();
-    private final AtomicInteger wakes = new AtomicInteger();
+    // Starts at 1, so that no signal runs before onSubscribe has returned.
+    private final AtomicInteger wakes = new AtomicInteger(1);
     private volatile boolean cancelled;
     private volatile boolean fetching;
     private volatile boolean exhausted;
@@ -50,7 +52,7 @@ final class PagePublisher implements Flow.Publisher<KeyValue> {
     @Override
     public void request(long n) {
       if (n < 1) {
-        failure = new IllegalArgumentException("request of " + n + " elements");
+        failure = new IllegalArgumentException("non-positive subscription request: " + n);
       } else {
         demand.accumulateAndGet(n, (had, more) -> had + more < 0 ? Long.MAX_VALUE : had + more);
       }
@@ -79,9 +81,13 @@ final class PagePublisher implements Flow.Publisher<KeyValue> {
     }
 
     private void deliver() {
-      while (!cancelled && demand.get() > 0 && !page.isEmpty()) {
+      while (!cancelled && failure == null && demand.get() > 0 && !page.isEmpty()) {
         demand.decrementAndGet();
-        subscriber.onNext(page.remove());
+        try {
+          subscriber.onNext(page.remove());
+        } catch (RuntimeException e) {
+          failure = e;
+        }
       }
       Throwable failed = failure;
       if (cancelled) {

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.model.Protocol;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -9,34 +10,68 @@ import java.util.Optional;
  * @param lease id of the lease to attach; 0 detaches the current one
  * @param previous whether to return the replaced version
  * @param ignoreValue whether to keep the current value; the key must exist and the given value must be empty
- * @param ignoreLease whether to keep the current lease; the key must exist and {@code lease} must be 0
+ * @param ignoreLease whether to keep the current lease or time to live; the key must exist and {@code lease} must be 0
  * @param timeout of the whole request; absent: the client's request timeout
+ * @param ttlMillis time to live of the key; 0 removes the current one
  */
 public record PutOptions(
     long lease,
     boolean previous,
     boolean ignoreValue,
     boolean ignoreLease,
-    Optional<Duration> timeout) {
+    Optional<Duration> timeout,
+    long ttlMillis) {
   public static final PutOptions DEFAULT = new PutOptions(0, false, false, false, Optional.empty());
 
+  /** Creates options without a time to live. */
+  public PutOptions(
+      long lease,
+      boolean previous,
+      boolean ignoreValue,
+      boolean ignoreLease,
+      Optional<Duration> timeout) {
+    this(lease, previous, ignoreValue, ignoreLease, timeout, 0);
+  }
+
+  /**
+   * Returns options with which the key is deleted after this time, unless it is written again. A key has either a lease
+   * or a time to live.
+   *
+   * @param ttl positive and at most 100 years; rounded up to milliseconds
+   */
+  public PutOptions withTtl(Duration ttl) {
+    if (ttl.isNegative()
+        || ttl.isZero()
+        || ttl.compareTo(Duration.ofMillis(Protocol.MAX_KEY_TTL_MILLIS)) > 0) {
+      throw new IllegalArgumentException(
+          "a time to live must be positive and at most 100 years: " + ttl);
+    }
+    return new PutOptions(
+        lease,
+        previous,
+        ignoreValue,
+        ignoreLease,
+        timeout,
+        ttl.plusNanos(999_999).toMillis());
+  }
+
   public PutOptions withLease(long id) {
-    return new PutOptions(id, previous, ignoreValue, ignoreLease, timeout);
+    return new PutOptions(id, previous, ignoreValue, ignoreLease, timeout, ttlMillis);
   }
 
   public PutOptions withPrevious() {
-    return new PutOptions(lease, true, ignoreValue, ignoreLease, timeout);
+    return new PutOptions(lease, true, ignoreValue, ignoreLease, timeout, ttlMillis);
   }
 
   public PutOptions ignoringValue() {
-    return new PutOptions(lease, previous, true, ignoreLease, timeout);
+    return new PutOptions(lease, previous, true, ignoreLease, timeout, ttlMillis);
   }
 
   public PutOptions ignoringLease() {
-    return new PutOptions(lease, previous, ignoreValue, true, timeout);
+    return new PutOptions(lease, previous, ignoreValue, true, timeout, ttlMillis);
   }
 
   public PutOptions withTimeout(Duration whole) {
-    return new PutOptions(lease, previous, ignoreValue, ignoreLease, Optional.of(whole));
+    return new PutOptions(lease, previous, ignoreValue, ignoreLease, Optional.of(whole), ttlMillis);
   }
 }

@@ -3,12 +3,8 @@ package io.quorate.client;
 import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePeers;
-import io.quorate.client.placement.AuthClient;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementClientConfig;
-import io.quorate.client.placement.SystemTokens;
-import io.quorate.client.placement.UserTokens;
-import io.quorate.client.transport.CallTokens;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.ForeignLock;
@@ -26,10 +22,12 @@ import io.quorate.client.watch.WatchPublisher;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.RefusalCode;
+import io.quorate.model.SequentialKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,7 +45,6 @@ import java.util.function.Supplier;
  * if the write was certainly not executed, or with an idempotency key.
  */
 public final class QuorateClient implements AutoCloseable {
-  private static final Duration PLACEMENT_ATTEMPT_MIN = Duration.ofSeconds(1);
 
   private final ClientConfig config;
   private final ChannelFactory channels;
@@ -57,6 +54,7 @@ public final class QuorateClient implements AutoCloseable {
   private final LeaseCalls leaseCalls;
   private final LeaseClient leases;
   private final TransactionClient transactions;
+  private final KeyOperations keys;
   private final CallbackPool callbacks;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -64,13 +62,16 @@ public final class QuorateClient implements AutoCloseable {
     this.config = config;
     long clientId = new SecureRandom().nextLong();
     // Validate the configuration before anything is opened that would have to be closed on failure.
-    PlacementClientConfig placementConfig = placementConfig(config, clientId);
+    PlacementClientConfig placementConfig = ClientParts.placementConfig(config, clientId);
     this.callbacks = CallbackPool.of(config);
     this.channels = new ChannelFactory(config.transport(), "quorate-client-io");
     this.placement = PlacementClient.connect(placementConfig, channels);
-    config.credentials().ifPresent(proof -> channels.authenticate(tokens(proof, placement.auth())));
+    config
+        .credentials()
+        .ifPresent(proof -> channels.authenticate(ClientParts.tokens(proof, placement.auth())));
     this.regions = new RegionClient(
         config, placement, channels, callbacks, new ClientMetrics(config.metrics()), clientId);
+    this.keys = new KeyOperations(this, regions);
     this.leaseCalls =
         new RegionLeaseCalls(regions, channels.loop(), callbacks, config.requestTimeout());
     this.leases = new LeaseClient(leaseCalls);
@@ -104,6 +105,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Creates a client with the given settings. */
   public static QuorateClient open(ClientConfig config) {
+    LibraryVersions.require();
     return new QuorateClient(config);
   }
 
@@ -151,17 +153,68 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Puts a key with options. */
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-    return put(key, value, options, /* direct= */ false);
+    return keys.put(key, value, options, /* direct= */ false);
+  }
+
+  /** Puts a key that is deleted after a time, unless it is written again. */
+  public CompletableFuture<PutResult> put(Bytes key, Bytes value, Duration ttl) {
+    return put(key, value, PutOptions.DEFAULT.withTtl(ttl));
+  }
+
+  /** Same as {@link #putAll(Map, PutOptions)}, with default options. */
+  public CompletableFuture<Long> putAll(Map<Bytes, Bytes> values) {
+    return putAll(values, PutOptions.DEFAULT);
+  }
+
+  /**
+   * Puts any number of keys, divided by region, and returns the greatest revision. Not atomic: if only some keys were
+   * written, it fails with {@link OutcomeUnknownException}. {@link #transact} writes keys atomically.
+   */
+  public CompletableFuture<Long> putAll(Map<Bytes, Bytes> values, PutOptions options) {
+    return callbacks.publish(keys.putAll(values, options));
+  }
+
+  /**
+   * Adds to the decimal number at a key, and returns the sum. A missing key counts as 0. Concurrent calls never
+   * conflict. Refused with {@code NOT_A_NUMBER} for any other value, and if the sum needs more than 64 bits.
+   */
+  public CompletableFuture<NumberResult> add(Bytes key, long delta) {
+    return keys.update(TxnOp.add(key, delta), /* direct= */ false);
+  }
+
+  /** Lowers the number at a key to at most the given one, like {@link #add}. A missing key receives it. */
+  public CompletableFuture<NumberResult> min(Bytes key, long number) {
+    return keys.update(TxnOp.min(key, number), /* direct= */ false);
+  }
+
+  /** Raises the number at a key to at least the given one, like {@link #add}. A missing key receives it. */
+  public CompletableFuture<NumberResult> max(Bytes key, long number) {
+    return keys.update(TxnOp.max(key, number), /* direct= */ false);
+  }
+
+  /** Puts a new key: the prefix followed by the revision of this write, see {@link SequentialKeys}. */
+  public CompletableFuture<AppendResult> append(Bytes prefix, Bytes value) {
+    return keys.append(TxnOp.append(prefix, value), /* direct= */ false);
+  }
+
+  /** Same as {@link #append(Bytes, Bytes)}, with a time to live. */
+  public CompletableFuture<AppendResult> append(Bytes prefix, Bytes value, Duration ttl) {
+    return keys.append(TxnOp.append(prefix, value, ttl), /* direct= */ false);
+  }
+
+  /** Reads any number of keys at one revision. Returns those that exist, in the given order. */
+  public CompletableFuture<Map<Bytes, KeyValue>> getAll(Collection<Bytes> wanted) {
+    return callbacks.publish(keys.getAll(wanted));
   }
 
   /** Returns the newest version of a key. This is the cheapest read, since it needs no revision from PD. */
   public CompletableFuture<Optional<KeyValue>> get(Bytes key) {
-    return get(key, Optional.empty(), /* direct= */ false);
+    return keys.get(key, Optional.empty(), /* direct= */ false);
   }
 
   /** Same as {@link #get(Bytes)}, with its own timeout. */
   public CompletableFuture<Optional<KeyValue>> get(Bytes key, Duration timeout) {
-    return get(key, Optional.of(timeout), /* direct= */ false);
+    return keys.get(key, Optional.of(timeout), /* direct= */ false);
   }
 
   /** Deletes one key. */
@@ -357,23 +410,6 @@ public final class QuorateClient implements AutoCloseable {
     callbacks.close();
   }
 
-  CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, boolean direct) {
-    if (key.isEmpty()) {
-      return keyMissing();
-    }
-    return regions.execute(
-        new RegionOperation.Put(key, TxnOp.Put.request(key, value, options)),
-        regions.deadlineNanos(options.timeout()),
-        direct);
-  }
-
-  CompletableFuture<Optional<KeyValue>> get(Bytes key, Optional<Duration> timeout, boolean direct) {
-    if (key.isEmpty()) {
-      return keyMissing();
-    }
-    return regions.execute(RegionOperation.Get.of(key), regions.deadlineNanos(timeout), direct);
-  }
-
   CompletableFuture<DeleteResult> delete(
       KeyRange range, DeleteOptions options, boolean direct, AnswerMemory memory) {
     long deadline = regions.deadlineNanos(options.timeout());
@@ -394,6 +430,10 @@ public final class QuorateClient implements AutoCloseable {
   CompletableFuture<TxnResult> commit(
       Txn txn, Optional<Duration> timeout, boolean direct, AnswerMemory memory) {
     long deadline = regions.deadlineNanos(timeout);
+    if (txn.anyMatch(TxnOp.Append.class::isInstance)) {
+      CompletableFuture<TxnResult> committed = transactions.commit(txn, deadline, memory);
+      return direct ? committed : callbacks.publish(committed);
+    }
     return elseOverRegions(
         regions.execute(RegionOperation.Commit.of(txn), deadline, direct),
         () -> transactions.commit(txn, deadline, memory),
@@ -405,6 +445,17 @@ public final class QuorateClient implements AutoCloseable {
       CompletableFuture<T> one, Supplier<CompletableFuture<T>> several, boolean direct) {
     return OneRegionFirst.orElse(
         one, () -> direct ? several.get() : callbacks.publish(several.get()));
+  }
+
+  /** Returns the result of the future, or fails after the request timeout. */
+  <T> CompletableFuture<T> withinTimeout(CompletableFuture<T> future) {
+    return regions
+        .bounded(future.handle((value, failure) -> true), regions.deadlineNanos(Optional.empty()))
+        .thenCompose(done -> future);
+  }
+
+  KeyOperations keys() {
+    return keys;
   }
 
   TransactionClient transactions() {
@@ -435,29 +486,5 @@ public final class QuorateClient implements AutoCloseable {
     return regions
         .bounded(placement.oracle().current(), regions.deadlineNanos(Optional.empty()))
         .thenApply(state -> new Snapshot(this, state.revision()));
-  }
-
-  private static <T> CompletableFuture<T> keyMissing() {
-    return CompletableFuture.failedFuture(
-        new RefusedException(RefusalCode.KEY_NOT_PROVIDED, "key is not provided"));
-  }
-
-  private static CallTokens tokens(Credentials proof, AuthClient auth) {
-    if (proof instanceof Credentials.User user) {
-      return new UserTokens(auth, user.name(), user.password(), System::nanoTime);
-    }
-    return new SystemTokens(((Credentials.Member) proof).key());
-  }
-
-  /** The PD client gets a shorter timeout than a request, so that a request can still report why it failed. */
-  private static PlacementClientConfig placementConfig(ClientConfig config, long clientId) {
-    Duration request = config.requestTimeout().multipliedBy(9).dividedBy(10);
-    Duration attempt = config.attemptTimeout().compareTo(PLACEMENT_ATTEMPT_MIN) < 0
-        ? PLACEMENT_ATTEMPT_MIN
-        : config.attemptTimeout();
-    return PlacementClientConfig.defaults(config.placement(), clientId)
-        .withClusterId(config.clusterId())
-        .withTimeouts(request, attempt)
-        .withTracer(config.tracer());
   }
 }

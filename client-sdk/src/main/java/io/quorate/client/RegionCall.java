@@ -7,10 +7,12 @@ import io.quorate.client.store.StoreCall;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
+import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.trace.RequestTracer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +95,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected boolean isPut() {
-    return operation.kind() == OpKind.PUT;
+    OpKind kind = operation.kind();
+    return kind == OpKind.PUT || kind == OpKind.UPDATE || kind == OpKind.APPEND;
   }
 
   RegionOperation<T> operation() {
@@ -230,7 +233,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
         && (operation.heedsLocks() || doubtful)) {
       client.locked(this, response);
     } else if (body == Response.BodyCase.REFUSAL) {
-      fail(RefusedException.of(response.getRefusal()), deliveries);
+      refused(response.getRefusal(), deliveries);
     } else if (body == Response.BodyCase.REGION_ERROR) {
       client.failed(this, new Failure.Answered(Wire.error(response.getRegionError())), deliveries);
     } else {
@@ -239,6 +242,17 @@ final class RegionCall<T> extends StoreCall implements Runnable {
           new Failure.Answered(new RegionError.Indeterminate(
               "the store responded to " + operation.kind() + " with " + body)),
           deliveries);
+    }
+  }
+
+  private void refused(Refusal refusal, Deliveries deliveries) {
+    Optional<RegionOperation<T>> next = operation.redirect(refusal, doubtful);
+    if (next.isPresent()) {
+      operation = next.get();
+      client.heardOf(refusal.getConflict().getRevision());
+      client.start(this);
+    } else {
+      fail(RefusedException.of(refusal), deliveries);
     }
   }
 

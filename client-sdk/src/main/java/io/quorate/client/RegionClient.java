@@ -47,6 +47,7 @@ final class RegionClient {
   private final ScheduledExecutorService loop;
   private final RegionTxnCalls transactions;
   private final LockResolver resolver;
+  private final FeatureGate features;
   private final AtomicLong sequence = new AtomicLong();
   private final AtomicLong newestRevision = new AtomicLong();
   private final StoreConnections connections;
@@ -70,12 +71,17 @@ final class RegionClient {
     this.connections =
         new StoreConnections(config, placement::clusterId, channels, callbacks, clientId);
     this.directory = new RegionDirectory(placement, loop, metrics::lookedUp);
+    this.features = new FeatureGate(this, placement.oracle());
     this.transactions = new RegionTxnCalls(this, placement.oracle(), config, callbacks, clientId);
     this.resolver = new LockResolver(transactions, config.transactions());
   }
 
   RegionTxnCalls transactions() {
     return transactions;
+  }
+
+  FeatureGate features() {
+    return features;
   }
 
   LockResolver resolver() {
@@ -127,15 +133,29 @@ final class RegionClient {
               RefusalCode.REQUEST_TOO_LARGE,
               "the request has " + operation.sizeBytes() + " bytes, the limit is "
                   + config.maxRequestBytes()));
+    } else if (features.isOpen() || !operation.needsKeyOperations()) {
+      startUnlessClosed(call);
     } else {
-      try {
-        start(call);
-      } catch (RejectedExecutionException loopHasEnded) {
-        parked.remove(call);
-        reject(call, closedNow());
-      }
+      var unused = features.await(deadlineNanos).whenComplete((open, failure) -> {
+        if (failure == null) {
+          startUnlessClosed(call);
+        } else {
+          reject(
+              call,
+              CallResults.unwrap(failure) instanceof QuorateException why ? why : closedNow());
+        }
+      });
     }
     return call.future();
+  }
+
+  private void startUnlessClosed(RegionCall<?> call) {
+    try {
+      start(call);
+    } catch (RejectedExecutionException loopHasEnded) {
+      parked.remove(call);
+      reject(call, closedNow());
+    }
   }
 
   /** Splits a range into one piece per region. Loads missing routes first. */
@@ -184,7 +204,8 @@ final class RegionClient {
     return bounded;
   }
 
-  private void start(RegionCall<?> call) {
+  /** Sends the next attempt of a call. */
+  void start(RegionCall<?> call) {
     if (closed) {
       reject(call, closedNow());
       return;

@@ -4,14 +4,20 @@ import com.google.protobuf.MessageLite;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.SequentialKeys;
+import io.quorate.proto.AppendRequest;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.GetRequest;
 import io.quorate.proto.PutRequest;
 import io.quorate.proto.RangeRequest;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.RestoreRequest;
 import io.quorate.proto.TxnRequest;
+import io.quorate.proto.UpdateRequest;
+import io.quorate.proto.WriteConflict;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +65,20 @@ interface RegionOperation<T> {
   /** Returns whether any replica may serve the request. */
   default boolean anyReplica() {
     return false;
+  }
+
+  /** Returns whether the cluster must have feature level {@link Protocol#KEY_OPERATIONS}. */
+  default boolean needsKeyOperations() {
+    return false;
+  }
+
+  /**
+   * Returns the operation that continues this one in another region; empty if the refusal is final.
+   *
+   * @param doubtful whether an earlier attempt may have been executed
+   */
+  default Optional<RegionOperation<T>> redirect(Refusal refusal, boolean doubtful) {
+    return Optional.empty();
   }
 
   int sizeBytes();
@@ -133,6 +153,11 @@ interface RegionOperation<T> {
     }
 
     @Override
+    public boolean needsKeyOperations() {
+      return body.getTtlMs() != 0;
+    }
+
+    @Override
     public boolean writes() {
       return true;
     }
@@ -150,6 +175,95 @@ interface RegionOperation<T> {
     @Override
     public PutResult result(Response response) {
       return PutResult.of(response.getRevision(), response.getPut());
+    }
+  }
+
+  /** Changes the number at one key. */
+  record Update(Bytes key, UpdateRequest body) implements OfMessage<NumberResult> {
+    @Override
+    public OpKind kind() {
+      return OpKind.UPDATE;
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public boolean needsKeyOperations() {
+      return true;
+    }
+
+    @Override
+    public void fill(Request.Builder request) {
+      request.setUpdate(body);
+    }
+
+    @Override
+    public Response.BodyCase answer() {
+      return Response.BodyCase.UPDATE;
+    }
+
+    @Override
+    public NumberResult result(Response response) {
+      return new NumberResult(response.getRevision(), response.getUpdate().getValue());
+    }
+  }
+
+  /**
+   * Puts a sequential key.
+   *
+   * @param key least key that any attempt may have written
+   */
+  record Append(Bytes key, AppendRequest body) implements OfMessage<AppendResult> {
+    static Append from(Bytes key, AppendRequest.Builder body) {
+      return new Append(key, body.setFrom(key.toByteString()).build());
+    }
+
+    @Override
+    public OpKind kind() {
+      return OpKind.APPEND;
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public boolean needsKeyOperations() {
+      return true;
+    }
+
+    /** After an unknown outcome no region is skipped, since any of them may have the key of the earlier attempt. */
+    @Override
+    public Optional<RegionOperation<AppendResult>> redirect(Refusal refusal, boolean doubtful) {
+      if (refusal.getCode() != RefusalCode.SEQUENCE_MOVED) {
+        return Optional.empty();
+      }
+      WriteConflict moved = refusal.getConflict();
+      return Optional.of(
+          from(doubtful ? Bytes.of(moved.getKey()) : keyAt(moved.getRevision()), body.toBuilder()));
+    }
+
+    private Bytes keyAt(long revision) {
+      return SequentialKeys.of(Bytes.of(body.getPrefix()), revision);
+    }
+
+    @Override
+    public void fill(Request.Builder request) {
+      request.setAppend(body);
+    }
+
+    @Override
+    public Response.BodyCase answer() {
+      return Response.BodyCase.APPEND;
+    }
+
+    @Override
+    public AppendResult result(Response response) {
+      return new AppendResult(response.getRevision(), keyAt(response.getRevision()));
     }
   }
 
@@ -239,6 +353,11 @@ interface RegionOperation<T> {
     }
 
     @Override
+    public boolean needsKeyOperations() {
+      return body.getKvsList().stream().anyMatch(kv -> kv.getTtlMs() != 0);
+    }
+
+    @Override
     public int sizeBytes() {
       return Math.max(1, body.getSerializedSize() - Protocol.RESTORE_OVERHEAD_BYTES);
     }
@@ -260,7 +379,8 @@ interface RegionOperation<T> {
   }
 
   /** Commits a transaction in one region. The span covers all its keys. */
-  record Commit(KeyRange span, boolean writes, TxnRequest body) implements OfSpan<TxnResult> {
+  record Commit(KeyRange span, boolean writes, boolean needsKeyOperations, TxnRequest body)
+      implements OfSpan<TxnResult> {
     /** Creates the operation with the smallest range that contains all keys of the transaction. */
     static Commit of(Txn txn) {
       Bytes[] bounds = new Bytes[2];
@@ -275,7 +395,9 @@ interface RegionOperation<T> {
       });
       KeyRange span =
           bounds[0] == null ? KeyRange.single(Bytes.EMPTY) : KeyRange.of(bounds[0], bounds[1]);
-      return new Commit(span, txn.writes(), txn.message());
+      boolean keyOperations = txn.anyMatch(op -> op instanceof TxnOp.Update
+          || (op instanceof TxnOp.Put put && put.options().ttlMillis() != 0));
+      return new Commit(span, txn.writes(), keyOperations, txn.message());
     }
 
     @Override

@@ -5,9 +5,11 @@ import io.quorate.client.placement.OracleState;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.CommitEvent;
 import io.quorate.client.txn.CommitRequests;
+import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.KeyLockedException;
 import io.quorate.client.txn.LockRequests;
+import io.quorate.client.txn.LockRequests.Wait;
 import io.quorate.client.txn.Part;
 import io.quorate.client.txn.PrimaryState;
 import io.quorate.client.txn.TransactionId;
@@ -73,7 +75,17 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
 
   @Override
   public CompletableFuture<Long> current(long deadlineNanos) {
-    return regions.bounded(oracle.current(), deadlineNanos).thenApply(OracleState::revision);
+    return regions.features().current(deadlineNanos).thenApply(OracleState::revision);
+  }
+
+  @Override
+  public boolean hasKeyOperations() {
+    return regions.features().isOpen();
+  }
+
+  @Override
+  public CompletableFuture<Void> requireKeyOperations(long deadlineNanos) {
+    return regions.features().await(deadlineNanos);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.proto.TxnRequest;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,13 @@ public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failu
   /** Returns whether any branch can write. */
   public boolean writes() {
     return Stream.concat(success.stream(), failure.stream()).anyMatch(TxnOp::writes);
+  }
+
+  /** Returns whether the test holds for an operation of any branch, at any depth. */
+  boolean anyMatch(Predicate<TxnOp> test) {
+    return Stream.concat(success.stream(), failure.stream())
+        .anyMatch(
+            op -> op instanceof TxnOp.Nested nested ? nested.txn().anyMatch(test) : test.test(op));
   }
 
   void ranges(Consumer<KeyRange> to) {

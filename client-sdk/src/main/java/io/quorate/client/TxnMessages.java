@@ -39,18 +39,32 @@ final class TxnMessages {
   }
 
   private static TxnMutation mutation(KeyWrite write) {
-    TxnMutation.Builder mutation =
-        TxnMutation.newBuilder().setKey(write.key().toByteString()).setSub(write.sub());
+    TxnMutation.Builder mutation = TxnMutation.newBuilder()
+        .setKey(write.key().toByteString())
+        .setSub(write.sub())
+        .setBlind(write.blind());
+    if (write.evaluated() instanceof TxnOp.Update update) {
+      return mutation.setUpdate(update.change().message()).build();
+    }
     Bytes value = write.value();
     return value == null
         ? mutation.setDelete(TxnDelete.getDefaultInstance()).build()
         : mutation
-            .setPut(TxnPut.newBuilder().setValue(value.toByteString()).setLease(write.lease()))
+            .setPut(TxnPut.newBuilder()
+                .setValue(value.toByteString())
+                .setLease(write.lease())
+                .setTtlMs(write.ttlMillis()))
             .build();
   }
 
   static CommitRequest commit(Head head, Part part, long revision) {
-    return CommitRequest.newBuilder()
+    CommitRequest.Builder request = CommitRequest.newBuilder();
+    for (KeyWrite write : part.writes()) {
+      if (write.evaluated() instanceof TxnOp.Append append) {
+        request.setAppend(append.request()).setAppendSub(write.sub());
+      }
+    }
+    return request
         .setTxnId(head.id().id().toByteString())
         .setPrimary(head.id().primary().toByteString())
         .setCommitRevision(revision)

@@ -2,10 +2,15 @@ package io.quorate.client;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
+import io.quorate.model.SequentialKeys;
 import io.quorate.model.Wire;
+import io.quorate.proto.AppendRequest;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.Operation;
 import io.quorate.proto.PutRequest;
+import io.quorate.proto.UpdateRequest;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** One operation in a branch of a transaction. */
@@ -16,6 +21,31 @@ public sealed interface TxnOp {
 
   static TxnOp put(Bytes key, Bytes value, PutOptions options) {
     return new Put(key, value, options);
+  }
+
+  /** Adds to the number at a key, see {@link QuorateClient#add}. */
+  static TxnOp add(Bytes key, long delta) {
+    return new Update(key, new NumberChange(NumberChange.Kind.ADD, delta));
+  }
+
+  /** Lowers the number at a key to at most the given one. */
+  static TxnOp min(Bytes key, long number) {
+    return new Update(key, new NumberChange(NumberChange.Kind.MIN, number));
+  }
+
+  /** Raises the number at a key to at least the given one. */
+  static TxnOp max(Bytes key, long number) {
+    return new Update(key, new NumberChange(NumberChange.Kind.MAX, number));
+  }
+
+  /** Puts a sequential key, see {@link QuorateClient#append}. A transaction executes at most one append. */
+  static TxnOp append(Bytes prefix, Bytes value) {
+    return new Append(prefix, value, 0);
+  }
+
+  /** Puts a sequential key with a time to live. */
+  static TxnOp append(Bytes prefix, Bytes value, Duration ttl) {
+    return new Append(prefix, value, PutOptions.DEFAULT.withTtl(ttl).ttlMillis());
   }
 
   static TxnOp get(Bytes key) {
@@ -68,10 +98,63 @@ public sealed interface TxnOp {
           PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString());
       return request
           .setLease(options.lease())
+          .setTtlMs(options.ttlMillis())
           .setPrevious(options.previous())
           .setIgnoreValue(options.ignoreValue())
           .setIgnoreLease(options.ignoreLease())
           .build();
+    }
+  }
+
+  /** Changes the number at a key. */
+  record Update(Bytes key, NumberChange change) implements TxnOp {
+    @Override
+    public Operation message() {
+      return Operation.newBuilder()
+          .setUpdate(
+              UpdateRequest.newBuilder().setKey(key.toByteString()).setUpdate(change.message()))
+          .build();
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public void ranges(Consumer<KeyRange> to) {
+      to.accept(KeyRange.single(key));
+    }
+  }
+
+  /**
+   * Puts a sequential key. Later operations of the transaction do not see it, since it is known only with the commit.
+   *
+   * @param ttlMillis time to live; 0 for none
+   */
+  record Append(Bytes prefix, Bytes value, long ttlMillis) implements TxnOp {
+    /** Always throws: the client sends an append with the commit of its transaction. */
+    @Override
+    public Operation message() {
+      throw new UnsupportedOperationException(
+          "an append is sent with the commit of its transaction");
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public void ranges(Consumer<KeyRange> to) {
+      to.accept(SequentialKeys.after(prefix, 0));
+    }
+
+    AppendRequest.Builder request() {
+      return AppendRequest.newBuilder()
+          .setPrefix(prefix.toByteString())
+          .setValue(value.toByteString())
+          .setTtlMs(ttlMillis);
     }
   }
 

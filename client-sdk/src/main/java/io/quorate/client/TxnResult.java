@@ -22,6 +22,11 @@ public record TxnResult(long revision, boolean succeeded, List<OpResult> results
     return (RangeResult) results.get(index);
   }
 
+  /** Returns the new number of an add, min or max operation in the executed branch. */
+  public long number(int index) {
+    return ((NumberResult) results.get(index)).value();
+  }
+
   static TxnResult of(long revision, TxnResponse message) {
     return new TxnResult(
         revision,
@@ -33,6 +38,7 @@ public record TxnResult(long revision, boolean succeeded, List<OpResult> results
     return switch (message.getKindCase()) {
       case RANGE -> RangeResult.of(revision, message.getRange());
       case PUT -> PutResult.of(revision, message.getPut());
+      case UPDATE -> new NumberResult(revision, message.getUpdate().getValue());
       case DELETE_RANGE -> DeleteResult.of(revision, message.getDeleteRange());
       case TXN -> of(revision, message.getTxn());
       case KIND_NOT_SET ->

@@ -75,6 +75,12 @@ class ClosedClientTest {
   private Map<String, Supplier<CompletableFuture<?>>> requests() {
     Map<String, Supplier<CompletableFuture<?>>> calls = new LinkedHashMap<>();
     calls.put("put", () -> client.put(KEY, KEY));
+    calls.put("putAll", () -> client.putAll(Map.of(KEY, KEY)));
+    calls.put("add", () -> client.add(KEY, 1));
+    calls.put("min", () -> client.min(KEY, 1));
+    calls.put("max", () -> client.max(KEY, 1));
+    calls.put("append", () -> client.append(KEY, KEY));
+    calls.put("getAll", () -> client.getAll(List.of(KEY)));
     calls.put("get", () -> client.get(KEY));
     calls.put("delete", () -> client.delete(KEY));
     calls.put("deleteRange", () -> client.deleteRange(KeyRange.ALL, DeleteOptions.DEFAULT));
@@ -138,6 +144,8 @@ class ClosedClientTest {
     calls.put("range", () -> blocking.range(KeyRange.ALL));
     calls.put("compact", () -> blocking.compact(1));
     calls.put("snapshot", blocking::snapshot);
+    calls.put("grant", () -> blocking.leases().grant(10));
+    calls.put("watch", () -> blocking.watch(RANGE, WatchOptions.DEFAULT));
     calls.put("txn", () -> blocking.txn().then(TxnOp.put(KEY, KEY)).commit());
     calls.put("transact", () -> blocking.transact(transaction -> transaction.get(KEY)));
     calls.put(

@@ -177,7 +177,8 @@ class FeedsIT {
           if (method.equals("write")
               && ((Map<?, ?>) arguments[0]).get(Bytes.utf8("quorate.mirror/default/checkpoint"))
                   instanceof Optional<?> value
-              && when.test(Checkpoint.parse(((Bytes) value.orElseThrow()).toUtf8()))) {
+              && when.test(Checkpoint.parse(
+                  ((MirrorTarget.Value) value.orElseThrow()).bytes().toUtf8()))) {
             throw new IllegalStateException("killed");
           }
         });

@@ -276,11 +276,11 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /**
    * Returns a client of this cluster, which is shared by all callers and closed with the cluster. If the cluster has a
-   * key, the client has all permissions.
+   * key, the client has all permissions. If a caller has closed it, the next one receives a new client.
    */
   public synchronized QuorateClient client() {
     QuorateClient shared = client;
-    if (shared == null) {
+    if (shared == null || shared.isClosed()) {
       ClientConfig anybody = ClientConfig.of(pdAddresses());
       shared = QuorateClient.open(
           plan.key.map(Credentials::system).map(anybody::withCredentials).orElse(anybody));

@@ -17,13 +17,22 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
    * it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 4;
+  public static final int FEATURE_LEVEL_MAX = 5;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
 
   /** Feature level from which stores keep new log entries in files of their own, which older builds cannot read. */
   public static final int SEGMENTED_LOG = 4;
+
+  /** Feature level from which regions evaluate times to live of keys, updates of numbers, appends and blind writes. */
+  public static final int KEY_OPERATIONS = 5;
+
+  /** Maximum time to live of a key in milliseconds: 100 years. */
+  public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
+
+  /** Name of the GC barrier that a restore holds. Restored keys do not expire while it exists. */
+  public static final String RESTORE_BARRIER = "restore";
 
   /** Maximum number of revisions in one request to PD's oracle. */
   public static final int MAX_REVISIONS_PER_REQUEST = 100_000;

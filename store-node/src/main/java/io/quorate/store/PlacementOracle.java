@@ -1,12 +1,16 @@
 package io.quorate.store;
 
+import io.quorate.client.placement.HistoryClient;
 import io.quorate.client.placement.OracleClient;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.model.Protocol;
 import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleException;
 import io.quorate.region.oracle.OracleMemory;
 import io.quorate.region.oracle.OracleState;
+import io.quorate.region.oracle.RevisionAges;
 import io.quorate.region.oracle.RevisionBatch;
 import java.util.List;
 import java.util.Optional;
@@ -19,13 +23,15 @@ import java.util.concurrent.CompletableFuture;
  */
 final class PlacementOracle implements Oracle {
   private final OracleClient client;
+  private final HistoryClient history;
   private final OracleMemory memory;
 
   /**
    * @param highestRevision highest revision in the store's own data
    */
-  PlacementOracle(OracleClient client, long highestRevision) {
-    this.client = client;
+  PlacementOracle(PlacementClient placement, long highestRevision) {
+    this.client = placement.oracle();
+    this.history = placement.history();
     this.memory = new OracleMemory(highestRevision);
     client.observe(highestRevision);
     client.batchWith(BatchEnd::run, LocalRunQueue::handle);
@@ -70,6 +76,19 @@ final class PlacementOracle implements Oracle {
       settle(result, state, memory.acceptCurrent(state, seen));
     });
     return result;
+  }
+
+  @Override
+  public CompletableFuture<RevisionAges> ages() {
+    return history
+        .showElapsed()
+        .thenApply(response -> new RevisionAges(
+            response.getElapsedList().stream()
+                .map(age -> new RevisionAges.Age(age.getRevision(), age.getAgeMs()))
+                .toList(),
+            response.getRevision(),
+            response.getBarriersList().stream()
+                .anyMatch(barrier -> barrier.getName().equals(Protocol.RESTORE_BARRIER))));
   }
 
   @Override

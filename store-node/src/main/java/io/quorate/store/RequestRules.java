@@ -6,12 +6,14 @@ import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.SequentialKeys;
 import io.quorate.model.Wire;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.Operation;
 import io.quorate.proto.PutRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.TxnRequest;
+import io.quorate.proto.UpdateRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,6 +31,10 @@ final class RequestRules {
       case RANGE -> access.read(Wire.range(request.getRange().getRange()));
       case GET -> access.read(KeyRange.single(Bytes.of(request.getGet().getKey())));
       case PUT -> put(request.getPut());
+      case UPDATE -> update(request.getUpdate());
+      case APPEND ->
+        access.write(
+            SequentialKeys.after(Bytes.of(request.getAppend().getPrefix()), 0), /* reads= */ false);
       case DELETE_RANGE -> delete(request.getDeleteRange());
       case TXN -> txn(request.getTxn());
       // The keys of the lease are checked separately.
@@ -45,6 +51,11 @@ final class RequestRules {
 
   private Optional<AuthError> put(PutRequest put) {
     return access.write(KeyRange.single(Bytes.of(put.getKey())), put.getPrevious());
+  }
+
+  /** The response shows the number, so the caller must also be allowed to read it. */
+  private Optional<AuthError> update(UpdateRequest update) {
+    return access.write(KeyRange.single(Bytes.of(update.getKey())), /* reads= */ true);
   }
 
   private Optional<AuthError> delete(DeleteRangeRequest delete) {
@@ -64,6 +75,7 @@ final class RequestRules {
     return switch (operation.getKindCase()) {
       case RANGE -> access.read(Wire.range(operation.getRange().getRange()));
       case PUT -> put(operation.getPut());
+      case UPDATE -> update(operation.getUpdate());
       case DELETE_RANGE -> delete(operation.getDeleteRange());
       case TXN -> txn(operation.getTxn());
       case KIND_NOT_SET -> Optional.empty();

@@ -233,7 +233,7 @@ public final class StoreNode implements AutoCloseable {
       MeterRegistry metrics) {
     EngineParts engineParts = new EngineParts(
         database -> raftHost(database, channels, addresses, metrics),
-        highestRevision -> new PlacementOracle(placement.oracle(), highestRevision),
+        highestRevision -> new PlacementOracle(placement, highestRevision),
         PermissionHook.ALLOW_ALL,
         listener,
         ApplyHook.NONE,

@@ -69,7 +69,7 @@ final class TouchedRanges {
           case RANGE -> add(operation.getRange());
           case DELETE_RANGE -> add(operation.getDeleteRange());
           case TXN -> add(operation.getTxn());
-          case PUT, KIND_NOT_SET -> {
+          case PUT, UPDATE, KIND_NOT_SET -> {
             // Included in the size of the request itself.
           }
         }

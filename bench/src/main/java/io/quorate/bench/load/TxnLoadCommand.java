@@ -28,6 +28,7 @@ import site.ycsb.generator.ZipfianGenerator;
     description = {
       "Closed-loop transactions through the Java SDK, compared with single puts.",
       "put: one key. bare: one key without an idempotency key, so the client cannot retry it. near: two adjacent keys in one region. far: two random keys, mostly in two regions.",
+      "add: adds 1 to a random counter. append: puts a sequential key under one prefix.",
       "transfer: reads and writes two random counters. Every attempt after the first counts as an abort."
     },
     mixinStandardHelpOptions = true)
@@ -38,7 +39,9 @@ public final class TxnLoadCommand implements Callable<Integer> {
     BARE,
     NEAR,
     FAR,
-    TRANSFER
+    TRANSFER,
+    ADD,
+    APPEND
   }
 
   @Mixin
@@ -51,7 +54,8 @@ public final class TxnLoadCommand implements Callable<Integer> {
       names = "--op",
       split = ",",
       defaultValue = "put,near,far,transfer",
-      description = "One or more of put, bare, near, far, transfer (default ${DEFAULT-VALUE}).")
+      description =
+          "One or more of put, bare, near, far, transfer, add, append (default ${DEFAULT-VALUE}).")
   List<String> operations = List.of();
 
   @Option(
@@ -81,7 +85,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    skewed = new ZipfianGenerator(0, keys - 1);
+    skewed = new ZipfianGenerator(0, Math.max(1, keys - 1));
     boolean failed = false;
     List<QuorateClient> open = new ArrayList<>();
     List<QuorateClient> bare = new ArrayList<>();
@@ -127,6 +131,8 @@ public final class TxnLoadCommand implements Callable<Integer> {
     Bytes value = Bytes.utf8("0");
     return switch (kind) {
       case PUT, BARE -> random -> client.put(key(random), value);
+      case ADD -> random -> client.add(key(random), 1);
+      case APPEND -> random -> client.append(Bytes.utf8("log/"), value);
       case NEAR ->
         random -> {
           Bytes key = key(random);

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * File format for keys in backups. A file is a sequence of blocks {@code length ‖ keys ‖ CRC-32C of both}. A key is
- * {@code length ‖ key ‖ length ‖ value ‖ create ‖ mod ‖ version ‖ lease}. Numbers are big-endian. Pure.
+ * {@code length ‖ key ‖ length ‖ value ‖ create ‖ mod ‖ version ‖ lease}. If the highest bit of the first length is set, a time to live follows. Numbers are big-endian. Pure.
  */
 public final class BackupBlock {
   private static final byte[] MAGIC = {'Q', 'U', 'O', 'R', 'A', 'T', 'E', 1};
@@ -20,6 +20,8 @@ public final class BackupBlock {
 
   /** Maximum size of a block. A greater length is invalid. */
   public static final int MAX_BYTES = 64 << 20;
+
+  private static final int WITH_TTL = Integer.MIN_VALUE;
 
   private BackupBlock() {}
 
@@ -32,7 +34,8 @@ public final class BackupBlock {
   public static int encodedBytes(List<KeyValue> kvs) {
     int bytes = FRAME_BYTES;
     for (KeyValue kv : kvs) {
-      bytes += 8 + 32 + kv.key().length() + kv.value().length();
+      bytes +=
+          8 + (kv.ttlMillis() == 0 ? 32 : 40) + kv.key().length() + kv.value().length();
     }
     return bytes;
   }
@@ -43,12 +46,16 @@ public final class BackupBlock {
     ByteBuffer out = ByteBuffer.allocate(bytes + FRAME_BYTES);
     out.putInt(bytes);
     for (KeyValue kv : kvs) {
-      out.putInt(kv.key().length()).put(kv.key().unsafeArray());
+      out.putInt(kv.key().length() | (kv.ttlMillis() == 0 ? 0 : WITH_TTL))
+          .put(kv.key().unsafeArray());
       out.putInt(kv.value().length()).put(kv.value().unsafeArray());
       out.putLong(kv.createRevision())
           .putLong(kv.modRevision())
           .putLong(kv.version())
           .putLong(kv.lease());
+      if (kv.ttlMillis() != 0) {
+        out.putLong(kv.ttlMillis());
+      }
     }
     out.putInt(checksum(out.array(), bytes + 4));
     return out.array();
@@ -70,9 +77,17 @@ public final class BackupBlock {
       }
       List<KeyValue> kvs = new ArrayList<>();
       while (in.position() < 4 + bytes) {
-        Bytes key = bytes(in);
-        Bytes value = bytes(in);
-        kvs.add(new KeyValue(key, value, in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+        int head = in.getInt();
+        Bytes key = bytes(in, head & ~WITH_TTL);
+        Bytes value = bytes(in, in.getInt());
+        kvs.add(new KeyValue(
+            key,
+            value,
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            (head & WITH_TTL) == 0 ? 0 : in.getLong()));
       }
       return kvs;
     } catch (BufferUnderflowException | NegativeArraySizeException e) {
@@ -80,8 +95,8 @@ public final class BackupBlock {
     }
   }
 
-  private static Bytes bytes(ByteBuffer in) {
-    byte[] taken = new byte[Math.min(in.getInt(), in.remaining())];
+  private static Bytes bytes(ByteBuffer in, int length) {
+    byte[] taken = new byte[Math.min(length, in.remaining())];
     in.get(taken);
     return Bytes.wrap(taken);
   }

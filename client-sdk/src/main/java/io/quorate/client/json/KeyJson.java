@@ -29,6 +29,9 @@ public final class KeyJson {
     object.put("create_revision", kv.createRevision());
     object.put("mod_revision", kv.modRevision());
     object.put("version", kv.version());
+    if (kv.ttlMillis() != 0) {
+      object.put("ttl_ms", kv.ttlMillis());
+    }
     if (kv.lease() != 0) {
       object.put("lease", kv.lease());
       // A number of 64 bits does not survive JavaScript.

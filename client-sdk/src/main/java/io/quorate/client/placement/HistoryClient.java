@@ -104,6 +104,17 @@ public final class HistoryClient {
         ShowHistoryResponse::getError);
   }
 
+  /** Same as {@link #show}, with the times of all revisions by monotonic clocks. Stores use them for times to live. */
+  public CompletableFuture<ShowHistoryResponse> showElapsed() {
+    return asker.ask(
+        HistoryServiceGrpc.getShowHistoryMethod(),
+        envelope -> ShowHistoryRequest.newBuilder()
+            .setEnvelope(envelope)
+            .setElapsed(true)
+            .build(),
+        ShowHistoryResponse::getError);
+  }
+
   /**
    * Makes PD assign only revisions above the given one from now on.
    *

@@ -6,16 +6,13 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +33,12 @@ public final class IoThreads implements AutoCloseable {
    *
    * @param name prefix of the thread names
    */
+  @SuppressWarnings("deprecation") // The replacements exist only from gRPC 1.83 on.
   public IoThreads(int count, String name) {
-    IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    this.group = new MultiThreadIoEventLoopGroup(
-        count, new DefaultThreadFactory(name, /* daemon= */ true), io);
+    ThreadFactory threads = new DefaultThreadFactory(name, /* daemon= */ true);
+    this.group = epoll
+        ? new io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup(count, threads)
+        : new io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup(count, threads);
   }
 
   /**

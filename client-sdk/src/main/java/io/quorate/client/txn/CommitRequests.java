@@ -33,6 +33,16 @@ public interface CommitRequests {
   /** Returns PD's newest revision, requested after this call. */
   CompletableFuture<Long> current(long deadlineNanos);
 
+  /** Returns whether the cluster is known to accept blind writes, updates, appends and times to live. */
+  default boolean hasKeyOperations() {
+    return false;
+  }
+
+  /** Returns a future that fails unless the cluster accepts them. */
+  default CompletableFuture<Void> requireKeyOperations(long deadlineNanos) {
+    return CompletableFuture.allOf();
+  }
+
   /** Returns a new revision from PD. */
   CompletableFuture<Long> next(long deadlineNanos);
 

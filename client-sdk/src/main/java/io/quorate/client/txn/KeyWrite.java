@@ -1,6 +1,9 @@
 package io.quorate.client.txn;
 
+import io.quorate.client.KeyValue;
+import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
+import io.quorate.model.SequentialKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,10 +13,61 @@ import org.jspecify.annotations.Nullable;
  * @param value new value; null deletes the key
  * @param lease id of the lease to attach; 0 for none
  * @param sub position among the writes of the transaction, from 0; defines the order of its events
+ * @param ttlMillis time to live; 0 for none
+ * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
+ * @param evaluated an update of the key, or the append for which the key is a placeholder; the region evaluates it, and
+ *     {@code value} is null
  */
-public record KeyWrite(Bytes key, @Nullable Bytes value, long lease, int sub) {
+public record KeyWrite(
+    Bytes key,
+    @Nullable Bytes value,
+    long lease,
+    int sub,
+    long ttlMillis,
+    boolean blind,
+    @Nullable TxnOp evaluated) {
+  /** Creates a put without a time to live, or a deletion, of a key that must not have changed. */
+  public KeyWrite(Bytes key, @Nullable Bytes value, long lease, int sub) {
+    this(key, value, lease, sub, 0, false, null);
+  }
+
+  static KeyWrite put(KeyValue kv, int sub) {
+    return new KeyWrite(kv.key(), kv.value(), kv.lease(), sub, kv.ttlMillis(), false, null);
+  }
+
+  static KeyWrite update(TxnOp.Update update, int sub) {
+    return new KeyWrite(update.key(), null, 0, sub, 0, false, update);
+  }
+
+  /**
+   * Returns the write of an append. It locks a unique key that never exists, right after the sequential key of the start
+   * revision. That key becomes the primary, so that the region with the end of the sequence decides the transaction.
+   */
+  static KeyWrite append(TxnOp.Append append, long start, Bytes unique, int sub) {
+    Bytes placeholder = SequentialKeys.of(append.prefix(), start).next().concat(unique);
+    return new KeyWrite(placeholder, null, 0, sub, 0, true, append);
+  }
+
+  KeyWrite at(int position) {
+    return new KeyWrite(key, value, lease, position, ttlMillis, blind, evaluated);
+  }
+
+  KeyWrite asBlind() {
+    return new KeyWrite(key, value, lease, sub, ttlMillis, true, evaluated);
+  }
+
+  boolean isAppend() {
+    return evaluated instanceof TxnOp.Append;
+  }
+
+  boolean isDeletion() {
+    return value == null && evaluated == null;
+  }
   /** Returns the estimated size in a message in bytes. */
   public int weight() {
-    return 32 + key.length() + (value == null ? 0 : value.length());
+    int appended = evaluated instanceof TxnOp.Append append
+        ? append.prefix().length() + append.value().length()
+        : 0;
+    return 32 + key.length() + (value == null ? 0 : value.length()) + appended;
   }
 }

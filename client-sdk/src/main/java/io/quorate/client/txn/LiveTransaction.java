@@ -9,13 +9,18 @@ import io.quorate.client.RevisionFilter;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +29,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class LiveTransaction implements Transaction {
-  /** New value of a key; null deletes it. */
-  private record Change(@Nullable Bytes value, long lease) {}
-
   private final StartReads reads;
   private final OwnWrites own = new OwnWrites();
-  private final Map<Bytes, Change> changes = new LinkedHashMap<>();
+  private final Map<Bytes, KeyWrite> changes = new LinkedHashMap<>();
+
+  /** Updates of keys whose value the transaction does not know, in their order. */
+  private final NavigableMap<Bytes, List<NumberChange>> updates = new TreeMap<>();
+
   private final Set<KeyRange> reliedOn = new LinkedHashSet<>();
   /** Ranges whose keys are completely contained in {@link #state}. */
   private final Set<KeyRange> seen = new LinkedHashSet<>();
@@ -59,10 +65,29 @@ final class LiveTransaction implements Transaction {
       }
       reliedOn.add(KeyRange.single(key));
     }
+    return read(key);
+  }
+
+  /** Reads a key at the start revision, and evaluates its updates. */
+  private CompletableFuture<Optional<KeyValue>> read(Bytes key) {
     return reads.at(KeyRange.single(key), RangeOptions.DEFAULT.withoutCount()).thenApply(found -> {
       note(KeyRange.single(key), found, RangeOptions.DEFAULT);
-      return found.kvs().stream().findFirst();
+      return evaluate(key, found.kvs().stream().findFirst());
     });
+  }
+
+  /** Turns the updates of a key into a put, and returns the key after them. */
+  private synchronized Optional<KeyValue> evaluate(Bytes key, Optional<KeyValue> before) {
+    Optional<KeyValue> after = before;
+    for (NumberChange change : updates.getOrDefault(key, List.of())) {
+      after = Optional.of(TxnRules.updated(new TxnOp.Update(key, change), after, 0));
+    }
+    if (updates.containsKey(key)) {
+      KeyValue kv = after.orElseThrow();
+      put(new KeyValue(key, kv.value(), 0, 0, 0, kv.lease(), kv.ttlMillis()));
+      return own.find(key);
+    }
+    return before;
   }
 
   @Override
@@ -77,7 +102,7 @@ final class LiveTransaction implements Transaction {
       if (!range.isEmpty()) {
         reliedOn.add(range);
       }
-      touched = own.touch(range);
+      touched = own.touch(range) || !updatedIn(range).isEmpty();
     }
     if (!touched) {
       return reads.at(range, options).thenApply(found -> {
@@ -88,9 +113,23 @@ final class LiveTransaction implements Transaction {
     return reads.whole(range, /* values= */ true).thenApply(below -> {
       note(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
       synchronized (this) {
+        evaluateAll(range, below);
         return RangeSelection.of(own.over(range, below), options, start());
       }
     });
+  }
+
+  private synchronized List<Bytes> updatedIn(KeyRange range) {
+    return updates.tailMap(range.start()).keySet().stream()
+        .takeWhile(range::contains)
+        .toList();
+  }
+
+  private synchronized void evaluateAll(KeyRange range, List<KeyValue> below) {
+    for (Bytes key : updatedIn(range)) {
+      var unused =
+          evaluate(key, below.stream().filter(kv -> kv.key().equals(key)).findFirst());
+    }
   }
 
   private synchronized void note(KeyRange range, RangeResult found, RangeOptions options) {
@@ -101,15 +140,64 @@ final class LiveTransaction implements Transaction {
   }
 
   @Override
-  public synchronized void put(Bytes key, Bytes value, long lease) {
+  public void put(Bytes key, Bytes value, long lease) {
+    write(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease)));
+  }
+
+  @Override
+  public synchronized void write(TxnOp operation) {
     checkOpen();
-    RefusedException missing = missing(key);
-    if (missing != null) {
-      throw missing;
+    Optional<RefusedException> invalid = TxnRules.checkOperation(operation);
+    if (invalid.isPresent()) {
+      throw invalid.get();
     }
-    own.put(new KeyValue(key, value, 0, 0, 0, lease));
-    changes.remove(key);
-    changes.put(key, new Change(value, lease));
+    if (operation instanceof TxnOp.Put put
+        && !put.options().previous()
+        && !put.options().ignoreValue()
+        && !put.options().ignoreLease()) {
+      put(new KeyValue(
+          put.key(), put.value(), 0, 0, 0, put.options().lease(), put.options().ttlMillis()));
+    } else if (operation instanceof TxnOp.Update update) {
+      update(update);
+    } else if (operation instanceof TxnOp.Append append) {
+      change(KeyWrite.append(append, start(), reads.requests().newId(), 0));
+    } else {
+      throw new IllegalArgumentException(
+          "only a plain put, an update or an append can be added to a transaction");
+    }
+  }
+
+  private void put(KeyValue kv) {
+    own.put(kv);
+    updates.remove(kv.key());
+    change(KeyWrite.put(kv, 0));
+  }
+
+  /** Moves the key to the end of the order of events. */
+  private void change(KeyWrite write) {
+    changes.remove(write.key());
+    changes.put(write.key(), write);
+  }
+
+  private void update(TxnOp.Update update) {
+    Bytes key = update.key();
+    if (own.wrote(key)) {
+      KeyValue kv = TxnRules.updated(update, own.find(key), 0);
+      put(new KeyValue(key, kv.value(), 0, 0, 0, kv.lease(), kv.ttlMillis()));
+      return;
+    }
+    List<NumberChange> earlier = updates.computeIfAbsent(key, absent -> new ArrayList<>());
+    NumberChange change = update.change();
+    if (!earlier.isEmpty() && earlier.get(earlier.size() - 1).kind() == change.kind()) {
+      // Two changes of one kind are one change.
+      OptionalLong both = change.applyTo(earlier.get(earlier.size() - 1).operand());
+      if (both.isPresent()) {
+        earlier.remove(earlier.size() - 1);
+        change = new NumberChange(change.kind(), both.getAsLong());
+      }
+    }
+    earlier.add(change);
+    change(KeyWrite.update(new TxnOp.Update(key, change), 0));
   }
 
   @Override
@@ -120,8 +208,8 @@ final class LiveTransaction implements Transaction {
       throw missing;
     }
     own.delete(key);
-    changes.remove(key);
-    changes.put(key, new Change(null, 0));
+    updates.remove(key);
+    change(new KeyWrite(key, null, 0, 0));
   }
 
   @Override
@@ -135,8 +223,9 @@ final class LiveTransaction implements Transaction {
     return reads.whole(range, /* values= */ false).thenApply(below -> {
       synchronized (this) {
         note(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
-        List<KeyValue> doomed = own.over(range, below);
-        doomed.forEach(kv -> delete(kv.key()));
+        Set<Bytes> doomed = new TreeSet<>(updatedIn(range));
+        own.over(range, below).forEach(kv -> doomed.add(kv.key()));
+        doomed.forEach(this::delete);
         return (long) doomed.size();
       }
     });
@@ -162,41 +251,39 @@ final class LiveTransaction implements Transaction {
   record Work(List<KeyWrite> writes, List<KeyRange> reliedOn) {}
 
   /**
-   * Ends the transaction function. Reads keys that were deleted without having been read, since the deletion of a
-   * missing key is not a write.
+   * Ends the transaction function. Reads the keys with several kinds of updates. A cluster without blind writes also
+   * needs the reads of deleted keys, since the deletion of a missing key is not a write.
    */
   CompletableFuture<Work> finish() {
-    List<Bytes> unseen = new ArrayList<>();
+    boolean blind = reads.requests().hasKeyOperations();
+    List<Bytes> needed = new ArrayList<>();
     synchronized (this) {
       checkOpen();
       over = true;
-      changes.forEach((key, change) -> {
-        if (change.value() == null && !isKnown(key)) {
-          unseen.add(key);
+      changes.forEach((key, write) -> {
+        if (updates.getOrDefault(key, List.of()).size() > 1
+            || (!blind && write.isDeletion() && !isKnown(key))) {
+          needed.add(key);
         }
       });
-      unseen.forEach(key -> reliedOn.add(KeyRange.single(key)));
+      needed.forEach(key -> reliedOn.add(KeyRange.single(key)));
     }
-    CompletableFuture<?>[] looks = unseen.stream()
-        .map(key -> reads
-            .whole(KeyRange.single(key), /* values= */ false)
-            .thenAccept(kvs -> note(
-                KeyRange.single(key), new RangeResult(0, kvs, false, 0), RangeOptions.DEFAULT)))
-        .toArray(CompletableFuture[]::new);
-    return CompletableFuture.allOf(looks).thenApply(done -> work());
+    return ParallelReads.of(needed, this::read).thenApply(done -> work(blind));
   }
 
   private boolean isKnown(Bytes key) {
     return seen.stream().anyMatch(range -> range.contains(key));
   }
 
-  private synchronized Work work() {
+  private synchronized Work work(boolean blind) {
+    ReadSet read = new ReadSet(reliedOn);
     List<KeyWrite> writes = new ArrayList<>();
-    changes.forEach((key, change) -> {
-      if (change.value() != null || state.find(key).isPresent()) {
-        writes.add(new KeyWrite(key, change.value(), change.lease(), writes.size()));
+    changes.forEach((key, write) -> {
+      if (!write.isDeletion() || state.find(key).isPresent() || !isKnown(key)) {
+        writes.add((blind && !read.contains(key) ? write.asBlind() : write).at(writes.size()));
       }
     });
+
     return new Work(writes, List.copyOf(reliedOn));
   }
 }

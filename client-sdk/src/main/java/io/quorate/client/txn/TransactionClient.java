@@ -2,9 +2,12 @@ package io.quorate.client.txn;
 
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.ClientClosedException;
+import io.quorate.client.KeyValue;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
+import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.txn.CommitRequests.Head;
@@ -17,10 +20,12 @@ import io.quorate.client.txn.CommitStep.Verdict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +33,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs transactions on any keys. They are strictly serializable. Owned by the client. Thread-safe. Futures may complete
@@ -42,6 +48,9 @@ public final class TransactionClient {
   private static final int SPANS_MAX = 1024;
 
   private static final int GIVES_WAY_ATTEMPTS = 16;
+
+  /** Upper bound for the size of a commit request without its keys and its append. */
+  private static final int COMMIT_BYTES = 256;
 
   private final CommitRequests requests;
   private final TransactionLimits limits;
@@ -159,8 +168,41 @@ public final class TransactionClient {
       if (tooMuch.isPresent()) {
         return CompletableFuture.failedFuture(tooMuch.get());
       }
-      return commit(attempt, transaction.start(), work.writes(), work.reliedOn(), deadlineNanos);
+      return commitDespiteBlindWrites(attempt, transaction.start(), work, deadlineNanos);
     });
+  }
+
+  /**
+   * Commits the writes of a function. After a conflict at keys that the function has not read, its result is still
+   * valid. Then only the commit is repeated.
+   */
+  private CompletableFuture<Long> commitDespiteBlindWrites(
+      Attempt attempt, long start, LiveTransaction.Work work, long deadlineNanos) {
+    return commit(attempt, start, work.writes(), work.reliedOn(), deadlineNanos)
+        .exceptionallyCompose(failure -> {
+          if (!(Futures.cause(failure) instanceof ConflictException met)
+              || !concernsOnlyBlindWrites(met.conflict(), work)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          return retryBackoff
+              .after(attempt, met, deadlineNanos)
+              .thenCompose(next -> commitDespiteBlindWrites(next, start, work, deadlineNanos)
+                  .whenComplete((revision, again) -> {
+                    if (again != null) {
+                      retryBackoff.giveBack(next, next.contended().keySet());
+                    }
+                  }));
+        });
+  }
+
+  private static boolean concernsOnlyBlindWrites(Conflict conflict, LiveTransaction.Work work) {
+    Stream<KeyWrite> blind = work.writes().stream().filter(KeyWrite::blind);
+    if (conflict.inTheWay().isEmpty()) {
+      return blind.anyMatch(write -> write.key().equals(conflict.contended()));
+    }
+    ReadSet read = new ReadSet(work.reliedOn());
+    return blind.findAny().isPresent()
+        && conflict.inTheWay().stream().noneMatch(lock -> read.overlaps(lock.range()));
   }
 
   /** Same as {@link #commit(Txn, long, AnswerMemory)}, without a memory limit. */
@@ -201,24 +243,72 @@ public final class TransactionClient {
         if (refused.isPresent()) {
           return CompletableFuture.failedFuture(refused.get());
         }
-        TxnRun.Ran ran = TxnRun.run(path, state, direct, reads.start());
+        TxnRun.Ran ran = TxnRun.run(path, state, direct, reads.start(), Map.of(), requests::newId);
         if (ran.writes().isEmpty()) {
           retryBackoff.giveBack(attempt, attempt.contended().keySet());
           return CompletableFuture.completedFuture(ran.result());
         }
-        return check(ran.writes())
+        ReadSet read = new ReadSet(needed.reliedOn());
+        List<KeyWrite> writes = ran.writes().stream()
+            .map(write ->
+                write.evaluated() != null && !read.contains(write.key()) ? write.asBlind() : write)
+            .toList();
+        return check(writes)
             .<CompletableFuture<TxnResult>>map(CompletableFuture::failedFuture)
             .orElseGet(() -> commit(
-                    attempt, reads.start(), ran.writes(), needed.reliedOn(), reads.deadlineNanos())
-                .thenApply(revision -> TxnRun.run(path, state, direct, revision).result()));
+                    attempt, reads.start(), writes, needed.reliedOn(), reads.deadlineNanos())
+                .thenCompose(revision -> readUpdated(attempt, reads, writes, revision)
+                    .thenApply(updated -> TxnRun.run(
+                            path, state, direct, revision, updated, () -> Bytes.EMPTY)
+                        .result())));
       });
     });
   }
 
+  /** Reads the numbers that the blind updates of a committed transaction have written. */
+  private CompletableFuture<Map<Bytes, KeyValue>> readUpdated(
+      Attempt attempt, StartReads reads, List<KeyWrite> writes, long revision) {
+    RangeOptions options =
+        RangeOptions.DEFAULT.at(revision).withBelowCompacted().withoutCount();
+    List<Bytes> keys = writes.stream()
+        .filter(write -> write.blind() && write.evaluated() instanceof TxnOp.Update)
+        .map(KeyWrite::key)
+        .toList();
+    return ParallelReads.of(
+            keys,
+            key -> requests
+                .range(
+                    KeyRange.single(key),
+                    options,
+                    /* givesWay= */ false,
+                    reads.deadlineNanos(),
+                    AnswerMemory.UNLIMITED)
+                .thenApply(found -> found.kvs().stream().findFirst()))
+        .exceptionally(failure -> {
+          throw OutcomeUnknownException.of(
+              new TransactionId(attempt.id(), reads.start(), primary(writes).key()),
+              "the transaction was committed at revision " + revision
+                  + ", but its new numbers could not be read: "
+                  + Futures.cause(failure).getMessage());
+        });
+  }
+
   private Optional<RefusedException> check(List<KeyWrite> writes) {
     long bytes = 0;
+    int appends = 0;
     for (KeyWrite write : writes) {
       bytes += write.weight();
+      appends += write.isAppend() ? 1 : 0;
+      if (appends > 1) {
+        return TxnRules.refusal(
+            RefusalCode.INVALID_ARGUMENT, "quorate: a transaction may append only one key");
+      }
+      // The commit names the placeholder three more times.
+      if (write.isAppend()
+          && write.weight() + 3 * write.key().length() + COMMIT_BYTES
+              > Protocol.MAX_REQUEST_BYTES) {
+        return TxnRules.refusal(RefusalCode.REQUEST_TOO_LARGE, "etcdserver: request is too large");
+      }
     }
     return writes.size() > limits.maxKeys() || bytes > limits.maxBytes()
         ? TxnRules.refusal(
@@ -241,18 +331,32 @@ public final class TransactionClient {
       long deadlineNanos) {
     List<KeyRange> reads = unwritten(reliedOn, writes);
     retryBackoff.giveBack(attempt, attempt.needless(writes, reads));
-    return new RegionPartitioner(requests, limits.partBytes(), writes, reads, deadlineNanos)
-        .cut()
+    boolean keyOperations =
+        writes.stream().anyMatch(write -> write.evaluated() != null || write.ttlMillis() != 0);
+    KeyWrite primary = primary(writes);
+    return (keyOperations
+            ? requests.requireKeyOperations(deadlineNanos)
+            : CompletableFuture.allOf())
+        .thenCompose(supported ->
+            new RegionPartitioner(requests, limits.partBytes(), writes, reads, deadlineNanos).cut())
         .thenCompose(parts -> {
-          TransactionId id =
-              new TransactionId(attempt.id(), start, writes.get(0).key());
+          TransactionId id = new TransactionId(attempt.id(), start, primary.key());
           Head head = new Head(id, limits.lockTtl().toMillis(), spans(parts));
-          return parts.size() == 1
+          return parts.size() == 1 && !primary.isAppend()
               ? atOnce(attempt, head, parts.get(0), deadlineNanos)
               : new CommitSession(around, head, deadlineNanos)
                   .run(parts)
                   .thenCompose(verdict -> result(id, verdict, writes));
         });
+  }
+
+  /** Returns the write of the primary key. An append must be it. A blind write costs its region a dedupe record. */
+  private static KeyWrite primary(List<KeyWrite> writes) {
+    return writes.stream()
+        .filter(KeyWrite::isAppend)
+        .findFirst()
+        .or(() -> writes.stream().filter(write -> !write.blind()).findFirst())
+        .orElse(writes.get(0));
   }
 
   private CompletableFuture<Long> atOnce(

@@ -87,6 +87,10 @@ final class TxnReads {
             put.options().previous() || put.options().ignoreValue());
       }
       writtenBefore.add(KeyRange.single(put.key()));
+    } else if (op instanceof TxnOp.Update update) {
+      // Later reads of the transaction see the result. They are relied on, so it is exact then.
+      need(KeyRange.single(update.key()), /* values= */ true);
+      writtenBefore.add(KeyRange.single(update.key()));
     } else if (op instanceof TxnOp.Delete delete) {
       need(delete.range(), delete.options().previous());
       relyOn(delete.range());

@@ -1,11 +1,14 @@
 package io.quorate.client.txn;
 
 import io.quorate.client.Compare;
+import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import io.quorate.model.Protocol;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
@@ -64,11 +67,13 @@ final class TxnRules {
     return Optional.empty();
   }
 
-  private static Optional<RefusedException> checkOperation(TxnOp op) {
+  /** Returns the error if an operation that is no nested transaction is invalid. */
+  static Optional<RefusedException> checkOperation(TxnOp op) {
     if (op instanceof TxnOp.Put put) {
       return checkPut(put);
     }
-    boolean missing = (op instanceof TxnOp.Range read && isMissing(read.range()))
+    boolean missing = (op instanceof TxnOp.Update update && update.key().isEmpty())
+        || (op instanceof TxnOp.Range read && isMissing(read.range()))
         || (op instanceof TxnOp.Delete delete && isMissing(delete.range()));
     return missing ? keyMissing() : Optional.empty();
   }
@@ -80,9 +85,47 @@ final class TxnRules {
     if (put.options().ignoreValue() && !put.value().isEmpty()) {
       return refusal(RefusalCode.VALUE_PROVIDED, "etcdserver: value is provided");
     }
+    if (put.options().ttlMillis() != 0
+        && (put.options().ignoreLease() || put.options().lease() != 0)) {
+      return refusal(
+          RefusalCode.INVALID_ARGUMENT, "quorate: a key has either a lease or a time to live");
+    }
     return put.options().ignoreLease() && put.options().lease() != 0
         ? refusal(RefusalCode.LEASE_PROVIDED, "etcdserver: lease is provided")
         : Optional.empty();
+  }
+
+  /**
+   * Returns the version that an update writes at a revision.
+   *
+   * @throws RefusedException if the update has no result
+   */
+  static KeyValue updated(TxnOp.Update update, Optional<KeyValue> before, long revision) {
+    long number = update
+        .change()
+        .applyTo(before.map(KeyValue::value))
+        .orElseThrow(() -> RefusedException.of(
+            update.change().refusal(update.key(), before.orElseThrow().value())));
+    return successor(
+        update.key(),
+        NumberChange.format(number),
+        before,
+        PutOptions.DEFAULT.ignoringLease(),
+        revision);
+  }
+
+  /** Returns the version that a put writes at a revision. */
+  static KeyValue successor(
+      Bytes key, Bytes value, Optional<KeyValue> before, PutOptions options, long revision) {
+    KeyValue old = before.orElseGet(() -> new KeyValue(key, Bytes.EMPTY, revision, 0, 0, 0));
+    return new KeyValue(
+        key,
+        options.ignoreValue() ? old.value() : value,
+        old.createRevision(),
+        revision,
+        old.version() + 1,
+        options.ignoreLease() ? old.lease() : options.lease(),
+        options.ignoreLease() ? old.ttlMillis() : options.ttlMillis());
   }
 
   private static boolean isMissing(KeyRange range) {
@@ -104,6 +147,8 @@ final class TxnRules {
       for (TxnOp op : operations) {
         if (op instanceof TxnOp.Put put) {
           all.clash |= !all.puts.add(put.key()) || all.deletes(put.key());
+        } else if (op instanceof TxnOp.Update update) {
+          all.clash |= !all.puts.add(update.key()) || all.deletes(update.key());
         } else if (op instanceof TxnOp.Delete delete) {
           all.clash |= all.puts(delete.range());
           all.deletes.add(delete.range());

@@ -1,7 +1,9 @@
 package io.quorate.client.txn;
 
+import io.quorate.client.AppendResult;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
+import io.quorate.client.NumberResult;
 import io.quorate.client.OpResult;
 import io.quorate.client.PutResult;
 import io.quorate.client.RangeResult;
@@ -9,11 +11,14 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
+import io.quorate.model.NumberChange;
+import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Executes a path of a transaction like etcd (etcd server/etcdserver/txn/txn.go): the operations run in order, and each
@@ -23,11 +28,20 @@ final class TxnRun {
   private final StartState state;
   private final Map<Integer, RangeResult> direct;
   private final long revision;
+  private final Map<Bytes, KeyValue> updated;
+  private final Supplier<Bytes> ids;
   private final OwnWrites own = new OwnWrites();
   private final List<KeyWrite> writes = new ArrayList<>();
   private int place;
 
-  private TxnRun(StartState state, Map<Integer, RangeResult> direct, long revision) {
+  private TxnRun(
+      StartState state,
+      Map<Integer, RangeResult> direct,
+      long revision,
+      Map<Bytes, KeyValue> updated,
+      Supplier<Bytes> ids) {
+    this.updated = updated;
+    this.ids = ids;
     this.state = state;
     this.direct = direct;
     this.revision = revision;
@@ -47,7 +61,23 @@ final class TxnRun {
    * @param revision revision of the writes
    */
   static Ran run(TxnPath path, StartState state, Map<Integer, RangeResult> direct, long revision) {
-    TxnRun run = new TxnRun(state, direct, revision);
+    return run(path, state, direct, revision, Map.of(), () -> Bytes.EMPTY);
+  }
+
+  /**
+   * Same, for a path with updates or an append.
+   *
+   * @param updated the versions that blind updates have written
+   * @param ids returns unique bytes
+   */
+  static Ran run(
+      TxnPath path,
+      StartState state,
+      Map<Integer, RangeResult> direct,
+      long revision,
+      Map<Bytes, KeyValue> updated,
+      Supplier<Bytes> ids) {
+    TxnRun run = new TxnRun(state, direct, revision, updated, ids);
     TxnResult result = run.run(path);
     return new Ran(result, run.writes);
   }
@@ -85,6 +115,13 @@ final class TxnRun {
     if (op instanceof TxnOp.Put put) {
       return put(put);
     }
+    if (op instanceof TxnOp.Update update) {
+      return update(update);
+    }
+    if (op instanceof TxnOp.Append append) {
+      writes.add(KeyWrite.append(append, revision, ids.get(), writes.size()));
+      return new AppendResult(revision, SequentialKeys.of(append.prefix(), revision));
+    }
     if (op instanceof TxnOp.Delete delete) {
       return delete(delete);
     }
@@ -102,20 +139,20 @@ final class TxnRun {
 
   private PutResult put(TxnOp.Put put) {
     Optional<KeyValue> before = newest(put.key());
-    Bytes value =
-        put.options().ignoreValue() ? before.map(KeyValue::value).orElse(Bytes.EMPTY) : put.value();
-    long lease = put.options().ignoreLease()
-        ? before.map(KeyValue::lease).orElse(0L)
-        : put.options().lease();
-    own.put(new KeyValue(
-        put.key(),
-        value,
-        before.map(KeyValue::createRevision).orElse(revision),
-        revision,
-        before.map(KeyValue::version).orElse(0L) + 1,
-        lease));
-    writes.add(new KeyWrite(put.key(), value, lease, writes.size()));
+    KeyValue after = TxnRules.successor(put.key(), put.value(), before, put.options(), revision);
+    own.put(after);
+    writes.add(KeyWrite.put(after, writes.size()));
+
     return new PutResult(revision, put.options().previous() ? before : Optional.empty());
+  }
+
+  private NumberResult update(TxnOp.Update update) {
+    KeyValue written = updated.get(update.key());
+    KeyValue after =
+        written == null ? TxnRules.updated(update, newest(update.key()), revision) : written;
+    own.put(after);
+    writes.add(KeyWrite.update(update, writes.size()));
+    return new NumberResult(revision, NumberChange.parse(after.value()).orElseThrow());
   }
 
   private DeleteResult delete(TxnOp.Delete delete) {

@@ -2,9 +2,12 @@ package io.quorate.client.txn;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A transaction whose reads block. Owned by its function. Not thread-safe. */
@@ -27,6 +30,16 @@ record WaitingTransaction(Transaction transaction, Waiting waiting) implements B
   @Override
   public void put(Bytes key, Bytes value, long lease) {
     transaction.put(key, value, lease);
+  }
+
+  @Override
+  public Map<Bytes, KeyValue> getAll(Collection<Bytes> keys) {
+    return waiting.on(transaction.getAll(keys), false);
+  }
+
+  @Override
+  public void write(TxnOp operation) {
+    transaction.write(operation);
   }
 
   @Override

@@ -1,6 +1,9 @@
 package io.quorate.client.watch;
 
+import java.util.Objects;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -17,30 +20,48 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
 
   @Override
   public void subscribe(Flow.Subscriber<? super WatchUpdate> subscriber) {
-    Link link = new Link();
+    Link link = new Link(Objects.requireNonNull(subscriber));
     // Reactive streams require this call before any other signal, and a watch may end at once.
     subscriber.onSubscribe(link);
-    link.open(opener.apply(
-        new WatchListener() {
-          @Override
-          public void onUpdate(WatchUpdate update) {
-            subscriber.onNext(update);
-          }
-
-          @Override
-          public void onEnd(Throwable why) {
-            subscriber.onError(why);
-          }
-        },
-        0L));
+    link.open(opener.apply(link, 0L));
   }
 
   /** A subscription that accepts requests before its watch is open. */
-  private static final class Link implements Flow.Subscription {
+  private static final class Link implements Flow.Subscription, WatchListener {
+    private final Flow.Subscriber<? super WatchUpdate> subscriber;
+
+    /** Number of signals that run or wait. Only the first thread passes an error on, so that signals never overlap. */
+    private final AtomicInteger signals = new AtomicInteger();
+
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     // Guarded by this.
     private WatchClient.@Nullable WatchSubscription watch;
     private long early;
     private boolean cancelled;
+
+    Link(Flow.Subscriber<? super WatchUpdate> subscriber) {
+      this.subscriber = subscriber;
+    }
+
+    @Override
+    public void onUpdate(WatchUpdate update) {
+      if (signals.compareAndSet(0, 1)) {
+        try {
+          subscriber.onNext(update);
+        } finally {
+          if (signals.decrementAndGet() > 0) {
+            subscriber.onError(failure.get());
+          }
+        }
+      }
+    }
+
+    @Override
+    public void onEnd(Throwable why) {
+      if (failure.compareAndSet(null, why) && signals.getAndIncrement() == 0) {
+        subscriber.onError(why);
+      }
+    }
 
     synchronized void open(WatchClient.WatchSubscription opened) {
       watch = opened;
@@ -54,8 +75,10 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
     @Override
     public void request(long updates) {
       if (updates < 1) {
-        cancel();
-        throw new IllegalArgumentException("request of " + updates + " updates");
+        if (close()) {
+          onEnd(new IllegalArgumentException("non-positive subscription request: " + updates));
+        }
+        return;
       }
       WatchClient.WatchSubscription open;
       synchronized (this) {
@@ -71,14 +94,23 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
 
     @Override
     public void cancel() {
+      var unused = close();
+    }
+
+    /** Returns false if the subscription was cancelled before. */
+    private boolean close() {
       WatchClient.WatchSubscription open;
       synchronized (this) {
+        if (cancelled) {
+          return false;
+        }
         cancelled = true;
         open = watch;
       }
       if (open != null) {
         open.watch().close();
       }
+      return true;
     }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.datamove.backup;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.BarrierKeeper;
+import io.quorate.model.Protocol;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -35,7 +36,11 @@ final class BackupBarrier implements AutoCloseable {
     long newest = client.snapshot().join().revision();
     return new BackupBarrier(
         BarrierKeeper.hold(
-            client.placement().history(), "restore", "quorate restore", newest, RESTORE_TTL),
+            client.placement().history(),
+            Protocol.RESTORE_BARRIER,
+            "quorate restore",
+            newest,
+            RESTORE_TTL),
         true);
   }
 

@@ -2,7 +2,6 @@ package io.quorate.datamove.backup;
 
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
-import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
@@ -29,7 +28,7 @@ import java.util.function.Consumer;
 
 /**
  * Puts the keys with a prefix from a backup into a cluster that is in use. They get new revisions. Under their own
- * names they keep their leases; under another prefix they are copies to look at, without leases. Used once. Blocks.
+ * names they keep their leases and times to live; under another prefix they are copies to look at, which never expire. Used once. Blocks.
  */
 public final class PrefixRestore {
   private static final int PUTS_AT_ONCE = 256;
@@ -113,7 +112,8 @@ public final class PrefixRestore {
           file,
           kvs -> kvs.stream()
               .filter(kv -> kv.key().startsWith(prefix))
-              .forEach(kv -> puts.add(into.equals(prefix) ? kv : kv.withLease(0))));
+              .forEach(kv -> puts.add(
+                  into.equals(prefix) ? kv : new KeyValue(kv.key(), kv.value(), 0, 0, 0, 0))));
     }
     puts.flush();
     return keys.get();
@@ -144,16 +144,14 @@ public final class PrefixRestore {
 
   private CompletableFuture<?> put(KeyValue kv) {
     Bytes key = into.concat(kv.key().slice(prefix.length(), kv.key().length()));
-    return client
-        .put(key, kv.value(), PutOptions.DEFAULT.withLease(kv.lease()))
-        .handle((done, failure) -> {
-          // A lease that ended meanwhile would have deleted the key.
-          if (failure == null
-              || (Futures.cause(failure) instanceof RefusedException refused
-                  && refused.code() == RefusalCode.LEASE_NOT_FOUND)) {
-            return true;
-          }
-          throw Batcher.explained(new CompletionException(Futures.cause(failure)), key);
-        });
+    return client.put(key, kv.value(), kv.putOptions()).handle((done, failure) -> {
+      // A lease that ended meanwhile would have deleted the key.
+      if (failure == null
+          || (Futures.cause(failure) instanceof RefusedException refused
+              && refused.code() == RefusalCode.LEASE_NOT_FOUND)) {
+        return true;
+      }
+      throw Batcher.explained(new CompletionException(Futures.cause(failure)), key);
+    });
   }
 }

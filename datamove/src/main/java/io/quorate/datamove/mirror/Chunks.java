@@ -19,9 +19,10 @@ final class Chunks {
   private Chunks() {}
 
   /** Returns the writes in chunks of limited size. One write that exceeds the limit alone is a chunk of its own. */
-  static List<List<Map.Entry<Bytes, Optional<Bytes>>>> of(Map<Bytes, Optional<Bytes>> writes) {
-    List<List<Map.Entry<Bytes, Optional<Bytes>>>> chunks = new ArrayList<>();
-    Batcher<Map.Entry<Bytes, Optional<Bytes>>> batcher =
+  static List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> of(
+      Map<Bytes, Optional<MirrorTarget.Value>> writes) {
+    List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> chunks = new ArrayList<>();
+    Batcher<Map.Entry<Bytes, Optional<MirrorTarget.Value>>> batcher =
         new Batcher<>(MAX_WRITES, MAX_BYTES, Chunks::bytes, chunks::add);
     writes.entrySet().forEach(batcher::add);
     batcher.flush();
@@ -29,10 +30,13 @@ final class Chunks {
   }
 
   /** Returns the size of a write in bytes, with a margin for the message around it. A deletion names its key twice. */
-  private static int bytes(Map.Entry<Bytes, Optional<Bytes>> write) {
+  private static int bytes(Map.Entry<Bytes, Optional<MirrorTarget.Value>> write) {
     return 32
         + write.getKey().length()
-        + write.getValue().map(Bytes::length).orElse(write.getKey().length());
+        + write
+            .getValue()
+            .map(value -> value.bytes().length())
+            .orElse(write.getKey().length());
   }
 
   /** Returns the failure of a mirror that lost its lock around a write without the lock's condition. */

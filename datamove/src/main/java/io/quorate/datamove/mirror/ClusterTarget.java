@@ -1,6 +1,7 @@
 package io.quorate.datamove.mirror;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
@@ -17,6 +18,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,8 +93,8 @@ public final class ClusterTarget implements MirrorTarget {
   }
 
   @Override
-  public void write(Map<Bytes, Optional<Bytes>> keys) throws IOException, InterruptedException {
-    List<List<Map.Entry<Bytes, Optional<Bytes>>>> chunks = Chunks.of(keys);
+  public void write(Map<Bytes, Optional<Value>> keys) throws IOException, InterruptedException {
+    List<List<Map.Entry<Bytes, Optional<Value>>>> chunks = Chunks.of(keys);
     Semaphore free = new Semaphore(TRANSACTIONS_AT_ONCE);
     List<CompletableFuture<TxnResult>> writes = new ArrayList<>();
     AtomicBoolean failed = new AtomicBoolean();
@@ -109,7 +111,7 @@ public final class ClusterTarget implements MirrorTarget {
       try {
         requireLock(writes.get(i).join());
       } catch (CompletionException e) {
-        Map.Entry<Bytes, Optional<Bytes>> first = chunks.get(i).get(0);
+        Map.Entry<Bytes, Optional<Value>> first = chunks.get(i).get(0);
         if (!isTooLarge(e) || chunks.get(i).size() > 1 || first.getValue().isEmpty()) {
           throw e;
         }
@@ -123,10 +125,10 @@ public final class ClusterTarget implements MirrorTarget {
         && refused.code() == RefusalCode.REQUEST_TOO_LARGE;
   }
 
-  private void putAlone(Bytes key, Bytes value) throws IOException {
+  private void putAlone(Bytes key, Value value) throws IOException {
     requireLock(commit(List.of()).join());
     try {
-      client.put(key, value).join();
+      client.put(key, value.bytes(), options(value)).join();
     } catch (CompletionException e) {
       throw Batcher.explained(e, key);
     }
@@ -141,13 +143,19 @@ public final class ClusterTarget implements MirrorTarget {
     }
   }
 
-  private CompletableFuture<TxnResult> commit(List<Map.Entry<Bytes, Optional<Bytes>>> chunk) {
+  private CompletableFuture<TxnResult> commit(List<Map.Entry<Bytes, Optional<Value>>> chunk) {
     TxnOp[] writes = chunk.stream()
         .map(each -> each.getValue()
-            .map(value -> TxnOp.put(each.getKey(), value))
+            .map(value -> TxnOp.put(each.getKey(), value.bytes(), options(value)))
             .orElseGet(() -> TxnOp.delete(each.getKey())))
         .toArray(TxnOp[]::new);
     return client.txn().when(held().fencingCondition()).then(writes).commit();
+  }
+
+  private static PutOptions options(Value value) {
+    return value.ttlMillis() == 0
+        ? PutOptions.DEFAULT
+        : PutOptions.DEFAULT.withTtl(Duration.ofMillis(value.ttlMillis()));
   }
 
   private Held held() {

@@ -189,12 +189,12 @@ public final class EtcdTarget implements MirrorTarget {
   }
 
   @Override
-  public void write(Map<Bytes, Optional<Bytes>> keys) throws IOException {
-    for (List<Map.Entry<Bytes, Optional<Bytes>>> chunk : Chunks.of(keys)) {
+  public void write(Map<Bytes, Optional<Value>> keys) throws IOException {
+    for (List<Map.Entry<Bytes, Optional<Value>>> chunk : Chunks.of(keys)) {
       try {
         requireLock(commit(chunk));
       } catch (BackupException e) {
-        Map.Entry<Bytes, Optional<Bytes>> first = chunk.get(0);
+        Map.Entry<Bytes, Optional<Value>> first = chunk.get(0);
         if (!EtcdFailures.isTooLarge(e) || chunk.size() > 1 || first.getValue().isEmpty()) {
           throw e;
         }
@@ -203,7 +203,7 @@ public final class EtcdTarget implements MirrorTarget {
     }
   }
 
-  private boolean commit(List<Map.Entry<Bytes, Optional<Bytes>>> chunk) {
+  private boolean commit(List<Map.Entry<Bytes, Optional<Value>>> chunk) {
     TxnRequest.Builder writes = TxnRequest.newBuilder().addCompare(created(owned));
     chunk.forEach(each -> writes.addSuccess(write(each.getKey(), each.getValue())));
     return etcd.sendOnce(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(writes.build()))
@@ -234,7 +234,8 @@ public final class EtcdTarget implements MirrorTarget {
     }
   }
 
-  private static RequestOp write(Bytes key, Optional<Bytes> value) {
+  private static RequestOp write(Bytes key, Optional<Value> written) {
+    Optional<Bytes> value = written.map(Value::bytes);
     RequestOp.Builder write = RequestOp.newBuilder();
     return value.isPresent()
         ? write

@@ -99,9 +99,9 @@ final class MirrorSink implements BufferedChangeSink {
       }
       target.write(Map.of(
           sourceKey,
-          Optional.of(Bytes.utf8(source.encode())),
+          MirrorTarget.Value.of(Bytes.utf8(source.encode())),
           intoKey,
-          Optional.of(settings.into())));
+          MirrorTarget.Value.of(settings.into())));
     });
     return stored;
   }
@@ -113,15 +113,17 @@ final class MirrorSink implements BufferedChangeSink {
 
   @Override
   public void store(ChangeBatch batch) throws IOException, InterruptedException {
-    Map<Bytes, Optional<Bytes>> last = new LinkedHashMap<>();
+    Map<Bytes, Optional<MirrorTarget.Value>> last = new LinkedHashMap<>();
     for (KeyValue kv : batch.copied()) {
-      put(last, kv.key(), Optional.of(kv.value()));
+      put(last, kv.key(), MirrorTarget.Value.of(kv));
     }
     for (WatchEvent event : batch.changes()) {
       put(
           last,
           event.key(),
-          event.type() == WatchEvent.Type.PUT ? Optional.of(event.kv().value()) : Optional.empty());
+          event.type() == WatchEvent.Type.PUT
+              ? MirrorTarget.Value.of(event.kv())
+              : Optional.empty());
     }
     retriable(() -> {
       if (stored.isEmpty()) {
@@ -133,14 +135,17 @@ final class MirrorSink implements BufferedChangeSink {
     });
   }
 
-  private void put(Map<Bytes, Optional<Bytes>> last, Bytes key, Optional<Bytes> value) {
+  private void put(
+      Map<Bytes, Optional<MirrorTarget.Value>> last,
+      Bytes key,
+      Optional<MirrorTarget.Value> value) {
     if (!key.startsWith(MirrorTarget.OWN_KEYS) && !key.startsWith(MigrationKeys.PREFIX)) {
       last.put(settings.into().concat(key.slice(settings.prefix().length(), key.length())), value);
     }
   }
 
   private void save(Checkpoint checkpoint) throws IOException, InterruptedException {
-    target.write(Map.of(checkpointKey, Optional.of(Bytes.utf8(checkpoint.toString()))));
+    target.write(Map.of(checkpointKey, MirrorTarget.Value.of(Bytes.utf8(checkpoint.toString()))));
     stored = Optional.of(checkpoint);
   }
 

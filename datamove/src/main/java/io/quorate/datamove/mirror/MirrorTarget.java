@@ -1,5 +1,6 @@
 package io.quorate.datamove.mirror;
 
+import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 import java.io.IOException;
 import java.util.Map;
@@ -9,6 +10,23 @@ import java.util.Optional;
 public interface MirrorTarget extends AutoCloseable {
   /** Prefix of the keys that mirrors create. They are not copied. */
   Bytes OWN_KEYS = Bytes.utf8("quorate.mirror/");
+
+  /**
+   * New value of a key.
+   *
+   * @param ttlMillis time to live; 0 for none. In etcd the key remains until its deletion is mirrored
+   */
+  record Value(Bytes bytes, long ttlMillis) {
+    /** Returns a value that does not expire. */
+    static Optional<Value> of(Bytes bytes) {
+      return Optional.of(new Value(bytes, 0));
+    }
+
+    /** Returns the value and the time to live of a version. */
+    static Optional<Value> of(KeyValue kv) {
+      return Optional.of(new Value(kv.value(), kv.ttlMillis()));
+    }
+  }
 
   /**
    * Waits until no other mirror with this name works. A repeated call takes the lock again, so that earlier writes
@@ -38,7 +56,7 @@ public interface MirrorTarget extends AutoCloseable {
    * @param keys new values; absent: the key is deleted
    * @throws IOException if the lock was lost
    */
-  void write(Map<Bytes, Optional<Bytes>> keys) throws IOException, InterruptedException;
+  void write(Map<Bytes, Optional<Value>> keys) throws IOException, InterruptedException;
 
   /** Lets the next mirror work. */
   @Override

@@ -39,6 +39,9 @@ final class KafkaRecords {
     ProducerRecord<byte[], byte[]> record =
         record(topic, type, kv.modRevision(), kv, kv.value().unsafeArray());
     header(record, "version", Long.toString(kv.version()));
+    if (kv.ttlMillis() != 0) {
+      header(record, "ttl_ms", Long.toString(kv.ttlMillis()));
+    }
     if (kv.lease() != 0) {
       header(record, "lease", Long.toString(kv.lease()));
     }

@@ -2,6 +2,7 @@ package io.quorate.embedded.junit;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
+import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Implements {@link WithQuorate}. Called by JUnit. */
 public final class EmbeddedClusterExtension
@@ -42,14 +44,20 @@ public final class EmbeddedClusterExtension
   }
 
   private static EmbeddedCluster cluster(ExtensionContext context) {
-    Class<?> test = context.getRequiredTestClass();
-    WithQuorate wanted = test.getAnnotation(WithQuorate.class);
-    if (wanted == null) {
-      throw new ExtensionConfigurationException(test + " needs @WithQuorate");
+    // A nested class uses the cluster of the nearest annotated class around it.
+    for (ExtensionContext outer = context;
+        outer != null;
+        outer = outer.getParent().orElse(null)) {
+      Class<?> test = outer.getTestClass().orElse(Object.class);
+      Optional<WithQuorate> wanted = AnnotationSupport.findAnnotation(test, WithQuorate.class);
+      if (wanted.isPresent()) {
+        return outer
+            .getStore(NAMESPACE)
+            .getOrComputeIfAbsent(test, unused -> start(wanted.get()), EmbeddedCluster.class);
+      }
     }
-    return context
-        .getStore(NAMESPACE)
-        .getOrComputeIfAbsent(test, unused -> start(wanted), EmbeddedCluster.class);
+    throw new ExtensionConfigurationException(
+        context.getRequiredTestClass() + " needs @WithQuorate");
   }
 
   private static EmbeddedCluster start(WithQuorate wanted) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Runs the tests of a class against one embedded cluster. It is started before the first test and closed after the last
- * one. Test methods and constructors may have parameters of type {@code EmbeddedCluster} or {@code QuorateClient}.
+ * one. {@code @Nested} classes share it, unless they have this annotation themselves. Test methods and constructors may have parameters of type {@code EmbeddedCluster} or {@code QuorateClient}.
  */
 @Documented
 @Inherited

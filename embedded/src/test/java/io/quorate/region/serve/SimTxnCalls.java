@@ -8,10 +8,12 @@ import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.client.txn.CommitEvent;
 import io.quorate.client.txn.CommitRequests;
+import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.KeyLockedException;
 import io.quorate.client.txn.KeyWrite;
 import io.quorate.client.txn.LockRequests;
+import io.quorate.client.txn.LockRequests.Wait;
 import io.quorate.client.txn.LockResolver;
 import io.quorate.client.txn.Part;
 import io.quorate.client.txn.PrimaryState;
@@ -235,6 +237,11 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         response -> new CommitEvent.Prewritten(part.number()));
   }
 
+  @Override
+  public boolean hasKeyOperations() {
+    return true;
+  }
+
   private static PrewriteRequest.Builder prewrite(Head head, Part part) {
     PrewriteRequest.Builder body = PrewriteRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
@@ -242,8 +249,10 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         .setPrimary(head.id().primary().toByteString())
         .setTtlMs((int) head.ttlMillis());
     for (KeyWrite write : part.writes()) {
-      TxnMutation.Builder mutation =
-          TxnMutation.newBuilder().setKey(write.key().toByteString()).setSub(write.sub());
+      TxnMutation.Builder mutation = TxnMutation.newBuilder()
+          .setKey(write.key().toByteString())
+          .setSub(write.sub())
+          .setBlind(write.blind());
       Bytes value = write.value();
       body.addMutations(
           value == null

@@ -6,7 +6,7 @@ import io.quorate.placement.history.TimeMap;
 public record RecordRevisionTime(TimeMap.Sample sample) implements PlacementRecord {
   @Override
   public ReplayResult replay(ClusterImage image) {
-    TimeMap now = image.history().times().with(sample, image.marks().compacted());
+    TimeMap now = image.history().times().with(sample);
     return ReplayResult.done(image.withHistory(image.history().with(now)));
   }
 }

@@ -14,6 +14,9 @@ import java.util.Optional;
 public final class RetentionTracker {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  /** Interval between two logged samples without new revisions. The times to live of keys need the cluster's age. */
+  private static final long IDLE_NOTE_MILLIS = 300_000;
+
   private record Watched(long renewals, long sinceNanos) {}
 
   /** A change that must be written to PD's log. */
@@ -64,10 +67,19 @@ public final class RetentionTracker {
   }
 
   /** Adds a sample if the interval since the last one has passed. */
-  public void sample(TimeMap.Sample now, long compacted) {
+  public void sample(TimeMap.Sample now) {
     if (now.age() - times.last().age() >= limits.sampleMillis()) {
-      times = times.with(now, compacted);
+      times = times.with(now);
     }
+  }
+
+  /**
+   * @deprecated use {@link #sample(TimeMap.Sample)}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public void sample(TimeMap.Sample now, long compacted) {
+    sample(now);
   }
 
   /**
@@ -83,8 +95,8 @@ public final class RetentionTracker {
       }
     }
     TimeMap.Sample last = times.last();
-    // Without new revisions, the previous sample is still correct.
-    if (last.age() - notedAge >= limits.noteMillis() && last.revision() != notedRevision) {
+    long interval = last.revision() == notedRevision ? IDLE_NOTE_MILLIS : limits.noteMillis();
+    if (last.age() - notedAge >= interval) {
       notedAge = last.age();
       notedRevision = last.revision();
       return Optional.of(new Note(last));

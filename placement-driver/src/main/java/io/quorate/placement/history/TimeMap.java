@@ -42,12 +42,8 @@ public record TimeMap(List<Sample> samples) {
     return samples.isEmpty() ? Sample.NONE : samples.get(samples.size() - 1);
   }
 
-  /**
-   * Adds a sample if it is newer than the last one, and removes the samples that are no longer needed.
-   *
-   * @param compacted revisions below it are no longer looked up
-   */
-  public TimeMap with(Sample sample, long compacted) {
+  /** Adds a sample if it is newer than the last one, and thins out older ones. */
+  public TimeMap with(Sample sample) {
     Sample before = last();
     if (sample.age() <= before.age()
         || sample.revision() < before.revision()
@@ -56,19 +52,27 @@ public record TimeMap(List<Sample> samples) {
     }
     List<Sample> all = new ArrayList<>(samples);
     all.add(sample);
-    return new TimeMap(thinned(all, firstNeeded(all, compacted), sample.age()));
+    return new TimeMap(thinned(all, Math.max(0, all.size() - MAX_SAMPLES), sample.age()));
   }
 
   /**
-   * Returns the index of the first sample to keep: the last one at or below the compacted revision. It tells when the
-   * compacted revision became outdated.
+   * Same as {@link #with(Sample)}, and removes samples below the compacted revision.
+   *
+   * @deprecated keys with a time to live need the times of compacted revisions; use {@link #with(Sample)}
    */
-  private static int firstNeeded(List<Sample> all, long compacted) {
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public TimeMap with(Sample sample, long compacted) {
+    return new TimeMap(with(sample).since(compacted));
+  }
+
+  /** Returns the samples from the last one at or below a revision on. That one shows when the revision became outdated. */
+  public List<Sample> since(long revision) {
     int first = 0;
-    while (first + 1 < all.size() && all.get(first + 1).revision() <= compacted) {
+    while (first + 1 < samples.size() && samples.get(first + 1).revision() <= revision) {
       first++;
     }
-    return Math.max(first, all.size() - MAX_SAMPLES);
+    return samples.subList(first, samples.size());
   }
 
   private static List<Sample> thinned(List<Sample> all, int from, long now) {

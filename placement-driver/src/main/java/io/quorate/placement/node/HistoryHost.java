@@ -64,7 +64,7 @@ final class HistoryHost {
     }
     TimeMap.Sample present = works.now(revision.getAsLong(), now, wallMillis.getAsLong());
     long compacted = image.marks().compacted();
-    works.sample(present, compacted);
+    works.sample(present);
     if (!proposing) {
       works.due(image.history(), present, compacted, now).ifPresent(due -> propose(record(due)));
     }
@@ -118,11 +118,27 @@ final class HistoryHost {
     long now = wallMillis.getAsLong();
     return works == null
         ? List.of()
-        : works.times().samples().stream()
+        : works.times().since(group.image().marks().compacted()).stream()
             .map(sample -> RevisionAge.newBuilder()
                 .setRevision(sample.revision())
                 .setAgeMs(Math.max(0, now - sample.wallMillis()))
                 .build())
             .toList();
+  }
+
+  /** Returns least times since revisions were assigned, by monotonic clocks, the oldest first. */
+  synchronized List<RevisionAge> elapsed() {
+    RetentionTracker works = retentionTracker;
+    TimeMap times = works == null ? group.image().history().times() : works.times();
+    long age = works == null
+        ? times.last().age()
+        : works.now(0, nanoTime.getAsLong(), 0).age();
+    return times.samples().stream()
+        .map(sample -> RevisionAge.newBuilder()
+            .setRevision(sample.revision())
+            // Ages are rounded down, so their difference may be one too large.
+            .setAgeMs(Math.max(0, age - sample.age() - 1))
+            .build())
+        .toList();
   }
 }

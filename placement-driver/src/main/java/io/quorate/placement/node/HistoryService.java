@@ -172,7 +172,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
     }
     ClusterImage image = group.image();
     Retention retention = history.limits().retention();
-    List<RevisionAge> ages = history.ages();
+    List<RevisionAge> ages = request.getElapsed() ? List.of() : history.ages();
     ShowHistoryResponse.Builder response = ShowHistoryResponse.newBuilder()
         .setCompacted(image.marks().compacted())
         .setUsersMayCompact(config.history().usersMayCompact())
@@ -181,7 +181,8 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
         .setRetentionMode(retention.modeName())
         .setRetention(retention.amount())
         .setTimeSamples(ages.size())
-        .addAllAges(ages);
+        .addAllAges(ages)
+        .addAllElapsed(request.getElapsed() ? history.elapsed() : List.of());
     Map<String, Long> left = history.left(image.history().gcBarriers().values());
     image
         .history()

@@ -32,7 +32,7 @@ class TimeMapProperties {
       revision += written + (random.nextInt(500) == 0 ? 1_000_000 : 0);
       drawn += written;
       TimeMap.Sample sample = new TimeMap.Sample(age, revision, drawn, 0);
-      map = map.with(sample, 0);
+      map = map.with(sample);
       all.add(sample);
       longest = Math.max(longest, map.samples().size());
       if (i % 50 == 0) {
@@ -59,21 +59,22 @@ class TimeMapProperties {
   }
 
   @Test
-  void whatLiesBelowTheCompactedRevisionIsForgottenButForTheLast() {
+  void samplesSinceARevisionStartWithTheLastOneBelowIt() {
     TimeMap map = TimeMap.EMPTY;
     for (int i = 1; i <= 10; i++) {
-      map = map.with(new TimeMap.Sample(i, 10L * i, i, 0), 55);
+      map = map.with(new TimeMap.Sample(i, 10L * i, i, 0));
     }
-    assertThat(map.samples().get(0).revision()).isEqualTo(50);
-    assertThat(map.samples()).hasSize(6);
+    assertThat(map.since(55).get(0).revision()).isEqualTo(50);
+    assertThat(map.since(55)).hasSize(6);
+    assertThat(map.samples()).hasSize(10);
   }
 
   @Test
   void nothingGoesBack() {
-    TimeMap map = TimeMap.EMPTY.with(new TimeMap.Sample(10, 10, 10, 0), 0);
-    assertThat(map.with(new TimeMap.Sample(10, 11, 11, 0), 0)).isEqualTo(map);
-    assertThat(map.with(new TimeMap.Sample(11, 9, 11, 0), 0)).isEqualTo(map);
-    assertThat(map.with(new TimeMap.Sample(11, 11, 9, 0), 0)).isEqualTo(map);
+    TimeMap map = TimeMap.EMPTY.with(new TimeMap.Sample(10, 10, 10, 0));
+    assertThat(map.with(new TimeMap.Sample(10, 11, 11, 0))).isEqualTo(map);
+    assertThat(map.with(new TimeMap.Sample(11, 9, 11, 0))).isEqualTo(map);
+    assertThat(map.with(new TimeMap.Sample(11, 11, 9, 0))).isEqualTo(map);
   }
 
   @Test
@@ -128,10 +129,10 @@ class TimeMapProperties {
         }
         TimeMap.Sample now =
             works.now(revision, nanos + (real - began) * 1_000_000, random.nextLong());
-        works.sample(now, compacted);
+        works.sample(now);
         RetentionTracker.Due due = works.due(log, now, compacted, nanos).orElse(null);
         if (due instanceof RetentionTracker.Note note) {
-          log = log.with(log.times().with(note.sample(), compacted));
+          log = log.with(log.times().with(note.sample()));
         } else if (due instanceof RetentionTracker.Compaction compaction) {
           compacted = compaction.to();
         }
@@ -165,11 +166,11 @@ class TimeMapProperties {
     long compacted = 0;
     for (long millis = 0; millis < 600_000; millis += 100) {
       TimeMap.Sample now = works.now(1 + millis, millis * 1_000_000, 0);
-      works.sample(now, compacted);
+      works.sample(now);
       RetentionTracker.Due due =
           works.due(log, now, compacted, millis * 1_000_000).orElse(null);
       if (due instanceof RetentionTracker.Note note) {
-        log = log.with(log.times().with(note.sample(), compacted));
+        log = log.with(log.times().with(note.sample()));
       } else if (due instanceof RetentionTracker.Compaction compaction) {
         compacted = compaction.to();
       }

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.concurrent.ReadyThresholds;
 import io.quorate.memory.MemoryPool;
 import io.quorate.proto.CheckLeaderRequest;
 import io.quorate.proto.CheckLeaderResponse;
@@ -90,7 +91,9 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
 
     Incoming(ServerCallStreamObserver<RaftFrame> responses) {
       this.responses = responses;
-      responses.setOnReadyThreshold(READY_BYTES);
+      if (ReadyThresholds.SUPPORTED) {
+        responses.setOnReadyThreshold(READY_BYTES);
+      }
       responses.setOnReadyHandler(outboundBuffer::flush);
       responses.setOnCancelHandler(this::end);
     }

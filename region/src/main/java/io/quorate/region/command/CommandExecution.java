@@ -54,6 +54,10 @@ public final class CommandExecution {
     return new CommandExecution(before, applyPosition, true);
   }
 
+  long revision() {
+    return applyPosition.revision();
+  }
+
   RegionView before() {
     return before;
   }
@@ -68,11 +72,12 @@ public final class CommandExecution {
   }
 
   /** Writes a value as successor of the key's newest version. */
-  void put(Bytes key, Version newest, Bytes value, long lease) {
+  void put(Bytes key, Version newest, Bytes value, long lease, long ttlMillis) {
     write(
         key,
         newest,
-        Version.over(newest, applyPosition.revision(), mutations.size(), lease, value));
+        Version.over(newest, applyPosition.revision(), mutations.size(), lease, value)
+            .withTtl(ttlMillis));
   }
 
   void delete(Bytes key, Version newest) {

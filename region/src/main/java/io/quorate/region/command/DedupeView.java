@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.region.transaction.TxnId;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,14 @@ public interface DedupeView {
    * @param command the command with this key; its versions are searched in the ranges that it may write
    */
   Optional<DedupeResult> find(IdempotencyKey name, Command command);
+
+  /**
+   * Returns whether a transaction with a blind write at its primary key was committed. Exact if its start revision is
+   * not below {@link IdempotencyKey#horizon}.
+   */
+  default boolean wasCommitted(Bytes primary, TxnId txn) {
+    return false;
+  }
 
   /**
    * Returns the key under which the dedupe record is stored, so that it moves with the data. Empty if the command

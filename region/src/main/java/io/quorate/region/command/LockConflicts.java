@@ -71,6 +71,14 @@ public final class LockConflicts {
     return locked(met);
   }
 
+  /** Returns whether a transaction other than the given one has a lock on the key. */
+  public static boolean isLocked(LockView locks, Bytes key, @Nullable TxnId except) {
+    List<Lock> met = new ArrayList<>(0);
+    addWrites(locks, KeyRange.single(key), except, met);
+    addReads(locks, KeyRange.single(key), except, met);
+    return !met.isEmpty();
+  }
+
   private static Optional<Refusal> locked(List<Lock> met) {
     return met.isEmpty()
         ? Optional.empty()
@@ -128,9 +136,9 @@ public final class LockConflicts {
 
   private static Optional<Refusal> conflict(RegionView view, ReadWriteSet what, long start) {
     for (ReadWriteSet.Write write : what.writes()) {
-      Version newest = view.head(write.key());
-      if (newest.modRevision() > start) {
-        return Optional.of(Refusal.conflict(write.key(), newest.modRevision()));
+      long written = write.intent().blind() ? 0 : view.head(write.key()).modRevision();
+      if (written > start) {
+        return Optional.of(Refusal.conflict(write.key(), written));
       }
     }
     int looked = 0;

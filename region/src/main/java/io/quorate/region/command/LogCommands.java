@@ -1,5 +1,6 @@
 package io.quorate.region.command;
 
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
 import java.util.List;
 
@@ -12,7 +13,10 @@ import java.util.List;
  */
 public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand> commands)
     implements RegionEntry {
-  /** Rule version of this build: writes have idempotency keys. */
+  /** Rule version of entries with a command of feature level {@link Protocol#KEY_OPERATIONS}. */
+  public static final int KEY_OPERATION_RULES = 3;
+
+  /** Rule version of all other entries: writes have idempotency keys. */
   public static final int RULES = 2;
 
   /** Rule version of earlier builds, without idempotency keys. */
@@ -23,6 +27,11 @@ public record LogCommands(int ruleVersion, RegionEpoch epoch, List<LoggedCommand
   }
 
   public static LogCommands of(RegionEpoch epoch, List<LoggedCommand> commands) {
+    for (LoggedCommand logged : commands) {
+      if (logged.command().featureLevel() >= Protocol.KEY_OPERATIONS) {
+        return new LogCommands(KEY_OPERATION_RULES, epoch, commands);
+      }
+    }
     return new LogCommands(RULES, epoch, commands);
   }
 }

@@ -76,7 +76,7 @@ public record LoggedCommand(
 
   /**
    * Returns whether a dedupe record must be written: the outcome is final although nothing was written, and an earlier
-   * attempt may still arrive. A missing lease or a lock is not final, since both can change.
+   * attempt may still arrive. A missing lease or a lock is not final, since both can change. A moved append continues in the next region.
    */
   public boolean leavesMark(ApplyResult applyResult) {
     if (!name.isNamed() || !name.repeated() || !applyResult.mutations().isEmpty()) {
@@ -85,6 +85,7 @@ public record LoggedCommand(
     return applyResult.outcome() instanceof Outcome.Done
         || (applyResult.outcome() instanceof Outcome.Refused refused
             && refused.refusal().code() != RefusalCode.LEASE_NOT_FOUND
+            && refused.refusal().code() != RefusalCode.SEQUENCE_MOVED
             && refused.refusal().code() != RefusalCode.LOCKED);
   }
 
@@ -95,6 +96,8 @@ public record LoggedCommand(
 
   /** Returns whether the command checks locks itself. */
   private static boolean judgesLocks(Command command) {
-    return command instanceof TransactionCommand || command instanceof LeaseCommand;
+    return command instanceof TransactionCommand
+        || command instanceof LeaseCommand
+        || command instanceof Append;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.region.command;
 
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -24,4 +25,9 @@ public sealed interface Operation permits Command, Read, BelowCompacted {
 
   /** Executes the operation. It sees the earlier writes of the same command. */
   Result run(CommandExecution commandExecution);
+
+  /** Returns the feature level from which every replica can apply the operation. */
+  default int featureLevel() {
+    return Protocol.FEATURE_LEVEL;
+  }
 }

@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
 import java.util.Optional;
@@ -15,11 +16,34 @@ import java.util.function.Consumer;
  * @param lease lease to attach; 0 detaches the current one
  * @param previous whether to return the previous version
  * @param ignoreValue keep the value; the key must exist
- * @param ignoreLease keep the lease; the key must exist
+ * @param ignoreLease keep the lease or the time to live; the key must exist
+ * @param ttlMillis time to live; 0 removes the current one
  */
 public record Put(
-    Bytes key, Bytes value, long lease, boolean previous, boolean ignoreValue, boolean ignoreLease)
+    Bytes key,
+    Bytes value,
+    long lease,
+    boolean previous,
+    boolean ignoreValue,
+    boolean ignoreLease,
+    long ttlMillis)
     implements Command {
+  /** Creates a put without a time to live. */
+  public Put(
+      Bytes key,
+      Bytes value,
+      long lease,
+      boolean previous,
+      boolean ignoreValue,
+      boolean ignoreLease) {
+    this(key, value, lease, previous, ignoreValue, ignoreLease, 0);
+  }
+
+  @Override
+  public int featureLevel() {
+    return ttlMillis > 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
+  }
+
   public static Put of(Bytes key, Bytes value) {
     return new Put(key, value, 0, false, false, false);
   }
@@ -57,7 +81,11 @@ public record Put(
         previous || ignoreValue ? commandExecution.newest(key) : commandExecution.head(key);
     boolean live = before.isLive();
     commandExecution.put(
-        key, before, ignoreValue ? before.value() : value, ignoreLease ? before.lease() : lease);
+        key,
+        before,
+        ignoreValue ? before.value() : value,
+        ignoreLease ? before.lease() : lease,
+        ignoreLease ? before.ttlMillis() : ttlMillis);
     return previous && live
         ? new Result.PutDone(Optional.of(new KeyVersion(key, before)))
         : Result.PutDone.PLAIN;

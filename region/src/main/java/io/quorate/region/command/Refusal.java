@@ -90,6 +90,14 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
         new TxnKeyError.Conflict(key, 0));
   }
 
+  /** The key of an append at this revision lies after the end of the region. */
+  static Refusal sequenceMoved(Bytes regionEnd, long revision) {
+    return of(
+        RefusalCode.SEQUENCE_MOVED,
+        "quorate: the key of revision " + revision + " is in a later region",
+        new TxnKeyError.Conflict(regionEnd, revision));
+  }
+
   public static Refusal commitTooLow(long minCommit) {
     return of(
         RefusalCode.COMMIT_TOO_LOW,

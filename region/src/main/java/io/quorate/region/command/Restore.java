@@ -60,6 +60,7 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
 
   private static boolean isPut(Version version) {
     return version.version() >= 1
+        && Validation.checkTtl(version.ttlMillis(), version.lease() != 0).isEmpty()
         && version.createRevision() >= 1
         && version.modRevision() >= version.createRevision();
   }
@@ -68,6 +69,14 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
     return newestWins
         && version.modRevision() >= 1
         && version.equals(Version.tombstone(version.modRevision(), version.sub()));
+  }
+
+  @Override
+  public int featureLevel() {
+    if (kvs.stream().anyMatch(kv -> kv.version().ttlMillis() > 0)) {
+      return Protocol.KEY_OPERATIONS;
+    }
+    return newestWins ? Protocol.COPY_CHANGES : Protocol.FEATURE_LEVEL;
   }
 
   @Override
@@ -100,7 +109,7 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
           newestWins ? kv.version().modRevision() > here.modRevision() : !here.isLive();
       if (wanted) {
         mutations.add(new Mutation(kv.key(), kv.version()));
-        LeaseChange.addMoves(kv.key(), here, kv.version(), leases);
+        LeaseChange.addMoves(kv.key(), here, kv.version(), applyPosition.revision(), leases);
         written.put(kv.key(), kv.version());
       }
     }

@@ -30,6 +30,14 @@ public sealed interface Result {
     }
   }
 
+  /** Result of an update, with the new number. */
+  record Updated(long value) implements Result {}
+
+  /** Result of an append. */
+  record Appended() implements Result {
+    public static final Appended DONE = new Appended();
+  }
+
   /** Result of a range read. */
   record Found(RangeResult range) implements Result {}
 

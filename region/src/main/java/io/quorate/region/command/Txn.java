@@ -1,6 +1,7 @@
 package io.quorate.region.command;
 
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,17 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
       }
     }
     return true;
+  }
+
+  @Override
+  public int featureLevel() {
+    int level = Protocol.FEATURE_LEVEL;
+    for (List<Operation> branch : List.of(success, failure)) {
+      for (Operation operation : branch) {
+        level = Math.max(level, operation.featureLevel());
+      }
+    }
+    return level;
   }
 
   /** Returns whether no branch can write. */

@@ -49,6 +49,16 @@ public final class Validation {
     if (operation instanceof Put put) {
       return checkPut(put);
     }
+    if (operation instanceof Update update) {
+      return check(update.key());
+    }
+    if (operation instanceof Append append) {
+      return append.from().startsWith(append.prefix())
+              && !append.candidates().isEmpty()
+              && !append.from().isEmpty()
+          ? checkTtl(append.ttlMillis(), false)
+          : Optional.of(Refusal.invalid("quorate: an append must start at a key of its sequence"));
+    }
     if (operation instanceof DeleteRange delete) {
       return checkKey(delete.range());
     }
@@ -68,7 +78,19 @@ public final class Validation {
     if (put.ignoreValue() && !put.value().isEmpty()) {
       return Optional.of(Refusal.VALUE_PROVIDED);
     }
-    return put.ignoreLease() && put.lease() != 0 ? Optional.of(Refusal.LEASE_PROVIDED) : FINE;
+    return put.ignoreLease() && put.lease() != 0
+        ? Optional.of(Refusal.LEASE_PROVIDED)
+        : checkTtl(put.ttlMillis(), put.ignoreLease() || put.lease() != 0);
+  }
+
+  /** Returns a refusal if a key cannot have this time to live. */
+  public static Optional<Refusal> checkTtl(long ttlMillis, boolean leased) {
+    if (ttlMillis < 0 || ttlMillis > Protocol.MAX_KEY_TTL_MILLIS) {
+      return Optional.of(Refusal.invalid("quorate: a time to live must be at most 100 years"));
+    }
+    return ttlMillis > 0 && leased
+        ? Optional.of(Refusal.invalid("quorate: a key has either a lease or a time to live"))
+        : FINE;
   }
 
   /**
@@ -110,6 +132,8 @@ public final class Validation {
     for (Operation operation : operations) {
       if (operation instanceof Put put) {
         all.put(put.key());
+      } else if (operation instanceof Update update) {
+        all.put(update.key());
       } else if (operation instanceof DeleteRange delete) {
         all.delete(delete.range());
       } else if (operation instanceof Txn txn) {

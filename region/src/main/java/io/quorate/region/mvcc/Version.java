@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.model.Bytes;
+import java.util.Optional;
 
 /**
  * One version of a key: a value or a tombstone. A key without versions has {@link #NONE}, whose numbers are those that
@@ -12,11 +13,24 @@ import io.quorate.model.Bytes;
  * @param version number of puts since the key was created; 0 for a tombstone
  * @param lease id of the attached lease; 0 means none
  * @param value empty for a tombstone, or if the value was not requested
+ * @param ttlMillis time after the write at which the key is deleted; 0 means never
  */
 public record Version(
-    long modRevision, int sub, long createRevision, long version, long lease, Bytes value) {
+    long modRevision,
+    int sub,
+    long createRevision,
+    long version,
+    long lease,
+    Bytes value,
+    long ttlMillis) {
   /** Represents a key without versions. */
   public static final Version NONE = new Version(0, 0, 0, 0, 0, Bytes.EMPTY);
+
+  /** Creates a version without a time to live. */
+  public Version(
+      long modRevision, int sub, long createRevision, long version, long lease, Bytes value) {
+    this(modRevision, sub, createRevision, version, lease, value, 0);
+  }
 
   /** Returns a tombstone. It has only a revision, like the key in etcd's delete events. */
   public static Version tombstone(long revision, int sub) {
@@ -40,7 +54,18 @@ public record Version(
   }
 
   public Version withoutValue() {
-    return new Version(modRevision, sub, createRevision, version, lease, Bytes.EMPTY);
+    return new Version(modRevision, sub, createRevision, version, lease, Bytes.EMPTY, ttlMillis);
+  }
+
+  public Version withTtl(long millis) {
+    return millis == ttlMillis
+        ? this
+        : new Version(modRevision, sub, createRevision, version, lease, value, millis);
+  }
+
+  /** Returns the value if the key exists at this version. */
+  public Optional<Bytes> liveValue() {
+    return isLive() ? Optional.of(value) : Optional.empty();
   }
 
   /** Returns whether this version was written after the other one. */

@@ -5,11 +5,12 @@ import io.quorate.model.Bytes;
 /**
  * Encodes the storage value of a version: {@code format ‖ kind ‖ create ‖ version ‖ lease ‖ checksum of these ‖ value ‖
  * checksum of the value}. The head has its own checksum, so that reads without values need not load the value. If the
- * write had an idempotency key, its client id and sequence number follow the kind. Stateless.
+ * write had an idempotency key, its client id and sequence number follow the kind. Format 2 has a time to live in place of the lease. Stateless.
  */
 public final class VersionRecord {
-  /** The only existing format. */
   static final int FORMAT = 1;
+
+  private static final int FORMAT_WITH_TTL = 2;
 
   /** Maximum length of an idempotency key: client id and sequence number. */
   private static final int NAME_BYTES = 8 + 10;
@@ -37,7 +38,8 @@ public final class VersionRecord {
   public static byte[] encode(Version version, long client, long sequence) {
     ByteWriter out = new ByteWriter(40 + version.value().length());
     int kind = version.isLive() ? PUT : TOMBSTONE;
-    out.putByte(FORMAT);
+    boolean expires = version.ttlMillis() > 0;
+    out.putByte(expires ? FORMAT_WITH_TTL : FORMAT);
     if (sequence == 0) {
       out.putByte(kind);
     } else {
@@ -48,7 +50,7 @@ public final class VersionRecord {
     }
     out.putVarint(version.createRevision())
         .putVarint(version.version())
-        .putVarint(version.lease())
+        .putVarint(expires ? version.ttlMillis() : version.lease())
         .putChecksum(0);
     int value = out.length();
     return out.putRaw(version.value()).putChecksum(value).toByteArray();
@@ -65,7 +67,7 @@ public final class VersionRecord {
   public static Version decode(byte[] key, byte[] record, boolean value) {
     ByteReader in = new ByteReader(record, () -> "version record of key " + VersionKey.key(key));
     int format = in.takeByte();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITH_TTL) {
       throw in.damaged("format " + format + " is not supported by this version; run a newer one");
     }
     int written = in.takeByte();
@@ -85,7 +87,8 @@ public final class VersionRecord {
     }
     long create = in.takeVarint();
     long version = in.takeVarint();
-    long lease = in.takeVarint();
+    long lease = format == FORMAT ? in.takeVarint() : 0;
+    long ttlMillis = format == FORMAT ? 0 : in.takeVarint();
     in.checkFrom(0);
     Bytes bytes = Bytes.EMPTY;
     if (value) {
@@ -94,7 +97,7 @@ public final class VersionRecord {
       bytes = in.takeRaw(length);
       in.checkFrom(from);
     }
-    return new Version(revision, sub, create, version, lease, bytes);
+    return new Version(revision, sub, create, version, lease, bytes, ttlMillis);
   }
 
   /**

@@ -41,6 +41,12 @@ public interface Oracle {
     return current();
   }
 
+  /** Requests the ages of revisions. The default knows none. */
+  default CompletableFuture<RevisionAges> ages() {
+    return current()
+        .thenApply(state -> new RevisionAges(List.of(), state.revision(), /* restoring= */ false));
+  }
+
   /**
    * Returns the newest state that this store has seen in any response, without a request. It includes every completed
    * response.

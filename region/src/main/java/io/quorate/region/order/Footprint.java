@@ -2,6 +2,7 @@ package io.quorate.region.order;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.region.command.Append;
 import io.quorate.region.command.Compare;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.LeaseCommand;
@@ -11,6 +12,8 @@ import io.quorate.region.command.Read;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.Update;
+import io.quorate.region.command.lease.ExpireKeys;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,6 +56,12 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
     if (operation instanceof DeleteRange delete) {
       return of(delete.range());
     }
+    if (operation instanceof Append append) {
+      return reads ? of(append.from()) : of(append.candidates());
+    }
+    if (operation instanceof ExpireKeys expiry) {
+      return new Footprint(expiry.routes(), List.of());
+    }
     if (operation instanceof LeaseCommand lease) {
       return reads ? new Footprint(lease.routes(), List.of()) : of(lease.written());
     }
@@ -69,6 +78,8 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
       Operation operation, boolean reads, List<Bytes> keys, List<KeyRange> ranges) {
     if (operation instanceof Put put) {
       keys.add(put.key());
+    } else if (operation instanceof Update update) {
+      keys.add(update.key());
     } else if (operation instanceof DeleteRange delete) {
       add(delete.range(), keys, ranges);
     } else if (operation instanceof Txn txn) {

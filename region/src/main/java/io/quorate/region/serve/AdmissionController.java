@@ -11,7 +11,6 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Refusal;
-import io.quorate.region.command.Restore;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.txn.OnePhaseCommit;
@@ -84,7 +83,7 @@ final class AdmissionController {
       PutRequest put = request.getPut();
       return put.getLease() != 0 || put.getIgnoreValue() || put.getIgnoreLease();
     }
-    return !request.hasGet() && !request.hasRange();
+    return !request.hasGet() && !request.hasRange() && !request.hasUpdate() && !request.hasAppend();
   }
 
   void admit(RegionRequest request, Consumer<Response> sink) {
@@ -161,8 +160,8 @@ final class AdmissionController {
    * read the log entry.
    */
   private void whenSupported(Command command, Call call, Runnable go) {
-    boolean always = !(command instanceof Restore restore) || !restore.newestWins();
-    if (always || oracle.newestKnown().featureLevel() >= Protocol.COPY_CHANGES) {
+    int level = command.featureLevel();
+    if (level == Protocol.FEATURE_LEVEL || oracle.newestKnown().featureLevel() >= level) {
       go.run();
       return;
     }
@@ -171,11 +170,10 @@ final class AdmissionController {
         .whenComplete((state, failure) -> context.post(() -> {
           if (state == null) {
             call.fail(context.errors().noOracle(String.valueOf(failure)));
-          } else if (state.featureLevel() < Protocol.COPY_CHANGES) {
-            call.refuse(
-                Refusal.invalid("quorate: copying changes from another cluster needs feature level "
-                    + Protocol.COPY_CHANGES + ", the cluster has " + state.featureLevel()
-                    + ": upgrade all stores and placement drivers"));
+          } else if (state.featureLevel() < level) {
+            call.refuse(Refusal.invalid(
+                "quorate: the request needs feature level " + level + ", the cluster has "
+                    + state.featureLevel() + ": upgrade all stores and placement drivers"));
           } else {
             go.run();
           }

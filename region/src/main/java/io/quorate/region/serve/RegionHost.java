@@ -395,6 +395,11 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     post(() -> paths.onLeasesChanged(changes));
   }
 
+  /** Called on the apply thread. */
+  void onExpiries(List<LeaseChange.Expiry> changes) {
+    post(() -> paths.expirer().onChanged(changes));
+  }
+
   void onLeading(long newTerm) {
     post(() -> {
       if (newTerm > context.term()) {

@@ -19,6 +19,7 @@ import io.quorate.region.command.Split;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.consistency.ConsistencyChecker;
+import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.merge.MergeListener;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.split.SplitListener;
@@ -350,8 +351,10 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       watchers.unlocked();
     }
     RegionHost told;
+    boolean leads;
     synchronized (this) {
       told = host;
+      leads = ledTerm != 0;
     }
     if (told == null) {
       return;
@@ -359,6 +362,10 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     told.resolver().onApplied();
     if (!session.homes().isEmpty()) {
       told.onLeases(session.homes());
+    }
+    List<LeaseChange.Expiry> expiries = leads ? session.expiries() : List.of();
+    if (!expiries.isEmpty()) {
+      told.onExpiries(expiries);
     }
     if (session.changesLocks()) {
       told.txns().turns().onApplied(session.lockChanges());

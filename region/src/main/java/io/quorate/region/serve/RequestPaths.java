@@ -8,6 +8,7 @@ import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
+import io.quorate.region.serve.expiry.KeyExpirer;
 import io.quorate.region.serve.lease.LeaseLoop;
 import io.quorate.region.serve.lease.LeaseRegistrar;
 import io.quorate.region.serve.read.ReadLoop;
@@ -36,6 +37,7 @@ final class RequestPaths {
   private final Handover handover;
   private final LeaseLoop leases;
   private final LeaseRegistrar registrar;
+  private final KeyExpirer expirer;
   private final TxnLoop txns;
   private final WatchAdmission watches;
   private final AdmissionController admission;
@@ -69,6 +71,8 @@ final class RequestPaths {
     this.leases = new LeaseLoop(context, services.leases(), commands);
     this.registrar =
         new LeaseRegistrar(context, services.leases(), writes, commands, config.maxRestamps());
+    this.expirer = new KeyExpirer(
+        context, services.leases().expiryClock(), oracle, services.scanThreads(), commands);
     this.txns = new TxnLoop(context, ages, writes);
 
     Resolver resolver = this.watches.resolver();
@@ -117,6 +121,10 @@ final class RequestPaths {
     return leases;
   }
 
+  KeyExpirer expirer() {
+    return expirer;
+  }
+
   TxnLoop txns() {
     return txns;
   }
@@ -132,7 +140,7 @@ final class RequestPaths {
 
   /** Returns whether {@link #tick} has work. Thread-safe. */
   boolean isDue(long now) {
-    return busy || leases.isDue(now) || !txns.isIdle();
+    return busy || leases.isDue(now) || expirer.isDue(now) || !txns.isIdle();
   }
 
   /** Checks deadlines. */
@@ -140,6 +148,7 @@ final class RequestPaths {
     long now = context.now();
     registrar.tick(now);
     leases.tick(now);
+    expirer.tick();
     txns.tick(now);
     writes.tick(now);
     reads.tick(now);
@@ -163,6 +172,7 @@ final class RequestPaths {
   void onLeading(long term) {
     writes.onLeading(term);
     leases.onLeading();
+    expirer.restart();
     reads.release();
   }
 
@@ -170,6 +180,7 @@ final class RequestPaths {
     handover.onLeadershipLost();
     registrar.onLeadershipLost();
     leases.onLeadershipLost();
+    expirer.stop();
     txns.onLeadershipLost();
     writes.onLeadershipLost();
     reads.onLeadershipLost();
@@ -180,12 +191,14 @@ final class RequestPaths {
     if (context.term() != 0) {
       writes.onSplit();
       leases.onRangeChanged();
+      expirer.restart();
     }
     reads.release();
   }
 
   /** Called after the region was merged into its left neighbour. */
   void onEnded() {
+    expirer.stop();
     writes.onSplit();
     reads.release();
   }

@@ -1,10 +1,12 @@
 package io.quorate.region.serve;
 
+import io.quorate.region.command.Append;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.Update;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
@@ -21,6 +23,8 @@ final class SpaceDemand {
   /** Returns whether the command may add a value or a lease. */
   static boolean of(Command command) {
     return command instanceof Put
+        || command instanceof Update
+        || command instanceof Append
         || command instanceof Restore
         || command instanceof LeaseOwnerCommand.Grant
         || (command instanceof Txn txn && (puts(txn.success()) || puts(txn.failure())))

@@ -18,6 +18,7 @@ import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
@@ -72,7 +73,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.leases = new PendingLeases(new StoredLeases(store, before.descriptor().id()));
     DedupeCache recent = region.names();
     recent.open(before.position().lastStamp(), before.descriptor().epoch().version());
-    this.names = new PendingDedupeEntries(store, recent, pending);
+    this.names = new PendingDedupeEntries(store, before.descriptor().range(), recent, pending);
     this.locks = new PendingLocks(before.locks());
     this.index = before.position().index();
     this.term = before.position().term();
@@ -114,6 +115,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
       }
       names.note(loggedCommand, applyResult);
       applyResult.leases().forEach(leases::add);
+      applyResult.locks().forEach(change -> names.noteCommit(change, locks));
       applyResult.locks().forEach(locks::add);
       bytes += 100L * applyResult.leases().size() + 200L * applyResult.locks().size();
       // A response shows the state at its revision, so no later command may be applied at or below
@@ -152,6 +154,17 @@ public final class ApplySession implements RegionView, AutoCloseable {
     for (LeaseChange change : leases.changes()) {
       if (change instanceof LeaseChange.Home home) {
         changed.add(home);
+      }
+    }
+    return changed;
+  }
+
+  /** Returns the changes of the index of keys with a time to live, in order. */
+  public List<LeaseChange.Expiry> expiries() {
+    List<LeaseChange.Expiry> changed = new ArrayList<>(0);
+    for (LeaseChange change : leases.changes()) {
+      if (change instanceof LeaseChange.Expiry expiry) {
+        changed.add(expiry);
       }
     }
     return changed;
@@ -263,6 +276,13 @@ public final class ApplySession implements RegionView, AutoCloseable {
         batch.delete(store.leaseId(), LeaseColumnFamily.home(lease));
       } else {
         batch.put(store.leaseId(), LeaseColumnFamily.home(lease), now.encode());
+      }
+    } else if (change instanceof LeaseChange.Expiry expiry) {
+      KeyExpiry now = expiry.now();
+      if (now == null) {
+        batch.delete(store.leaseId(), LeaseColumnFamily.expiry(expiry.key()));
+      } else {
+        batch.put(store.leaseId(), LeaseColumnFamily.expiry(expiry.key()), now.encode());
       }
     } else if (change instanceof LeaseChange.Key key) {
       byte[] place = LeaseColumnFamily.key(lease, key.key());

@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
+import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.Registration;
 import io.quorate.region.mvcc.ByteWriter;
@@ -21,15 +22,16 @@ import org.rocksdb.WriteBatch;
  * Reads and writes a region's records in the column family {@code lease}, and splits, merges, copies and deletes them
  * with the region. Stateless.
  *
- * <p>There are three kinds of records. {@code h ‖ lease → }{@link LeaseRecord} is stored by key like data, with the
+ * <p>There are four kinds of records. {@code h ‖ lease → }{@link LeaseRecord} is stored by key like data, with the
  * lease id as key. {@code k ‖ lease ‖ user key → ∅} indexes a key under its lease, and belongs to the region of the
  * key. {@code r ‖ region ‖ lease → }{@link Registration} registers a lease in a region. Every index entry has a
- * registration in its region. So a region's index entries can be found, although those of all regions are mixed.
+ * registration in its region. So a region's index entries can be found, although those of all regions are mixed. {@code t ‖ user key → }{@link KeyExpiry} indexes a key with a time to live, and is stored by key like data.
  */
 final class LeaseColumnFamily {
   static final byte HOME = 'h';
   static final byte KEY = 'k';
   static final byte REGISTRATION = 'r';
+  static final byte EXPIRY = 't';
   /** Length of the kind and the lease id. */
   private static final int KEY_HEAD = 9;
 
@@ -58,6 +60,34 @@ final class LeaseColumnFamily {
         .putLong(region.value())
         .putLong(lease)
         .toByteArray();
+  }
+
+  static byte[] expiry(Bytes userKey) {
+    return new ByteWriter(1 + userKey.length()).putByte(EXPIRY).putRaw(userKey).toByteArray();
+  }
+
+  private static byte[] expiryEnd(KeyRange range) {
+    return range.isUnbounded() ? new byte[] {EXPIRY + 1} : expiry(range.end());
+  }
+
+  /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
+  static List<KeyExpiry> expiries(SharedStore store, KeyRange range, int maxBytes) {
+    List<KeyExpiry> found = new ArrayList<>();
+    try (Slice end = new Slice(expiryEnd(range));
+        ReadOptions options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
+        RocksIterator entry = store.db().newIterator(store.family(SharedStore.LEASE), options)) {
+      int bytes = 0;
+      for (entry.seek(expiry(range.start())); bytes < maxBytes && entry.isValid(); entry.next()) {
+        byte[] key = entry.key();
+        byte[] record = entry.value();
+        found.add(KeyExpiry.decode(Bytes.wrap(Arrays.copyOfRange(key, 1, key.length)), record));
+        bytes += key.length + record.length;
+      }
+      entry.status();
+    } catch (RocksDBException e) {
+      throw store.readFailed("reading the keys with a time to live", e);
+    }
+    return found;
   }
 
   private static byte[] registrations(long region) {
@@ -164,6 +194,9 @@ final class LeaseColumnFamily {
       for (Registration one : registrations) {
         to.put(registration(region, one.lease()), one.encode());
       }
+      for (entry.seek(expiry(range.start())); isBefore(entry, expiryEnd(range)); entry.next()) {
+        to.put(entry.key(), entry.value());
+      }
       entry.status();
     }
   }
@@ -182,6 +215,7 @@ final class LeaseColumnFamily {
   static void deletePart(SharedStore store, WriteBatch batch, RegionId region, KeyRange part)
       throws RocksDBException {
     batch.deleteRange(store.family(SharedStore.LEASE), homeBound(part.start()), homeEnd(part));
+    batch.deleteRange(store.family(SharedStore.LEASE), expiry(part.start()), expiryEnd(part));
     try (ReadOptions options = new ReadOptions()) {
       for (Registration one : registrations(store, region, options)) {
         for (Bytes key : keys(store, one.lease(), part, Integer.MAX_VALUE)) {

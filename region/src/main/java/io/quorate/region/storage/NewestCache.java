@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewestCache {
   /** Approximate size of an entry without its bytes: cache node, key, cell and array headers. */
-  private static final int ENTRY_BYTES = 160;
+  private static final int ENTRY_BYTES = 168;
 
   /** Maximum length of values that are always kept. */
   private static final int SMALL_VALUE = 64;
@@ -105,6 +105,7 @@ final class NewestCache {
     private long createRevision;
     private long version;
     private long lease;
+    private long ttlMillis;
     private Bytes value;
     private boolean whole;
 
@@ -120,6 +121,7 @@ final class NewestCache {
       createRevision = from.createRevision();
       version = from.version();
       lease = from.lease();
+      ttlMillis = from.ttlMillis();
     }
 
     synchronized int valueLength() {
@@ -127,7 +129,7 @@ final class NewestCache {
     }
 
     synchronized Version head() {
-      return new Version(modRevision, sub, createRevision, version, lease, value);
+      return new Version(modRevision, sub, createRevision, version, lease, value, ttlMillis);
     }
 
     synchronized @Nullable Version whole() {

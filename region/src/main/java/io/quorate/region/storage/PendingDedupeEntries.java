@@ -12,6 +12,12 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.transaction.LockChange;
+import io.quorate.region.transaction.LockView;
+import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.TxnRecord;
+import io.quorate.region.transaction.WriteLock;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +30,7 @@ final class PendingDedupeEntries implements DedupeView {
   private record Mark(Bytes place, Bytes record) {}
 
   private final SharedStore store;
+  private final KeyRange region;
   private final DedupeCache recent;
   private final VersionSource versions;
   private final List<Mark> marks = new ArrayList<>(0);
@@ -32,7 +39,9 @@ final class PendingDedupeEntries implements DedupeView {
    * @param recent cache, opened for the current state of the region
    * @param versions versions of the region, including those of the batch
    */
-  PendingDedupeEntries(SharedStore store, DedupeCache recent, VersionSource versions) {
+  PendingDedupeEntries(
+      SharedStore store, KeyRange region, DedupeCache recent, VersionSource versions) {
+    this.region = region;
     this.store = store;
     this.recent = recent;
     this.versions = versions;
@@ -50,12 +59,48 @@ final class PendingDedupeEntries implements DedupeView {
           || (range.isSingle() && versions.head(range.start()).modRevision() <= name.after())) {
         continue;
       }
-      OptionalLong revision = DedupeStore.findVersion(store, range, name, recent.since());
+      OptionalLong revision =
+          DedupeStore.findVersion(store, range.intersect(region), name, recent.since());
       if (revision.isPresent()) {
         return Optional.of(new DedupeResult(revision.getAsLong(), true, Optional.empty()));
       }
     }
     return DedupeView.place(written).flatMap(key -> DedupeStore.findMark(store, key, name));
+  }
+
+  @Override
+  public boolean wasCommitted(Bytes primary, TxnId txn) {
+    IdempotencyKey key = commitKey(txn);
+    Bytes place = Bytes.wrap(DedupeStore.place(primary, key));
+    return marks.stream().anyMatch(mark -> mark.place().equals(place))
+        || DedupeStore.findMark(store, primary, key).isPresent();
+  }
+
+  /**
+   * Adds a dedupe record if the change commits a transaction with a blind write at its primary key.
+   *
+   * @param locks the locks before the command
+   */
+  void noteCommit(LockChange change, LockView locks) {
+    if (!(change instanceof LockChange.Decision decision)) {
+      return;
+    }
+    TxnRecord record = decision.now();
+    WriteLock primary = locks.write(decision.key());
+    if (record != null
+        && record.isCommitted()
+        && primary != null
+        && primary.intent().blind()) {
+      marks.add(new Mark(
+          Bytes.wrap(DedupeStore.place(decision.key(), commitKey(record.txn()))),
+          Bytes.wrap(DedupeStore.mark(record.committed(), null))));
+    }
+  }
+
+  /** The SDK starts a transaction id with its client id. The inversion separates these keys from those of its puts. */
+  private static IdempotencyKey commitKey(TxnId txn) {
+    ByteBuffer id = txn.toBytes().asReadOnlyBuffer();
+    return new IdempotencyKey(~id.getLong(), id.getLong(), 0, false);
   }
 
   /** Records the outcome of a command. */

@@ -113,7 +113,9 @@ public final class RegionChecksum implements AutoCloseable {
     crc.update(place, 0, place.length);
     crc.update(version.value().unsafeArray(), 0, version.value().length());
     return crc.getValue()
-        + 31 * (version.createRevision() + 31 * (version.version() + 31 * version.lease()));
+        + 31
+            * (version.createRevision()
+                + 31 * (version.version() + 31 * (version.lease() + version.ttlMillis())));
   }
 
   @Override

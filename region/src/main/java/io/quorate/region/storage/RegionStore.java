@@ -7,6 +7,7 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
+import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.mvcc.MvccReader;
@@ -335,6 +336,11 @@ public final class RegionStore {
   /** Returns the leases in the range that this region owns, ordered by id as unsigned number. */
   public List<LeaseRecord> homes(KeyRange range, int limit) {
     return LeaseColumnFamily.homes(store, range, limit);
+  }
+
+  /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
+  public List<KeyExpiry> expiries(KeyRange range, int maxBytes) {
+    return LeaseColumnFamily.expiries(store, range, maxBytes);
   }
 
   /** Returns the locks and transaction records of the region. */

@@ -2,8 +2,11 @@ package io.quorate.region.transaction;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
+import java.util.List;
+import java.util.Optional;
 
 /** Encodes locks and transaction records: {@code format ‖ kind ‖ fields ‖ checksum}. Stateless. */
 public final class LockCodec {
@@ -12,15 +15,27 @@ public final class LockCodec {
   private static final int READ = 2;
   private static final int RECORD = 3;
 
+  /** Same fields as {@link #WRITE}. Older builds would take the flags of its intent for a deletion. */
+  private static final int FLAGGED_WRITE = 4;
+
+  private static final int DELETE_FLAG = 1;
+  private static final int TTL_FLAG = 2;
+  private static final int BLIND_FLAG = 4;
+  private static final int UPDATE_FLAG = 8;
+
+  /** The log contains positions in this list, so its order must never change. */
+  private static final List<NumberChange.Kind> NUMBER_CHANGES =
+      List.of(NumberChange.Kind.ADD, NumberChange.Kind.MIN, NumberChange.Kind.MAX);
+
   private LockCodec() {}
 
   public static byte[] encode(Lock lock) {
     ByteWriter out = new ByteWriter(128).putByte(FORMAT);
     if (lock instanceof WriteLock write) {
-      out.putByte(WRITE).putBytes(write.key());
+      out.putByte(write.intent().isBasic() ? WRITE : FLAGGED_WRITE).putBytes(write.key());
       write(out, write.lockHolder());
       out.putVarint(write.minCommit());
-      write(out, write.intent());
+      write(out, new ReadWriteSet.Write(write.key(), write.intent()));
       Ranges.write(out, write.spans());
     } else if (lock instanceof ReadLock read) {
       out.putByte(READ).putBytes(read.range().start()).putBytes(read.range().end());
@@ -38,9 +53,12 @@ public final class LockCodec {
     ByteReader in = open(record, "lock");
     int kind = in.takeByte();
     return switch (kind) {
-      case WRITE ->
-        new WriteLock(
-            in.takeBytes(), readHolder(in), in.takeVarint(), readIntent(in), Ranges.read(in));
+      case WRITE, FLAGGED_WRITE -> {
+        Bytes key = in.takeBytes();
+        yield new WriteLock(
+            key, readHolder(in), in.takeVarint(), readWrite(in, key).intent(), Ranges.read(in));
+      }
+
       case READ -> new ReadLock(new KeyRange(in.takeBytes(), in.takeBytes()), readHolder(in));
       default ->
         throw in.damaged("kind " + kind + " is not supported by this version; run a newer one");
@@ -86,16 +104,48 @@ public final class LockCodec {
     return new LockHolder(TxnId.read(in), in.takeVarint(), in.takeBytes(), (int) in.takeVarint());
   }
 
-  static void write(ByteWriter out, WriteLock.Intent intent) {
+  /** Writes a planned write without its key. */
+  static void write(ByteWriter out, ReadWriteSet.Write write) {
+    WriteLock.Intent intent = write.intent();
     out.putVarint(intent.sub())
-        .putByte(intent.delete() ? 1 : 0)
+        .putByte((intent.delete() ? DELETE_FLAG : 0)
+            | (intent.ttlMillis() > 0 ? TTL_FLAG : 0)
+            | (intent.blind() ? BLIND_FLAG : 0)
+            | (write.update().isPresent() ? UPDATE_FLAG : 0))
         .putLong(intent.lease())
         .putBytes(intent.value());
+    if (intent.ttlMillis() > 0) {
+      out.putVarint(intent.ttlMillis());
+    }
+    write.update().ifPresent(change -> write(out, change));
   }
 
-  static WriteLock.Intent readIntent(ByteReader in) {
-    return new WriteLock.Intent(
-        (int) in.takeVarint(), in.takeByte() != 0, in.takeLong(), in.takeBytes());
+  static ReadWriteSet.Write readWrite(ByteReader in, Bytes key) {
+    int sub = (int) in.takeVarint();
+    int flags = in.takeByte();
+    WriteLock.Intent intent = new WriteLock.Intent(
+        sub,
+        (flags & DELETE_FLAG) != 0,
+        in.takeLong(),
+        in.takeBytes(),
+        (flags & TTL_FLAG) != 0 ? in.takeVarint() : 0,
+        (flags & BLIND_FLAG) != 0);
+    return new ReadWriteSet.Write(
+        key,
+        intent,
+        (flags & UPDATE_FLAG) != 0 ? Optional.of(readNumberChange(in)) : Optional.empty());
+  }
+
+  public static void write(ByteWriter out, NumberChange change) {
+    out.putByte(NUMBER_CHANGES.indexOf(change.kind())).putLong(change.operand());
+  }
+
+  public static NumberChange readNumberChange(ByteReader in) {
+    int kind = in.takeByte();
+    if (kind >= NUMBER_CHANGES.size()) {
+      throw in.damaged("update " + kind + " is not supported by this version; run a newer one");
+    }
+    return new NumberChange(NUMBER_CHANGES.get(kind), in.takeLong());
   }
 
   /** Returns the part of the storage key that distinguishes read locks with the same start. */

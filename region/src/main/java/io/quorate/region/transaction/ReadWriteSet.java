@@ -2,10 +2,15 @@ package io.quorate.region.transaction;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
+import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
+import io.quorate.region.mvcc.Version;
+import io.quorate.region.mvcc.VersionSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,12 +20,42 @@ import java.util.function.Consumer;
  * @param reads ranges of one or more keys
  */
 public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
-  /** Planned write of one key. */
-  public record Write(Bytes key, WriteLock.Intent intent) {}
+  /**
+   * Planned write of one key.
+   *
+   * @param update computes the value from the newest version; the intent has none then
+   */
+  public record Write(Bytes key, WriteLock.Intent intent, Optional<NumberChange> update) {
+    /** Creates a put or a deletion. */
+    public Write(Bytes key, WriteLock.Intent intent) {
+      this(key, intent, Optional.empty());
+    }
+
+    /** Returns the intent with its final value. An update must have a result in this state. */
+    public WriteLock.Intent evaluate(VersionSource state) {
+      if (update.isEmpty()) {
+        return intent;
+      }
+      Version newest = state.newest(key);
+      Bytes value = NumberChange.format(update.get().applyTo(newest.liveValue()).orElseThrow());
+      return new WriteLock.Intent(
+          intent.sub(), false, newest.lease(), value, newest.ttlMillis(), intent.blind());
+    }
+  }
 
   public ReadWriteSet {
     writes = List.copyOf(writes);
     reads = List.copyOf(reads);
+  }
+
+  /** Returns the feature level from which every replica can apply these writes. */
+  public int featureLevel() {
+    for (Write write : writes) {
+      if (write.update().isPresent() || !write.intent().isBasic()) {
+        return Protocol.KEY_OPERATIONS;
+      }
+    }
+    return Protocol.FEATURE_LEVEL;
   }
 
   public boolean within(KeyRange region) {
@@ -48,7 +83,7 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
     out.putVarint(writes.size());
     for (Write write : writes) {
       out.putBytes(write.key());
-      LockCodec.write(out, write.intent());
+      LockCodec.write(out, write);
     }
     Ranges.write(out, reads);
   }
@@ -57,7 +92,7 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
     int count = in.takeCount();
     List<Write> writes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      writes.add(new Write(in.takeBytes(), LockCodec.readIntent(in)));
+      writes.add(LockCodec.readWrite(in, in.takeBytes()));
     }
     return new ReadWriteSet(writes, Ranges.read(in));
   }

@@ -2,6 +2,7 @@ package io.quorate.region.transaction;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.util.List;
 
 /**
@@ -22,8 +23,21 @@ public record WriteLock(
    *
    * @param sub position among all writes of the transaction
    * @param delete whether the key is deleted; lease and value are ignored then
+   * @param ttlMillis time to live; 0 for none
+   * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
    */
-  public record Intent(int sub, boolean delete, long lease, Bytes value) {}
+  public record Intent(
+      int sub, boolean delete, long lease, Bytes value, long ttlMillis, boolean blind) {
+    /** Creates the write of a key that must not have changed, without a time to live. */
+    public Intent(int sub, boolean delete, long lease, Bytes value) {
+      this(sub, delete, lease, value, 0, false);
+    }
+
+    /** Returns whether builds below feature level {@link Protocol#KEY_OPERATIONS} can read this intent. */
+    boolean isBasic() {
+      return ttlMillis == 0 && !blind;
+    }
+  }
 
   public WriteLock {
     spans = List.copyOf(spans);

@@ -117,6 +117,7 @@ final class Event {
         .setModRevision(version.modRevision())
         .setVersion(version.version())
         .setLease(version.lease())
+        .setTtlMs(version.ttlMillis())
         .build();
   }
 }

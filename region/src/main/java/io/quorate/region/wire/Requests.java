@@ -2,6 +2,7 @@ package io.quorate.region.wire;
 
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
+import io.quorate.model.NumberChange;
 import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.DeleteRangeRequest;
@@ -12,6 +13,7 @@ import io.quorate.proto.RangeRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.RestoreRequest;
 import io.quorate.proto.TxnRequest;
+import io.quorate.proto.UpdateRequest;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Compare;
 import io.quorate.region.command.DeleteRange;
@@ -20,6 +22,7 @@ import io.quorate.region.command.Read;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.Update;
 import io.quorate.region.command.Validation;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.RangeQuery;
@@ -51,6 +54,10 @@ public final class Requests {
         case PUT -> write(put(request.getPut()));
         case DELETE_RANGE -> write(delete(request.getDeleteRange()));
         case TXN -> write(txn(request.getTxn()));
+        case UPDATE -> write(update(request.getUpdate()));
+        case APPEND ->
+          write(TxnMessages.append(
+              request.getAppend(), Bytes.of(request.getAppend().getFrom())));
         case GET -> get(Bytes.of(request.getGet().getKey()));
         case RANGE -> range(request.getRange());
         case RESTORE -> write(restore(request.getRestore()));
@@ -109,7 +116,16 @@ public final class Requests {
         request.getLease(),
         request.getPrevious(),
         request.getIgnoreValue(),
-        request.getIgnoreLease());
+        request.getIgnoreLease(),
+        request.getTtlMs());
+  }
+
+  private static Update update(UpdateRequest request) {
+    return new Update(
+        Bytes.of(request.getKey()),
+        NumberChange.of(request.getUpdate())
+            .orElseThrow(() -> new Refused(
+                Refusal.invalid("quorate: the kind of update is not supported by this version"))));
   }
 
   private static DeleteRange delete(DeleteRangeRequest request) {
@@ -128,7 +144,8 @@ public final class Requests {
               kv.getCreateRevision(),
               kv.getVersion(),
               kv.getLease(),
-              Bytes.of(kv.getValue()))));
+              Bytes.of(kv.getValue()),
+              kv.getTtlMs())));
     }
     return new Restore(versions, request.getNewestWins());
   }
@@ -203,6 +220,7 @@ public final class Requests {
   private static io.quorate.region.command.Operation operation(Operation operation) {
     return switch (operation.getKindCase()) {
       case PUT -> put(operation.getPut());
+      case UPDATE -> update(operation.getUpdate());
       case DELETE_RANGE -> delete(operation.getDeleteRange());
       case TXN -> txn(operation.getTxn());
       case RANGE -> new Read(query(operation.getRange()));

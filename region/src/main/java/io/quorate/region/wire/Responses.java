@@ -3,6 +3,7 @@ package io.quorate.region.wire;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
+import io.quorate.proto.AppendResponse;
 import io.quorate.proto.DeleteRangeResponse;
 import io.quorate.proto.GetResponse;
 import io.quorate.proto.KeyValue;
@@ -12,6 +13,7 @@ import io.quorate.proto.RangeResponse;
 import io.quorate.proto.Response;
 import io.quorate.proto.RestoreResponse;
 import io.quorate.proto.TxnResponse;
+import io.quorate.proto.UpdateResponse;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Result;
@@ -73,6 +75,12 @@ public final class Responses {
     if (result instanceof Result.Found found) {
       return response.setRange(range(found.range()));
     }
+    if (result instanceof Result.Updated updated) {
+      return response.setUpdate(UpdateResponse.newBuilder().setValue(updated.value()));
+    }
+    if (result instanceof Result.Appended) {
+      return response.setAppend(AppendResponse.getDefaultInstance());
+    }
     if (result instanceof Result.Restored) {
       return response.setRestore(RestoreResponse.getDefaultInstance());
     }
@@ -111,6 +119,8 @@ public final class Responses {
       OperationResponse.Builder one = message.addResponsesBuilder();
       if (result instanceof Result.PutDone put) {
         one.setPut(put(put));
+      } else if (result instanceof Result.Updated updated) {
+        one.setUpdate(UpdateResponse.newBuilder().setValue(updated.value()));
       } else if (result instanceof Result.Deleted deleted) {
         one.setDeleteRange(deleted(deleted));
       } else if (result instanceof Result.Found found) {
@@ -143,6 +153,7 @@ public final class Responses {
         .setModRevision(version.modRevision())
         .setVersion(version.version())
         .setLease(version.lease())
+        .setTtlMs(version.ttlMillis())
         .build();
   }
 }

@@ -2,7 +2,9 @@ package io.quorate.region.wire;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import io.quorate.model.Wire;
+import io.quorate.proto.AppendRequest;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.CommitRequest;
 import io.quorate.proto.CommitResponse;
@@ -19,10 +21,14 @@ import io.quorate.proto.Response;
 import io.quorate.proto.RollbackRequest;
 import io.quorate.proto.RollbackResponse;
 import io.quorate.proto.TxnMutation;
+import io.quorate.proto.TxnPut;
 import io.quorate.proto.TxnRecordInfo;
 import io.quorate.proto.TxnStateResponse;
 import io.quorate.proto.WriteConflict;
+import io.quorate.region.command.Append;
 import io.quorate.region.command.Result;
+import io.quorate.region.command.Validation;
+import io.quorate.region.command.txn.CommitWithAppend;
 import io.quorate.region.command.txn.DeleteTxnRecords;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
@@ -40,6 +46,7 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Converts between messages of distributed transactions and commands, outcomes and locks. Stateless. */
@@ -116,27 +123,54 @@ public final class TxnMessages {
       if (!keys.add(key) || mutation.getSub() < 0) {
         throw malformed("key " + key + " is listed twice or has no position in the prewrite");
       }
-      boolean put = mutation.hasPut();
-      if (!put && !mutation.hasDelete()) {
-        throw malformed("a mutation must be a put or a delete");
-      }
-      writes.add(new ReadWriteSet.Write(
-          key,
-          new WriteLock.Intent(
-              mutation.getSub(),
-              !put,
-              put ? mutation.getPut().getLease() : 0,
-              put ? Bytes.of(mutation.getPut().getValue()) : Bytes.EMPTY)));
+      writes.add(write(key, mutation));
     }
     return writes;
   }
 
+  private static ReadWriteSet.Write write(Bytes key, TxnMutation mutation) {
+    Optional<NumberChange> update = NumberChange.of(mutation.getUpdate());
+    if (!mutation.hasPut() && !mutation.hasDelete() && update.isEmpty()) {
+      throw malformed("a mutation must be a put, a delete or an update");
+    }
+    TxnPut put = mutation.getPut();
+    require(Validation.checkTtl(put.getTtlMs(), put.getLease() != 0));
+    return new ReadWriteSet.Write(
+        key,
+        new WriteLock.Intent(
+            mutation.getSub(),
+            mutation.hasDelete(),
+            put.getLease(),
+            Bytes.of(put.getValue()),
+            put.getTtlMs(),
+            mutation.getBlind()),
+        update);
+  }
+
+  private static void require(Optional<io.quorate.region.command.Refusal> refusal) {
+    if (refusal.isPresent()) {
+      throw new IllegalArgumentException(refusal.get().message());
+    }
+  }
+
   private static Parsed commit(CommitRequest request) {
-    return new Parsed.Write(new PrimaryTxnCommand.Commit(
+    PrimaryTxnCommand.Commit commit = new PrimaryTxnCommand.Commit(
         id(request.getTxnId()),
         key(Bytes.of(request.getPrimary())),
-        positive(request.getCommitRevision()),
-        request.getRangesList().stream().map(Wire::range).toList()));
+        request.hasAppend() ? 0 : positive(request.getCommitRevision()),
+        request.getRangesList().stream().map(Wire::range).toList());
+    if (!request.hasAppend()) {
+      return new Parsed.Write(commit);
+    }
+    Append append = append(request.getAppend(), commit.key());
+    require(Validation.check(append));
+    return new Parsed.Write(
+        new CommitWithAppend(commit, append, Math.max(0, request.getAppendSub())));
+  }
+
+  static Append append(AppendRequest request, Bytes from) {
+    return new Append(
+        Bytes.of(request.getPrefix()), from, Bytes.of(request.getValue()), request.getTtlMs());
   }
 
   private static Parsed rollback(RollbackRequest request) {

@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.model.Protocol;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleException;
@@ -100,7 +101,7 @@ final class SimOracle {
     }
 
     private OracleState state() {
-      return new OracleState(revision, 0, 0, 1, term);
+      return new OracleState(revision, 0, 0, Protocol.FEATURE_LEVEL_MAX, term);
     }
 
     private void fail(CompletableFuture<?> future) {

@@ -13,6 +13,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.quorate.concurrent.ReadyThresholds;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.LargeMethods;
 import java.util.ArrayDeque;
@@ -57,6 +58,10 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
 
   /** Returns a service for a port of {@link HttpPort}, in which the methods of {@link LargeMethods} use such calls. */
   public static ServerServiceDefinition enable(ServerServiceDefinition service) {
+    if (!ReadyThresholds.SUPPORTED) {
+      // gRPC then buffers each large message.
+      return service;
+    }
     return LargeMethods.replace(
         service,
         service.getMethods().stream()

@@ -2,7 +2,9 @@ package io.quorate.region.command.codec;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionEpoch;
+import io.quorate.region.command.Append;
 import io.quorate.region.command.BelowCompacted;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Compare;
@@ -18,6 +20,7 @@ import io.quorate.region.command.RegionEntry;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.Update;
 import io.quorate.region.command.lease.LeaseCodec;
 import io.quorate.region.command.txn.TransactionCodec;
 import io.quorate.region.mvcc.ByteReader;
@@ -25,6 +28,7 @@ import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.transaction.LockCodec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,9 +44,13 @@ public final class LogCodec {
   private static final int DELETE = 2;
   private static final int READ = 3;
   private static final int TXN = 4;
+  private static final int PUT_WITH_TTL = 5;
+  private static final int UPDATE = 6;
+  private static final int APPEND = 7;
   private static final int BELOW_COMPACTED = 20;
   private static final int RESTORE = 21;
   private static final int COPY_CHANGES = 22;
+  private static final int RESTORE_WITH_TTL = 23;
 
   // The log contains positions in these lists. Never reorder them; append new values at the end.
   private static final List<Compare.Target> TARGETS = List.of(
@@ -108,7 +116,7 @@ public final class LogCodec {
     }
     in.checkWhole();
     long rules = in.takeVarint();
-    if (rules != LogCommands.RULES && rules != LogCommands.NAMELESS_RULES) {
+    if (rules < LogCommands.NAMELESS_RULES || rules > LogCommands.KEY_OPERATION_RULES) {
       throw in.damaged(
           "rule version " + rules + " is not supported by this version; run a newer one");
     }
@@ -155,6 +163,12 @@ public final class LogCodec {
     if (operation instanceof Put put) {
       return 48 + put.key().length() + put.value().length();
     }
+    if (operation instanceof Update update) {
+      return 48 + update.key().length();
+    }
+    if (operation instanceof Append append) {
+      return 48 + 2 * append.from().length() + append.value().length();
+    }
     if (operation instanceof DeleteRange delete) {
       return 48 + weight(delete.range());
     }
@@ -193,11 +207,15 @@ public final class LogCodec {
 
   private static void write(ByteWriter out, Operation operation) {
     if (operation instanceof Put put) {
-      out.putByte(PUT)
+      out.putByte(put.ttlMillis() > 0 ? PUT_WITH_TTL : PUT)
           .putByte(flags(put.previous(), put.ignoreValue(), put.ignoreLease()))
           .putBytes(put.key())
           .putBytes(put.value())
-          .putVarint(put.lease());
+          .putVarint(put.ttlMillis() > 0 ? put.ttlMillis() : put.lease());
+    } else if (operation instanceof Update update) {
+      LockCodec.write(out.putByte(UPDATE).putBytes(update.key()), update.change());
+    } else if (operation instanceof Append append) {
+      append.write(out.putByte(APPEND));
     } else if (operation instanceof DeleteRange delete) {
       out.putByte(DELETE).putByte(flags(delete.previous(), false, false));
       write(out, delete.range());
@@ -220,8 +238,13 @@ public final class LogCodec {
   }
 
   private static void write(ByteWriter out, Restore restore) {
-    out.putByte(restore.newestWins() ? COPY_CHANGES : RESTORE)
-        .putVarint(restore.kvs().size());
+    boolean withTtl = restore.featureLevel() >= Protocol.KEY_OPERATIONS;
+    if (withTtl) {
+      out.putByte(RESTORE_WITH_TTL).putByte(restore.newestWins() ? 1 : 0);
+    } else {
+      out.putByte(restore.newestWins() ? COPY_CHANGES : RESTORE);
+    }
+    out.putVarint(restore.kvs().size());
     for (KeyVersion kv : restore.kvs()) {
       Version version = kv.version();
       if (restore.newestWins()) {
@@ -233,10 +256,13 @@ public final class LogCodec {
           .putVarint(version.createRevision())
           .putVarint(version.version())
           .putVarint(version.lease());
+      if (withTtl) {
+        out.putVarint(version.ttlMillis());
+      }
     }
   }
 
-  private static Restore readRestore(ByteReader in, boolean newestWins) {
+  private static Restore readRestore(ByteReader in, boolean newestWins, boolean withTtl) {
     int count = in.takeCount();
     List<KeyVersion> kvs = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -246,7 +272,13 @@ public final class LogCodec {
       kvs.add(new KeyVersion(
           key,
           new Version(
-              in.takeVarint(), sub, in.takeVarint(), in.takeVarint(), in.takeVarint(), value)));
+              in.takeVarint(),
+              sub,
+              in.takeVarint(),
+              in.takeVarint(),
+              in.takeVarint(),
+              value,
+              withTtl ? in.takeVarint() : 0)));
     }
     return new Restore(kvs, newestWins);
   }
@@ -293,24 +325,28 @@ public final class LogCodec {
   private static Operation readOperation(ByteReader in) {
     int kind = in.takeByte();
     return switch (kind) {
-      case PUT -> {
+      case PUT, PUT_WITH_TTL -> {
         int flags = in.takeByte();
         yield new Put(
             in.takeBytes(),
             in.takeBytes(),
-            in.takeVarint(),
+            kind == PUT ? in.takeVarint() : 0,
             (flags & 1) != 0,
             (flags & 2) != 0,
-            (flags & 4) != 0);
+            (flags & 4) != 0,
+            kind == PUT ? 0 : in.takeVarint());
       }
+      case UPDATE -> new Update(in.takeBytes(), LockCodec.readNumberChange(in));
+      case APPEND -> Append.read(in);
       case DELETE -> {
         int flags = in.takeByte();
         yield new DeleteRange(readRange(in), flags != 0);
       }
       case READ -> new Read(readQuery(in));
       case TXN -> readTxn(in);
-      case RESTORE -> readRestore(in, false);
-      case COPY_CHANGES -> readRestore(in, true);
+      case RESTORE -> readRestore(in, false, false);
+      case COPY_CHANGES -> readRestore(in, true, false);
+      case RESTORE_WITH_TTL -> readRestore(in, in.takeByte() != 0, true);
       case BELOW_COMPACTED -> new BelowCompacted(readRange(in), in.takeVarint());
       default ->
         TransactionCodec.knows(kind) ? TransactionCodec.read(kind, in) : LeaseCodec.read(kind, in);

@@ -15,6 +15,7 @@ public final class LeaseCodec {
   static final int FINISH = 14;
   static final int ATTACH = 15;
   static final int STRIP = 16;
+  static final int EXPIRE_KEYS = 17;
 
   private LeaseCodec() {}
 
@@ -33,6 +34,7 @@ public final class LeaseCodec {
       case ATTACH ->
         new LeaseKeyCommand.Attach(in.takeLong(), in.takeVarint(), readRange(in), in.takeVarint());
       case STRIP -> new LeaseKeyCommand.DeleteKeys(in.takeBytes(), in.takeLong(), in.takeVarint());
+      case EXPIRE_KEYS -> ExpireKeys.read(in);
       default ->
         throw in.damaged(
             "operation " + kind + " is not supported by this version; run a newer one");

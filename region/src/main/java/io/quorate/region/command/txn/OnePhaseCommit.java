@@ -67,13 +67,18 @@ public record OnePhaseCommit(TxnId txn, long start, ReadWriteSet what)
       if (newest.modRevision() >= applyPosition.revision()) {
         return new ApplyResult(List.of(), new Outcome.RevisionTooLow(newest.modRevision()));
       }
-      writes.write(write.key(), write.intent(), newest, applyPosition.revision());
+      writes.write(write.key(), write.evaluate(view), newest, applyPosition.revision());
     }
     return new ApplyResult(
         writes.mutations(),
         writes.leases(),
         List.of(),
         new Outcome.Done(applyPosition.revision(), Result.Prewritten.DONE));
+  }
+
+  @Override
+  public int featureLevel() {
+    return what.featureLevel();
   }
 
   @Override

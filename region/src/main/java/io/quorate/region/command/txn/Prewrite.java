@@ -4,12 +4,14 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
+import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LockConflicts;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Result;
 import io.quorate.region.command.TransactionCommand;
+import io.quorate.region.command.Update;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockCodec;
@@ -65,7 +67,7 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     if (isLocked(view)) {
       return new ApplyResult(List.of(), done);
     }
-    Optional<Refusal> refusal = check(view, lockHolder, what);
+    Optional<Refusal> refusal = check(view, lockHolder, what).or(() -> checkNotCommitted(view));
     if (refusal.isPresent()) {
       return ApplyResult.refused(refusal.get());
     }
@@ -78,7 +80,11 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
         changes.add(new LockChange.Write(
             write.key(),
             new WriteLock(
-                write.key(), lockHolder, minCommit, write.intent(), primary ? spans : List.of())));
+                write.key(),
+                lockHolder,
+                minCommit,
+                write.evaluate(view),
+                primary ? spans : List.of())));
       }
     }
     for (KeyRange range : what.reads()) {
@@ -87,6 +93,24 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
       }
     }
     return ApplyResult.ofLocks(changes, done);
+  }
+
+  /**
+   * Refuses a late copy of a prewrite whose transaction is committed and whose record is deleted. It would lock the
+   * primary key again. If that write is not blind, the transaction's own version is a conflict already.
+   */
+  private Optional<Refusal> checkNotCommitted(RegionView view) {
+    Bytes primary = lockHolder.primary();
+    if (what.writes().stream()
+        .noneMatch(write -> write.intent().blind() && write.key().equals(primary))) {
+      return Optional.empty();
+    }
+    if (lockHolder.start() < IdempotencyKey.horizon(view.floor(), view.lastStamp())) {
+      return Optional.of(Refusal.belowFloor(lockHolder.start()));
+    }
+    return view.past().wasCommitted(primary, lockHolder.txn())
+        ? Optional.of(Refusal.TXN_UNKNOWN)
+        : Optional.empty();
   }
 
   /** Returns whether the same prewrite was applied before. */
@@ -125,6 +149,12 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
       if (lease != 0 && !view.leases().admits(lease, write.key())) {
         return Optional.of(Refusal.LEASE_NOT_FOUND);
       }
+      Optional<Refusal> noResult = write
+          .update()
+          .flatMap(change -> new Update(write.key(), change).check(view.newest(write.key())));
+      if (noResult.isPresent()) {
+        return noResult;
+      }
     }
     return Optional.empty();
   }
@@ -143,6 +173,11 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
         ? Optional.empty()
         : Optional.of(
             record.isCommitted() ? Refusal.committed(record.committed()) : Refusal.ROLLED_BACK);
+  }
+
+  @Override
+  public int featureLevel() {
+    return what.featureLevel();
   }
 
   @Override

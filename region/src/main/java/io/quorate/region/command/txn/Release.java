@@ -61,7 +61,8 @@ final class Release {
     }
     Version version = intent.delete()
         ? Version.tombstone(revision, intent.sub())
-        : Version.over(newest, revision, intent.sub(), intent.lease(), intent.value());
+        : Version.over(newest, revision, intent.sub(), intent.lease(), intent.value())
+            .withTtl(intent.ttlMillis());
     mutations.add(new Mutation(key, version));
     LeaseChange.addMoves(key, newest, version, leases);
   }

@@ -1,5 +1,6 @@
 package io.quorate.region.command.txn;
 
+import io.quorate.region.command.Append;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.transaction.LockCodec;
@@ -22,6 +23,7 @@ public final class TransactionCodec {
   static final int PUSH = 45;
   static final int RESOLVE = 46;
   static final int FORGET = 47;
+  static final int COMMIT_WITH_APPEND = 48;
 
   /** The log contains positions in this list, so its order must never change. */
   static final List<ResolveLocks.Fate> FATES =
@@ -31,7 +33,7 @@ public final class TransactionCodec {
 
   /** Returns whether this codec decodes the kind. */
   public static boolean knows(int kind) {
-    return kind >= PREWRITE && kind <= FORGET;
+    return kind >= PREWRITE && kind <= COMMIT_WITH_APPEND;
   }
 
   /** Decodes the fields after the kind. */
@@ -52,6 +54,11 @@ public final class TransactionCodec {
       case PUSH -> new PrimaryTxnCommand.Push(TxnId.read(in), in.takeBytes(), in.takeVarint());
       case RESOLVE -> readResolve(in);
       case FORGET -> readForget(in);
+      case COMMIT_WITH_APPEND ->
+        new CommitWithAppend(
+            new PrimaryTxnCommand.Commit(TxnId.read(in), in.takeBytes(), 0, Ranges.read(in)),
+            Append.read(in),
+            (int) in.takeVarint());
       default ->
         throw in.damaged(
             "operation " + kind + " is not supported by this version; run a newer one");

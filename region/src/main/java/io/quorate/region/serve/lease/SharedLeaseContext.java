@@ -1,6 +1,7 @@
 package io.quorate.region.serve.lease;
 
 import io.quorate.region.lease.LeaseConfig;
+import io.quorate.region.serve.expiry.ExpiryClock;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,7 @@ public final class SharedLeaseContext {
 
   private final LeaseConfig config;
   private final LeaseQuota quota;
+  private final ExpiryClock expiryClock = new ExpiryClock();
   private volatile LeaseOwnerClient homes = LeaseOwnerClient.NONE;
   private volatile Runnable reaper = () -> {};
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
@@ -63,6 +65,11 @@ public final class SharedLeaseContext {
   public void connect(LeaseOwnerClient to, Runnable wake) {
     homes = to;
     reaper = wake;
+  }
+
+  /** Returns the clock for keys with a time to live of their own. */
+  public ExpiryClock expiryClock() {
+    return expiryClock;
   }
 
   public LeaseOwnerClient homes() {

@@ -71,9 +71,10 @@ final class LogCodecTest {
 
   @Test
   void anUnknownRuleVersionStopsWithAClearWord() {
-    byte[] bytes = LogCodec.encode(new LogCommands(LogCommands.RULES + 1, EPOCH, List.of()));
+    byte[] bytes =
+        LogCodec.encode(new LogCommands(LogCommands.KEY_OPERATION_RULES + 1, EPOCH, List.of()));
     assertThatThrownBy(() -> LogCodec.decode(bytes))
-        .hasMessageContaining("rule version " + (LogCommands.RULES + 1)
+        .hasMessageContaining("rule version " + (LogCommands.KEY_OPERATION_RULES + 1)
             + " is not supported by this version; run a newer one");
   }
 

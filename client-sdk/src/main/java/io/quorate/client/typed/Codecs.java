@@ -1,0 +1,68 @@
+package io.quorate.client.typed;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
+import java.util.UUID;
+
+/** Codecs for common types. See also {@link JacksonCodec}. */
+public final class Codecs {
+  public static final Codec<Bytes> BYTES = Codec.of(bytes -> bytes, bytes -> bytes);
+
+  /** UTF-8. Keys are ordered by code point. Refuses invalid text instead of replacing characters. */
+  public static final Codec<String> STRING = Codec.of(Utf8::encode, Utf8::decode);
+
+  /** Decimal text, as {@code add}, {@code min} and {@code max} use it. For values: it does not keep the order. */
+  public static final Codec<Long> LONG = Codec.of(
+      NumberChange::format,
+      bytes -> NumberChange.parse(bytes)
+          .orElseThrow(
+              () -> new IllegalArgumentException("the bytes are no decimal number of 64 bits")));
+
+  /** Decimal text. For values: it does not keep the order. */
+  public static final Codec<Double> DOUBLE =
+      Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Double.valueOf(bytes.toUtf8()));
+
+  /** A tuple of one number. Keys are in numerical order. */
+  public static final Codec<Long> ORDERED_LONG =
+      Codec.of(number -> Tuple.of(number).pack(), bytes -> Tuple.unpack(bytes).getLong(0));
+
+  /** The usual text of 36 characters. */
+  public static final Codec<UUID> UUID =
+      Codec.of(id -> Bytes.utf8(id.toString()), bytes -> java.util.UUID.fromString(bytes.toUtf8()));
+
+  /** Keys are in the order of the tuples. */
+  public static final Codec<Tuple> TUPLE = new Codec<>() {
+    @Override
+    public Bytes encode(Tuple tuple) {
+      return tuple.pack();
+    }
+
+    @Override
+    public Tuple decode(Bytes bytes) {
+      return Tuple.unpack(bytes);
+    }
+
+    @Override
+    public KeyRange startingWith(Tuple tuple) {
+      return new Subspace(tuple.pack()).range();
+    }
+  };
+
+  private Codecs() {}
+
+  /** Returns the codec of a protobuf message, for example {@code protobuf(Order.parser())}. For values. */
+  public static <M extends MessageLite> Codec<M> protobuf(Parser<M> parser) {
+    return Codec.of(message -> Bytes.wrap(message.toByteArray()), bytes -> {
+      try {
+        return parser.parseFrom(bytes.toByteString());
+      } catch (InvalidProtocolBufferException e) {
+        throw new IllegalArgumentException(
+            "the bytes are no such protobuf message: " + e.getMessage(), e);
+      }
+    });
+  }
+}

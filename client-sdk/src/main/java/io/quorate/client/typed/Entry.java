@@ -1,0 +1,10 @@
+package io.quorate.client.typed;
+
+import io.quorate.client.KeyValue;
+
+/**
+ * A key with its value.
+ *
+ * @param stored the version as it is stored, with its revisions
+ */
+public record Entry<K, V>(K key, V value, KeyValue stored) {}

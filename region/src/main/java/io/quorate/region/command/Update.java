@@ -1,0 +1,56 @@
+package io.quorate.region.command;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
+import io.quorate.model.Protocol;
+import io.quorate.region.mvcc.Version;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Changes the number at a key. The key keeps its lease or time to live; the time starts again. */
+public record Update(Bytes key, NumberChange change) implements Command {
+  @Override
+  public int featureLevel() {
+    return Protocol.KEY_OPERATIONS;
+  }
+
+  @Override
+  public boolean within(KeyRange range) {
+    return range.contains(key);
+  }
+
+  @Override
+  public void addTouched(Consumer<KeyRange> to) {
+    to.accept(KeyRange.single(key));
+  }
+
+  @Override
+  public void addWritten(Consumer<KeyRange> to) {
+    addTouched(to);
+  }
+
+  @Override
+  public Optional<Refusal> check(RegionView before, ApplyPosition applyPosition) {
+    return check(before.newest(key));
+  }
+
+  /** Returns a refusal if the change has no result on this version. */
+  public Optional<Refusal> check(Version newest) {
+    if (change.applyTo(newest.liveValue()).isPresent()) {
+      return Optional.empty();
+    }
+    io.quorate.proto.Refusal refusal = change.refusal(key, newest.value());
+    return Optional.of(new Refusal(refusal.getCode(), refusal.getMessage(), 0));
+  }
+
+  @Override
+  public Result run(CommandExecution commandExecution) {
+    // A transaction writes a key only once, so this is the version that was checked.
+    Version before = commandExecution.newest(key);
+    long number = change.applyTo(before.liveValue()).orElseThrow();
+    commandExecution.put(
+        key, before, NumberChange.format(number), before.lease(), before.ttlMillis());
+    return new Result.Updated(number);
+  }
+}
