@@ -1,0 +1,5 @@
+module example {
+  requires quorate.client.sdk;
+  requires quorate.embedded;
+  requires quorate.proto;
+}
