@@ -9,10 +9,11 @@
   </parent>
   <artifactId>quorate-spring-boot-starter</artifactId>
   <name>Quorate spring-boot-starter</name>
-  <description>A client for Spring Boot 4 applications, with health, metrics, locks and leader election.</description>
+  <description>A client for Spring Boot 3.5 and 4 applications, with health, metrics, locks and leader election.</description>
 
   <properties>
     <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-boot-3.version>3.5.7</spring-boot-3.version>
     <spring-integration.version>7.0.4</spring-integration.version>
   </properties>
 
@@ -22,6 +23,15 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>
     <!-- Each adds something for those who have it. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-health</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
+    <!-- Health in Spring Boot 3. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator</artifactId><version>${spring-boot-3.version}</version>
+      <scope>provided</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-actuator-autoconfigure</artifactId><version>${spring-boot-3.version}</version>
+      <scope>provided</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- An annotation of spring-boot-health names it. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><optional>true</optional></dependency>

@@ -6,32 +6,38 @@ import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.transport.TlsConfig;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 
 /** A {@link QuorateClient} that counts its requests in the application's meter registry. */
 @AutoConfiguration(
     afterName = {
       "org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration",
-      "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration"
+      "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
+      "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration"
     })
 @EnableConfigurationProperties(QuorateProperties.class)
-@ConditionalOnProperty("quorate.placement")
+@Conditional(PlacementCondition.class)
 public class QuorateAutoConfiguration implements EnvironmentAware {
   /** Whether {@code quorate.tls.enabled} is set to false. The properties cannot tell this from its absence. */
   private boolean tlsDisabled;
+
+  /** The addresses if they are given as a list, which the properties cannot hold. */
+  private @Nullable String listedPlacement;
 
   @Override
   public void setEnvironment(Environment environment) {
     tlsDisabled =
         !Binder.get(environment).bind("quorate.tls.enabled", Boolean.class).orElse(true);
+    listedPlacement = PlacementCondition.addresses(environment).orElse(null);
   }
   /** Connects with the first request. */
   @Bean(destroyMethod = "close")
@@ -52,7 +58,7 @@ public class QuorateAutoConfiguration implements EnvironmentAware {
   }
 
   private ClientConfig config(QuorateProperties properties) {
-    String placement = properties.placement();
+    String placement = properties.placement() == null ? listedPlacement : properties.placement();
     if (placement == null) {
       throw new IllegalArgumentException(
           "quorate.placement is missing: set it to the addresses of the placement drivers");

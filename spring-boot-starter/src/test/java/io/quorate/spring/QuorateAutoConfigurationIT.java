@@ -87,6 +87,20 @@ class QuorateAutoConfigurationIT {
   }
 
   @Test
+  void placementMayBeAList(EmbeddedCluster cluster) {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(QuorateAutoConfiguration.class))
+        .withPropertyValues(
+            "quorate.placement[0]=" + cluster.pdAddress(1),
+            "quorate.placement[1]=localhost" + cluster.pdAddress(1).replaceFirst(".*:", ":"))
+        .run(context -> {
+          QuorateClient client = context.getBean(QuorateClient.class);
+          assertThat(client.config().placement()).hasSize(2);
+          assertThat(client.blocking().get(Bytes.utf8("missing"))).isEmpty();
+        });
+  }
+
+  @Test
   void nothingIsMadeWithoutAnAddress() {
     application
         .withPropertyValues("quorate.placement=false")
