@@ -15,7 +15,11 @@ import java.util.function.IntFunction;
  * @param inFlight maximum number of concurrent puts
  */
 record KeyFillLoop(
-    QuorateClient client, IntFunction<Bytes> key, Bytes value, Series series, int inFlight) {
+    QuorateClient client,
+    IntFunction<Bytes> key,
+    IntFunction<Bytes> value,
+    Series series,
+    int inFlight) {
   private static final int FAILURES_SHOWN = 5;
 
   /** Puts the given number of keys. Returns the number of failures. */
@@ -29,17 +33,19 @@ record KeyFillLoop(
       }
       nextTick = tick(nextTick);
       long began = System.nanoTime();
-      var unused = client.put(key.apply(number), value).whenComplete((done, failure) -> {
-        if (failure == null) {
-          series.done(System.nanoTime() - began);
-        } else {
-          series.failed();
-          if (failures.getAndIncrement() < FAILURES_SHOWN) {
-            System.err.println("a put failed: " + failure);
-          }
-        }
-        free.release();
-      });
+      var unused = client
+          .put(key.apply(number), value.apply(number))
+          .whenComplete((done, failure) -> {
+            if (failure == null) {
+              series.done(System.nanoTime() - began);
+            } else {
+              series.failed();
+              if (failures.getAndIncrement() < FAILURES_SHOWN) {
+                System.err.println("a put failed: " + failure);
+              }
+            }
+            free.release();
+          });
     }
     while (!free.tryAcquire(inFlight, 1, TimeUnit.SECONDS)) {
       nextTick = tick(nextTick);

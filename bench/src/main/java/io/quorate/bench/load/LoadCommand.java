@@ -107,7 +107,7 @@ public final class LoadCommand implements Callable<Integer> {
     boolean failed = false;
     try (QuorateClient client = target.open()) {
       if (chosen == Operation.LOAD) {
-        return fill(client, value);
+        return fill(client);
       }
       if (jit > 0) {
         var unused = new ClosedLoop(request(client, chosen, value), waits, Collections.max(clients))
@@ -149,10 +149,18 @@ public final class LoadCommand implements Callable<Integer> {
     return client.range(range, RangeOptions.DEFAULT.withLimit(RANGE_KEYS).withoutCount());
   }
 
-  private int fill(QuorateClient client, Bytes value) throws Exception {
+  /** Returns a value that differs for each key and cannot be compressed. */
+  private Bytes distinctValue(int number) {
+    byte[] bytes = new byte[valueBytes];
+    new SplittableRandom(number).nextBytes(bytes);
+    return Bytes.wrap(bytes);
+  }
+
+  private int fill(QuorateClient client) throws Exception {
     Path file = series == null ? Files.createTempFile("quorate-load", ".jsonl") : series;
     try (Series noted = new Series(file)) {
-      long failed = new KeyFillLoop(client, LoadCommand::key, value, noted, inFlight).run(keys);
+      long failed =
+          new KeyFillLoop(client, LoadCommand::key, this::distinctValue, noted, inFlight).run(keys);
       System.out.println(noted.summary());
       return failed == 0 ? 0 : 1;
     } finally {
