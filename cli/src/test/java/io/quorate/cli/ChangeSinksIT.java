@@ -2,7 +2,9 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.DeleteOptions;
 import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
@@ -15,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -33,6 +37,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -261,5 +266,66 @@ class ChangeSinksIT {
     Command second = changes(
         Stream.concat(Stream.of(options), Stream.of("--retry-for", "30s")).toArray(String[]::new));
     assertThat(second.awaitEnd()).as(second.err.toString()).isZero();
+  }
+
+  @Test
+  void aTopicHasEachDeletionOfALargeRevisionOnceAfterAStopInsideIt() throws Exception {
+    int keys = Integer.getInteger("quorate.test.deletions", 12_000);
+    String prefix = "many/" + "k".repeat(400);
+    Map<Bytes, Bytes> values = new HashMap<>();
+    IntStream.range(0, keys).forEach(i -> values.put(Bytes.utf8(prefix + i), Bytes.EMPTY));
+    long before = client
+        .putAll(values, PutOptions.DEFAULT.withTimeout(Duration.ofMinutes(5)))
+        .join();
+    client
+        .deleteRange(KeyRange.prefix(Bytes.utf8(prefix)), DeleteOptions.DEFAULT)
+        .join();
+    client.put(Bytes.utf8("many/end"), Bytes.EMPTY).join();
+    client.delete(Bytes.utf8("many/end")).join();
+    String[] options = {
+      "many/",
+      "--to-kafka",
+      kafka.address(),
+      "--topic",
+      "many",
+      "--from",
+      Long.toString(before),
+      "--retry-for",
+      "30s"
+    };
+    List<String> deleted = new ArrayList<>();
+    try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+        Map.<String, Object>of(
+            "bootstrap.servers",
+            kafka.address(),
+            "isolation.level",
+            "read_committed",
+            "allow.auto.create.topics",
+            false),
+        new ByteArrayDeserializer(),
+        new ByteArrayDeserializer())) {
+      List<TopicPartition> partitions =
+          IntStream.range(0, 3).mapToObj(i -> new TopicPartition("many", i)).toList();
+      consumer.assign(partitions);
+      consumer.seekToBeginning(partitions);
+      for (int wanted : List.of(1, keys + 1)) {
+        Command feed = changes(options);
+        Awaitility.await()
+            .pollInSameThread()
+            .pollInterval(Duration.ofMillis(1))
+            .atMost(PATIENCE)
+            .until(() -> {
+              assertThat(feed.exitCode.isDone()).as(feed.err.toString()).isFalse();
+              consumer.poll(Duration.ofMillis(50)).forEach(record -> {
+                if (record.value() == null) {
+                  deleted.add(text(record.key()));
+                }
+              });
+              return deleted.size() >= wanted;
+            });
+        feed.exitCode.cancel(true);
+      }
+    }
+    assertThat(new HashSet<>(deleted)).hasSize(keys + 1).hasSameSizeAs(deleted);
   }
 }
