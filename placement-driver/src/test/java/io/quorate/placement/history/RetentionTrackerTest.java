@@ -24,7 +24,7 @@ class RetentionTrackerTest {
     nanos += Duration.ofSeconds(STEP_SECONDS).toNanos();
     revision += STEP_SECONDS;
     TimeMap.Sample now = tracker.now(revision, nanos, /* wallMillis= */ 0);
-    tracker.sample(now, compacted);
+    tracker.sample(now);
     for (Optional<RetentionTracker.Due> due = tracker.due(history, now, compacted, nanos);
         due.isPresent();
         due = tracker.due(history, now, compacted, nanos)) {

@@ -50,9 +50,15 @@ final class ExpiryQueue {
     }
   }
 
-  /** Records that a key which is not in the queue needs attention at this time. */
+  /**
+   * Records that a key which is not in the queue needs attention at this time. Drops the keys after it, so that the queue
+   * has room for the scan at that time.
+   */
   void omit(long time) {
     horizon = Math.min(horizon, time);
+    while (!byDeadline.isEmpty() && byDeadline.last().deadline() > horizon) {
+      remove(byDeadline.last().key());
+    }
   }
 
   void remove(Bytes key) {

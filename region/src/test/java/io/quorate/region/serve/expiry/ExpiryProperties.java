@@ -50,6 +50,15 @@ final class ExpiryProperties {
     assertThat(expired).isGreaterThan(500);
   }
 
+  @Test
+  void keysThatEndLateDoNotPreventAnEarlierScan() {
+    ExpiryQueue queue = new ExpiryQueue();
+    queue.offer(Bytes.utf8("late"), 1, 1_000_000, 10_000);
+    queue.omit(10);
+    assertThat(queue.bytes()).isZero();
+    assertThat(queue.horizon()).isEqualTo(10);
+  }
+
   @Seeds(3)
   void timesOfRevisionsAreNeverEarlyAndLateByASmallPartOfTheirAge(long seed) {
     Random random = new Random(seed);
