@@ -1,11 +1,15 @@
 package io.quorate.bench.ycsb;
 
 import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.client.BlockingClient;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.HashMap;
@@ -30,6 +34,7 @@ public final class QuorateYcsb extends DB {
   public static final String PLACEMENT = "quorate.pd";
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorateYcsb.class);
+  private static final int UPDATE_ATTEMPTS = 1_000;
   private static final Object SHARED = new Object();
   private static @Nullable QuorateClient shared;
   private static int users;
@@ -102,17 +107,36 @@ public final class QuorateYcsb extends DB {
   @Override
   public Status update(String table, String key, Map<String, ByteIterator> values) {
     return guarded(() -> {
-      Map<String, byte[]> record = new HashMap<>();
-      if (!writesAllFields) {
-        client()
-            .blocking()
-            .get(Bytes.utf8(key))
-            .ifPresent(kv -> record.putAll(RecordCodec.decode(kv.value().unsafeArray())));
+      Map<String, byte[]> fields = RecordCodec.drain(values);
+      if (writesAllFields) {
+        client().blocking().put(Bytes.utf8(key), Bytes.wrap(RecordCodec.encode(fields)));
+        return Status.OK;
       }
-      record.putAll(RecordCodec.drain(values));
-      client().blocking().put(Bytes.utf8(key), Bytes.wrap(RecordCodec.encode(record)));
-      return Status.OK;
+      return updateFields(Bytes.utf8(key), fields);
     });
+  }
+
+  /** Writes the record only if it has not changed since its read, so that concurrent updates of other fields remain. */
+  private Status updateFields(Bytes key, Map<String, byte[]> fields) {
+    BlockingClient kv = client().blocking();
+    Optional<KeyValue> current = kv.get(key);
+    for (int attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
+      Map<String, byte[]> record = new HashMap<>();
+      current.ifPresent(found -> record.putAll(RecordCodec.decode(found.value().unsafeArray())));
+      record.putAll(fields);
+      TxnResult result = kv.txn()
+          .when(Compare.modRevision(
+              key, Compare.Relation.EQUAL, current.map(KeyValue::modRevision).orElse(0L)))
+          .then(TxnOp.put(key, Bytes.wrap(RecordCodec.encode(record))))
+          .otherwise(TxnOp.get(key))
+          .commit();
+      if (result.succeeded()) {
+        return Status.OK;
+      }
+      current = result.range(0).kvs().stream().findFirst();
+    }
+    LOG.warn("update failed, the record keeps changing: key={} attempts={}", key, UPDATE_ATTEMPTS);
+    return Status.ERROR;
   }
 
   @Override
