@@ -204,6 +204,11 @@ class ConsolePageIT {
       assertThat(dialog(page).getByRole(AriaRole.ALERT)).containsText("has changed since");
       button(page, "Cancel").click();
       assertThat(page.locator(".detail pre")).containsText("of another user");
+      put("new'key", "a\r\n\0");
+      assertThat(page.locator(".detail pre")).containsText("\\u0000");
+      button(page, "Edit …").click();
+      assertThat(field(page, "Value in hexadecimal")).hasValue("610d0a00");
+      button(page, "Cancel").click();
       button(page, "Delete …").click();
       button(page, "Delete").click();
       assertThat(page.locator(".detail")).containsText("The key does not exist.");

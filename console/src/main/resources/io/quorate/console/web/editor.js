@@ -1,7 +1,7 @@
 // Dialogs that write: put, delete, and transactions.
 
 import { bytes, field, post } from './api.js';
-import { command, condition, operation } from './command.js';
+import { command, condition, operation, toHex } from './command.js';
 import { ask, notice } from './dialog.js';
 import { el } from './dom.js';
 import { count, plain } from './format.js';
@@ -34,7 +34,7 @@ export function put(kv, prefix, done) {
     text: kv && 'Written only if nobody has changed the key since it was read.',
     fields: [
       !kv && { name: 'key', label: 'Key', value: prefix?.text ?? '' },
-      { name: 'value', label: text ? 'Value' : 'Value in hexadecimal', value: text ? value.text : value.hex ?? '', lines: 10 },
+      { name: 'value', label: text ? 'Value' : 'Value in hexadecimal', value: text ? value.text : toHex(value), lines: 10 },
       !kv && { name: 'lease', label: 'Lease', hint: 'Empty: the key stays until it is deleted.' },
     ].filter(Boolean),
     command: fields => {
