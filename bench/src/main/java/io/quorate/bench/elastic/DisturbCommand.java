@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "disturb",
     description = {
-      "Writes keys continuously, starts a split or a leader transfer every few seconds, and compares the p99 of all puts in",
-      "the second after the change with that in the second before it. Prints each difference and their median."
+      "Writes keys continuously, starts a split or a leader transfer every few seconds.",
+      "Compares the p99 of all puts in the second after the change with that in the second before it. Prints each difference and their median."
     },
     mixinStandardHelpOptions = true)
 public final class DisturbCommand implements Callable<Integer> {

@@ -36,7 +36,7 @@ public final class ClientTlsOptions {
       paramLabel = "FILE",
       defaultValue = "${env:QUORATE_KEY:-}",
       description =
-          "The certificate's private key (PEM, PKCS#8, no password). Default: QUORATE_KEY, else none.")
+          "The certificate's private key (PEM, no password). Default: QUORATE_KEY, else none.")
   private String key = "";
 
   /** Returns the transport configuration. */

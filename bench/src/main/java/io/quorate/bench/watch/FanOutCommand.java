@@ -15,8 +15,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "watch",
     description = {
-      "Writes keys under a prefix that many clients watch. Prints the time from put to event, events per second, CPU time per event,",
-      "and the memory of an idle watcher. The next put starts when all watchers have received one of the concurrent puts."
+      "Writes keys under a prefix that many clients watch.",
+      "Prints the time from put to event, events per second, CPU time per event, and the memory of an idle watcher.",
+      "The next put starts when all watchers have received one of the concurrent puts."
     },
     mixinStandardHelpOptions = true)
 public final class FanOutCommand implements Callable<Integer> {

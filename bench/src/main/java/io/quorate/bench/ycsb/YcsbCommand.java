@@ -118,6 +118,11 @@ public final class YcsbCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print YCSB's measurements as JSON.")
   boolean json;
 
+  @Option(
+      names = "--raw",
+      description = "Print YCSB's own progress lines and measurements instead of a table.")
+  boolean raw;
+
   @Override
   public Integer call() throws Exception {
     YcsbWorkload chosen = YcsbWorkload.named(workload);
@@ -173,12 +178,18 @@ public final class YcsbCommand implements Callable<Integer> {
   private int phase(YcsbRun run, YcsbBinding used, YcsbRun.Phase phase) throws Exception {
     Path export = Files.createTempFile("quorate-ycsb", ".out");
     try {
-      int code = run.run(phase, export, json, used);
+      int code = run.run(
+          phase,
+          export,
+          json,
+          used,
+          line ->
+              (raw ? Optional.of(line) : YcsbText.progress(line)).ifPresent(System.err::println));
       if (!json) {
         System.out.println(phase == YcsbRun.Phase.LOAD ? "-- load" : "-- run " + run.workload());
       }
       String measured = Files.readString(export);
-      System.out.print(measured);
+      System.out.print(json || raw ? measured : YcsbText.table(measured));
       if (code == 0 && FAILED.matcher(measured).find()) {
         System.err.println(
             "Some operations failed: see the lines with a Return= value other than OK.");

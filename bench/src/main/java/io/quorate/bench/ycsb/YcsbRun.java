@@ -1,5 +1,6 @@
 package io.quorate.bench.ycsb;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Consumer;
 
 /**
  * Runs YCSB's own client in a separate process, because that client exits its process. The load also does not use the
@@ -66,6 +68,12 @@ public record YcsbRun(
   /** Same as {@link #run(Phase, Path, boolean)} with another binding. */
   int run(Phase phase, Path export, boolean json, YcsbBinding binding)
       throws IOException, InterruptedException {
+    return run(phase, export, json, binding, System.err::println);
+  }
+
+  /** Passes each line of the client's standard error to {@code progress}. */
+  int run(Phase phase, Path export, boolean json, YcsbBinding binding, Consumer<String> progress)
+      throws IOException, InterruptedException {
     Path properties = Files.createTempFile("quorate-ycsb", ".properties");
     try {
       try (OutputStream out = Files.newOutputStream(properties)) {
@@ -81,13 +89,12 @@ public record YcsbRun(
       }
       command.addAll(List.of("-cp", binding.classPath(), "site.ycsb.Client", phase.flag, "-s"));
       command.addAll(List.of("-db", binding.type(), "-P", properties.toString()));
-      Process client = new ProcessBuilder(command)
-          .redirectOutput(new File("/dev/null"))
-          .redirectError(ProcessBuilder.Redirect.INHERIT)
-          .start();
+      Process client =
+          new ProcessBuilder(command).redirectOutput(new File("/dev/null")).start();
       Thread reaper = new Thread(client::destroy, "ycsb-reaper");
       Runtime.getRuntime().addShutdownHook(reaper);
-      try {
+      try (BufferedReader errors = client.errorReader()) {
+        errors.lines().forEach(progress);
         return client.waitFor();
       } finally {
         Runtime.getRuntime().removeShutdownHook(reaper);
