@@ -5,7 +5,9 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -58,7 +60,11 @@ public final class ClusterKey {
     try {
       text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     } catch (IOException e) {
-      throw new IllegalArgumentException("the cluster key cannot be read: " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          "the cluster key cannot be read: " + e.getMessage()
+              + (e instanceof NoSuchFileException ? ": no such file or directory" : "")
+              + (e instanceof AccessDeniedException ? ": permission denied" : ""),
+          e);
     }
     byte[] secret = text.getBytes(StandardCharsets.ISO_8859_1);
     if (secret.length < MIN_BYTES) {

@@ -9,6 +9,8 @@ import java.net.InetSocketAddress;
  * @param port 0 (any free one) to 65535
  */
 public record HostPort(String host, int port) {
+  private static final String HTTP = "http://";
+
   public HostPort {
     if (host.isEmpty() || port < 0 || port > 65_535) {
       throw new IllegalArgumentException("not host:port: " + host + ":" + port);
@@ -16,14 +18,24 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Parses an address.
+   * Parses an address, which may start with {@code http://}.
    *
    * @param what the option or field that holds the text, for the error message
    * @throws IllegalArgumentException with a message for the user
    */
   public static HostPort parse(String what, String text) {
-    int colon = text.lastIndexOf(':');
-    String host = colon < 0 ? "" : text.substring(0, colon);
+    String address = text.strip();
+    if (address.regionMatches(/* ignoreCase= */ true, 0, HTTP, 0, HTTP.length())) {
+      address = address.substring(HTTP.length());
+    } else if (address.contains("://")) {
+      throw new IllegalArgumentException(
+          what + " '" + text + "' is a URL: use host:port; the certificate options enable TLS");
+    }
+    if (address.endsWith("/")) {
+      address = address.substring(0, address.length() - 1);
+    }
+    int colon = address.lastIndexOf(':');
+    String host = colon < 0 ? "" : address.substring(0, colon);
     if (host.startsWith("[") && host.endsWith("]")) {
       host = host.substring(1, host.length() - 1);
     }
@@ -32,7 +44,7 @@ public record HostPort(String host, int port) {
     }
     int port;
     try {
-      port = Integer.parseInt(text.substring(colon + 1));
+      port = Integer.parseInt(address.substring(colon + 1));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(what + " '" + text + "' has no number as port", e);
     }

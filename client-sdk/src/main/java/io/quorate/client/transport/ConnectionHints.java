@@ -15,6 +15,10 @@ final class ConnectionHints {
     String told = status.getDescription() == null
         ? status.getCode().name()
         : status.getCode() + " " + status.getDescription().lines().findFirst().orElse("");
+    if (status.getCode() == Status.Code.UNIMPLEMENTED
+        && told.contains("PlacementService/Members")) {
+      return "this is the port of a store, a gateway or etcd, not of a placement driver, whose default port is 2381";
+    }
     if (status.getCode() != Status.Code.UNAVAILABLE) {
       return told;
     }
@@ -34,7 +38,7 @@ final class ConnectionHints {
   private static String ofPlain(String reasons) {
     boolean alert = reasons.contains("not settings") && reasons.contains(ALERT_AS_PLAIN);
     if (alert || reasons.contains("network closed for unknown reason")) {
-      return "the server seems to require TLS: set --cacert";
+      return "the server seems to require TLS: set --cacert, or --cert-file and --key-file on a server";
     }
     return "";
   }
@@ -46,14 +50,16 @@ final class ConnectionHints {
     if (reasons.contains("unable to find valid certification path")
         || reasons.contains("certificate_verify_failed")
         || reasons.contains("pkix")) {
-      return "the server's certificate is not signed by a trusted authority: check --cacert";
+      return "the server's certificate is not signed by a trusted authority: check --cacert, or --trusted-ca-file and --peer-trusted-ca-file on a server";
     }
     if (reasons.contains("no subject alternative names") || reasons.contains("no name matching")) {
       return "the server's certificate is not valid for this address";
     }
     // The other side reported the failure as a TLS alert.
     if (reasons.contains("alert") || reasons.contains("handshake_failure")) {
-      return "the server requires a client certificate signed by its authorities: set --cert and --key";
+      return "the server requires a client certificate signed by its authorities: set --cert and --key"
+          + "; if only one side has an Ed25519 key, start the other with -D" + JdkTls.PROPERTY
+          + "=true";
     }
     return "";
   }

@@ -23,7 +23,7 @@ public record Endpoint(String host, int port) {
     try {
       address = HostPort.parse(text.strip());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("not a host:port address: '" + text + "'", e);
+      throw new IllegalArgumentException("not a host:port address: " + e.getMessage(), e);
     }
     return new Endpoint(address.bracketedHost(), address.port());
   }

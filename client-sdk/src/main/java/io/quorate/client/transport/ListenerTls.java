@@ -15,9 +15,20 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param trusted PEM file with the authorities of client certificates; absent: those of the JVM
  * @param demanding whether clients must have a certificate
  * @param namesUsers whether the common name of a client certificate is the user of calls without a token
+ * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
+ *     if {@code trusted} is absent or contains one of them
  */
 public record ListenerTls(
-    TlsConfig.Identity identity, Optional<Path> trusted, boolean demanding, boolean namesUsers) {
+    TlsConfig.Identity identity,
+    Optional<Path> trusted,
+    boolean demanding,
+    boolean namesUsers,
+    Optional<Path> alsoTrusted) {
+  /** Trusts the authorities of one file. */
+  public ListenerTls(
+      TlsConfig.Identity identity, Optional<Path> trusted, boolean demanding, boolean namesUsers) {
+    this(identity, trusted, demanding, namesUsers, Optional.empty());
+  }
   /** Uses certificates as users if clients must have one. */
   public ListenerTls(TlsConfig.Identity identity, Optional<Path> trusted, boolean demanding) {
     this(identity, trusted, demanding, /* namesUsers= */ demanding);
@@ -29,6 +40,9 @@ public record ListenerTls(
    * @throws IllegalArgumentException if a file cannot be read or used
    */
   public ServerCredentials credentials() {
+    if (needsJdkProvider()) {
+      return JdkTls.credentials(this);
+    }
     TlsServerCredentials.Builder builder = TlsServerCredentials.newBuilder();
     builder.keyManager(identity.keyManager());
     trustManager().ifPresent(builder::trustManager);
@@ -52,7 +66,12 @@ public record ListenerTls(
    * @throws IllegalArgumentException if the file cannot be read or used
    */
   public Optional<X509ExtendedTrustManager> trustManager() {
-    return trusted.map(TlsConfig::trustManager);
+    return trusted.map(file -> TlsConfig.trustManager(file, alsoTrusted));
+  }
+
+  /** Returns whether the port must use the JDK's TLS instead of BoringSSL, which does not negotiate Ed25519. Reads the files. */
+  public boolean needsJdkProvider() {
+    return JdkTls.isNeeded(Optional.of(identity.chain()), trusted, alsoTrusted);
   }
 
   /** Same as {@link #credentials()}, or without TLS if it is not configured. */

@@ -1,18 +1,16 @@
 package io.quorate.client.transport;
 
-import io.grpc.util.AdvancedTlsX509KeyManager;
-import io.grpc.util.CertificateUtils;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -24,8 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RenewedIdentity extends X509ExtendedKeyManager {
   private final TlsConfig.Identity files;
-  private final AdvancedTlsX509KeyManager current = new AdvancedTlsX509KeyManager();
   private final RenewedFiles renewed;
+
+  /** The newest first. The one before stays for handshakes that have already chosen its alias. */
+  private volatile List<Loaded> loaded = List.of();
+
+  private long loads;
+
+  private record Loaded(String alias, List<X509Certificate> chain, PrivateKey key) {}
 
   /**
    * Reads the files.
@@ -39,18 +43,21 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
   }
 
   private void read() throws IOException, GeneralSecurityException {
-    X509Certificate[] chain;
-    PrivateKey key;
-    try (InputStream certificates = Files.newInputStream(files.chain());
-        InputStream secret = Files.newInputStream(files.key())) {
-      chain = CertificateUtils.getX509Certificates(certificates);
-      key = CertificateUtils.getPrivateKey(secret);
-    }
-    if (chain.length == 0) {
-      throw new GeneralSecurityException("no certificate in " + files.chain());
-    }
-    requirePair(chain[0].getPublicKey(), key);
-    current.updateIdentityCredentials(chain, key);
+    List<X509Certificate> chain = PemFiles.certificates(files.chain());
+    PublicKey certified = chain.get(0).getPublicKey();
+    PrivateKey key = PemFiles.privateKey(files.key(), certified);
+    requirePair(certified, key);
+    Loaded newest = new Loaded("identity-" + ++loads, chain, key);
+    loaded = loaded.isEmpty() ? List.of(newest) : List.of(newest, loaded.get(0));
+  }
+
+  private String newestAlias() {
+    renewed.look();
+    return loaded.get(0).alias();
+  }
+
+  private Optional<Loaded> find(String alias) {
+    return loaded.stream().filter(each -> each.alias().equals(alias)).findFirst();
   }
 
   /** Checks that key and certificate match, since only one of the files may have been replaced so far. */
@@ -58,13 +65,23 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
       throws GeneralSecurityException {
     byte[] sample = {1, 2, 3};
     Signature signature = Signature.getInstance(
-        secret.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+        switch (secret.getAlgorithm()) {
+          case "EC" -> "SHA256withECDSA";
+          case "RSA" -> "SHA256withRSA";
+          default -> secret.getAlgorithm();
+        });
     signature.initSign(secret);
     signature.update(sample);
     byte[] signed = signature.sign();
     signature.initVerify(open);
     signature.update(sample);
-    if (!signature.verify(signed)) {
+    boolean matches;
+    try {
+      matches = signature.verify(signed);
+    } catch (SignatureException otherLength) {
+      matches = false;
+    }
+    if (!matches) {
       throw new GeneralSecurityException("the key does not match the certificate");
     }
   }
@@ -72,47 +89,43 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
   @Override
   public String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
-    renewed.look();
-    return current.chooseEngineServerAlias(keyType, issuers, engine);
+    return newestAlias();
   }
 
   @Override
   public String chooseEngineClientAlias(
       String[] keyTypes, Principal @Nullable [] issuers, SSLEngine engine) {
-    renewed.look();
-    return current.chooseEngineClientAlias(keyTypes, issuers, engine);
+    return newestAlias();
   }
 
   @Override
   public String chooseServerAlias(String keyType, Principal @Nullable [] issuers, Socket socket) {
-    renewed.look();
-    return current.chooseServerAlias(keyType, issuers, socket);
+    return newestAlias();
   }
 
   @Override
   public String chooseClientAlias(
       String[] keyTypes, Principal @Nullable [] issuers, Socket socket) {
-    renewed.look();
-    return current.chooseClientAlias(keyTypes, issuers, socket);
+    return newestAlias();
   }
 
   @Override
   public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
-    return current.getServerAliases(keyType, issuers);
+    return new String[] {loaded.get(0).alias()};
   }
 
   @Override
   public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
-    return current.getClientAliases(keyType, issuers);
+    return new String[] {loaded.get(0).alias()};
   }
 
   @Override
-  public X509Certificate[] getCertificateChain(String alias) {
-    return current.getCertificateChain(alias);
+  public X509Certificate @Nullable [] getCertificateChain(String alias) {
+    return find(alias).map(each -> each.chain().toArray(X509Certificate[]::new)).orElse(null);
   }
 
   @Override
-  public PrivateKey getPrivateKey(String alias) {
-    return current.getPrivateKey(alias);
+  public @Nullable PrivateKey getPrivateKey(String alias) {
+    return find(alias).map(Loaded::key).orElse(null);
   }
 }

@@ -1,17 +1,18 @@
 package io.quorate.client.transport;
 
 import io.grpc.util.AdvancedTlsX509TrustManager;
-import io.grpc.util.CertificateUtils;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -21,6 +22,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class RenewedTrust extends X509ExtendedTrustManager {
   private final Path file;
+  private final Optional<Path> alsoTrusted;
   private final AdvancedTlsX509TrustManager current =
       AdvancedTlsX509TrustManager.newBuilder().build();
   private final RenewedFiles renewed;
@@ -28,22 +30,26 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   /**
    * Reads the file.
    *
+   * @param alsoTrusted file whose authorities count, too, if the first file contains none of them
    * @param nanos monotonic clock
    */
-  RenewedTrust(Path file, LongSupplier nanos) throws IOException, GeneralSecurityException {
+  RenewedTrust(Path file, Optional<Path> alsoTrusted, LongSupplier nanos)
+      throws IOException, GeneralSecurityException {
     this.file = file;
-    this.renewed = new RenewedFiles(List.of(file), nanos, this::read);
+    this.alsoTrusted = alsoTrusted;
+    this.renewed = new RenewedFiles(
+        Stream.concat(Stream.of(file), alsoTrusted.stream()).toList(), nanos, this::read);
   }
 
   private void read() throws IOException, GeneralSecurityException {
-    X509Certificate[] authorities;
-    try (InputStream certificates = Files.newInputStream(file)) {
-      authorities = CertificateUtils.getX509Certificates(certificates);
+    List<X509Certificate> authorities = new ArrayList<>(PemFiles.certificates(file));
+    if (alsoTrusted.isPresent()) {
+      List<X509Certificate> others = PemFiles.certificates(alsoTrusted.get());
+      if (Collections.disjoint(authorities, others)) {
+        authorities.addAll(others);
+      }
     }
-    if (authorities.length == 0) {
-      throw new GeneralSecurityException("no certificate in " + file);
-    }
-    current.updateTrustCredentials(authorities);
+    current.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
   }
 
   @Override

@@ -16,13 +16,20 @@ import javax.net.ssl.X509ExtendedTrustManager;
  *
  * @param trusted PEM file with the authorities of server certificates; absent: those of the JVM
  * @param identity certificate chain and key of this process, for mutual TLS
+ * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
+ *     if {@code trusted} is absent or contains one of them
  */
-public record TlsConfig(Optional<Path> trusted, Optional<Identity> identity) {
+public record TlsConfig(
+    Optional<Path> trusted, Optional<Identity> identity, Optional<Path> alsoTrusted) {
+  /** Trusts the authorities of one file. */
+  public TlsConfig(Optional<Path> trusted, Optional<Identity> identity) {
+    this(trusted, identity, Optional.empty());
+  }
   /**
    * Certificate and key of a process.
    *
    * @param chain PEM file with the certificate chain
-   * @param key PEM file with the private key, in PKCS#8
+   * @param key PEM file with the private key in PKCS#8, PKCS#1 or SEC1, without a password; may be the same file
    */
   public record Identity(Path chain, Path key) {
     /**
@@ -47,8 +54,12 @@ public record TlsConfig(Optional<Path> trusted, Optional<Identity> identity) {
    * @throws IllegalArgumentException if the file cannot be read or used
    */
   public static X509ExtendedTrustManager trustManager(Path authorities) {
+    return trustManager(authorities, Optional.empty());
+  }
+
+  static X509ExtendedTrustManager trustManager(Path authorities, Optional<Path> alsoTrusted) {
     try {
-      return new RenewedTrust(authorities, System::nanoTime);
+      return new RenewedTrust(authorities, alsoTrusted, System::nanoTime);
     } catch (IOException unreadable) {
       throw unreadable(unreadable);
     } catch (GeneralSecurityException | RuntimeException unusable) {
@@ -62,8 +73,11 @@ public record TlsConfig(Optional<Path> trusted, Optional<Identity> identity) {
    * @throws IllegalArgumentException if a file cannot be read or used
    */
   public ChannelCredentials credentials() {
+    if (JdkTls.isNeeded(identity.map(Identity::chain), trusted, alsoTrusted)) {
+      return JdkTls.credentials(this);
+    }
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
-    trusted.ifPresent(authorities -> builder.trustManager(trustManager(authorities)));
+    trusted.ifPresent(authorities -> builder.trustManager(trustManager(authorities, alsoTrusted)));
     identity.ifPresent(own -> builder.keyManager(own.keyManager()));
     ChannelCredentials credentials = builder.build();
     try {
@@ -90,9 +104,7 @@ public record TlsConfig(Optional<Path> trusted, Optional<Identity> identity) {
       root = root.getCause();
     }
     return new IllegalArgumentException(
-        "TLS cannot be set up with " + files + " (" + root.getMessage()
-            + "): certificates must be PEM, the key PEM in PKCS#8 without a password",
-        why);
+        "TLS cannot be set up with " + files + ": " + root.getMessage(), why);
   }
 
   @Override

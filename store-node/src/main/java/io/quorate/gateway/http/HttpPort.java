@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
 import java.util.Optional;
@@ -54,8 +55,10 @@ public final class HttpPort {
     var unused = tls.credentials();
     SslContext context;
     try {
-      SslContextBuilder builder =
-          GrpcSslContexts.configure(SslContextBuilder.forServer(tls.identity().keyManager()));
+      SslContextBuilder server = SslContextBuilder.forServer(tls.identity().keyManager());
+      SslContextBuilder builder = tls.needsJdkProvider()
+          ? GrpcSslContexts.configure(server, SslProvider.JDK)
+          : GrpcSslContexts.configure(server);
       tls.trustManager().ifPresent(builder::trustManager);
       context = builder
           .clientAuth(tls.demanding() ? ClientAuth.REQUIRE : ClientAuth.NONE)

@@ -1,0 +1,154 @@
+package io.quorate.client.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ConnectivityState;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.quorate.proto.PlacementServiceGrpc;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Reads self-signed certificates and their keys as OpenSSL writes them, and connects with them. */
+class TlsFilesTest {
+  @TempDir
+  private Path directory;
+
+  private static Path sample(String name) throws Exception {
+    return Path.of(
+        Objects.requireNonNull(TlsFilesTest.class.getResource("/tls/" + name)).toURI());
+  }
+
+  private static TlsConfig.Identity identity(String name) throws Exception {
+    return new TlsConfig.Identity(sample(name + ".crt"), sample(name + ".key"));
+  }
+
+  private static Optional<Path> authority(String name) throws Exception {
+    return Optional.of(sample(name + ".crt"));
+  }
+
+  private static boolean connects(ListenerTls listener, TlsConfig client) throws Exception {
+    InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+    Server server = NettyServerBuilder.forAddress(
+            new InetSocketAddress(loopback, 0), listener.credentials())
+        .build()
+        .start();
+    ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+            "127.0.0.1", server.getPort(), client.credentials())
+        .build();
+    try {
+      ConnectivityState state = channel.getState(/* requestConnection= */ true);
+      while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+        CountDownLatch changed = new CountDownLatch(1);
+        channel.notifyWhenStateChanged(state, changed::countDown);
+        assertThat(changed.await(60, TimeUnit.SECONDS)).isTrue();
+        state = channel.getState(/* requestConnection= */ false);
+      }
+      return state == ConnectivityState.READY;
+    } finally {
+      channel.shutdownNow();
+      server.shutdownNow();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rsa", "ec", "p384", "ed25519"})
+  void keyServesBothSidesOfAConnection(String name) throws Exception {
+    assertThat(connects(
+            new ListenerTls(identity(name), authority(name), /* demanding= */ true),
+            new TlsConfig(authority(name), Optional.of(identity(name)))))
+        .isTrue();
+  }
+
+  @Test
+  void clientPortAcceptsASeparateAuthorityOfPeers() throws Exception {
+    TlsConfig peer = new TlsConfig(authority("ec"), Optional.of(identity("ec")), authority("rsa"));
+    assertThat(connects(
+            new ListenerTls(identity("rsa"), authority("rsa"), true, false, authority("ec")), peer))
+        .isTrue();
+    assertThat(connects(
+            new ListenerTls(identity("rsa"), authority("rsa"), /* demanding= */ true), peer))
+        .isFalse();
+  }
+
+  @Test
+  void peersDoNotTrustOtherAuthoritiesOfClientsIfTheyHaveOneInCommon() throws Exception {
+    Path both = Files.writeString(
+        directory.resolve("both"),
+        Files.readString(sample("ec.crt")) + Files.readString(sample("rsa.crt")));
+    assertThat(connects(
+            new ListenerTls(identity("rsa"), Optional.empty(), /* demanding= */ false),
+            new TlsConfig(authority("ec"), Optional.empty(), Optional.of(both))))
+        .isFalse();
+  }
+
+  private static PrivateKey key(TlsConfig.Identity identity) {
+    X509ExtendedKeyManager manager = identity.keyManager();
+    return manager.getPrivateKey(manager.getServerAliases("EC", null)[0]);
+  }
+
+  @Test
+  void oneFileMayContainBothInAnyLayout() throws Exception {
+    String both =
+        Files.readString(sample("ec.key")) + "subject=x\n" + Files.readString(sample("ec.crt"));
+    for (byte[] content : List.of(
+        both.getBytes(StandardCharsets.UTF_8),
+        ("\ufeff" + both.replace("\n", " \r\n    ")).getBytes(StandardCharsets.UTF_8),
+        both.getBytes(StandardCharsets.UTF_16))) {
+      Path file = Files.write(directory.resolve("both"), content);
+      assertThat(key(new TlsConfig.Identity(file, file))).isEqualTo(key(identity("ec")));
+    }
+  }
+
+  @Test
+  void commentedCertificateIsNotRead() throws Exception {
+    Path file = Files.writeString(
+        directory.resolve("ca"),
+        Files.readString(sample("rsa.crt")).replaceAll("(?m)^", "# ")
+            + Files.readString(sample("ec.crt")));
+    assertThat(PemFiles.certificates(file)).isEqualTo(PemFiles.certificates(sample("ec.crt")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "encrypted-pkcs8.key, protected by a password",
+    "encrypted-sec1.key, protected by a password",
+    "rsa.key, does not match the certificate",
+    "p384.key, does not match the certificate",
+    "ec.crt, no private key in",
+    "missing.key, no such file"
+  })
+  void unusableKeyIsRefusedWithTheCause(String name, String cause) throws Exception {
+    Path certificate = sample("ec.crt");
+    assertThatThrownBy(() ->
+            new TlsConfig.Identity(certificate, certificate.resolveSibling(name)).keyManager())
+        .hasMessageContaining(name)
+        .hasMessageContaining(cause);
+  }
+
+  @Test
+  void portOfAStoreIsNamedAsSuch() {
+    Status status = Status.UNIMPLEMENTED.withDescription(
+        "Method not found: " + PlacementServiceGrpc.getMembersMethod().getFullMethodName());
+    assertThat(ConnectionHints.explain(status, /* tls= */ false)).contains("port of a store");
+  }
+}
