@@ -49,6 +49,11 @@ final class SegmentFile implements AutoCloseable {
     return new SegmentFile(number, path, AsynchronousFileChannel.open(path, FILE, CALLER));
   }
 
+  static SegmentFile openReadOnly(int number, Path path) throws IOException {
+    return new SegmentFile(
+        number, path, AsynchronousFileChannel.open(path, Set.of(StandardOpenOption.READ), CALLER));
+  }
+
   /** Makes created, renamed and deleted files of a directory durable. */
   static void syncDirectory(Path directory) throws IOException {
     try (AsynchronousFileChannel names =

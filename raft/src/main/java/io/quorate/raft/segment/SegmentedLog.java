@@ -178,6 +178,10 @@ public final class SegmentedLog implements AutoCloseable {
   }
 
   private Path path(int number) {
+    return path(directory, number);
+  }
+
+  static Path path(Path directory, int number) {
     return directory.resolve(String.format("%010d", number) + SEGMENT);
   }
 

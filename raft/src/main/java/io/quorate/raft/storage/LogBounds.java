@@ -27,7 +27,7 @@ record LogBounds(long first, long start) {
         .isPresent();
   }
 
-  private static LogBounds decode(byte[] key, byte[] value) {
+  static LogBounds decode(byte[] key, byte[] value) {
     ByteBuffer in = RecordFrame.open(key, value);
     return new LogBounds(in.getLong(), in.hasRemaining() ? in.getLong() : 0);
   }

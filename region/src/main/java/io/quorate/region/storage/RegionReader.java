@@ -1,0 +1,75 @@
+package io.quorate.region.storage;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.Keyspace;
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionId;
+import io.quorate.raft.storage.DatabaseReader;
+import io.quorate.region.mvcc.Version;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Reads the regions of a stopped store. Not thread-safe. Blocks on disk I/O. */
+public final class RegionReader {
+  private final DatabaseReader database;
+
+  /**
+   * Stored state of a replica.
+   *
+   * @param descriptor absent if the replica has no data
+   * @param applied index of the last log entry whose effects are stored
+   * @param revision greatest applied revision
+   * @param safePoint GC safe point
+   */
+  public record Replica(
+      Optional<RegionDescriptor> descriptor,
+      ReplicaRecord.State state,
+      long applied,
+      long revision,
+      long safePoint) {}
+
+  private RegionReader(DatabaseReader database) {
+    this.database = database;
+  }
+
+  /** Returns a reader; empty if the database is not a store's. */
+  public static Optional<RegionReader> of(DatabaseReader database) {
+    return database.hasFamily(SharedStore.META)
+        ? Optional.of(new RegionReader(database))
+        : Optional.empty();
+  }
+
+  public Replica replica(RegionId region) {
+    Optional<RegionDescriptor> descriptor =
+        meta(RegionMeta.DESCRIPTOR, region).map(RegionMeta::descriptor);
+    RegionMeta.Position position = meta(RegionMeta.APPLIED, region)
+        .map(RegionMeta::position)
+        .orElse(new RegionMeta.Position(0, 0, 0));
+    return new Replica(
+        descriptor,
+        meta(RegionMeta.REPLICA, region)
+            .map(record -> ReplicaRecord.decode(record).state())
+            .orElse(descriptor.isPresent() ? ReplicaRecord.State.HELD : ReplicaRecord.State.EMPTY),
+        position.index(),
+        position.lastStamp(),
+        meta(RegionMeta.FLOOR, region)
+            .map(record -> RegionMeta.number(record, "GC safe point"))
+            .orElse(0L));
+  }
+
+  /** Passes the stored versions of a user key to the visitor, the newest first, until it returns false. */
+  public void versions(Bytes key, Predicate<Version> visitor) {
+    byte[] newest = VersionKey.seek(Keyspace.USER, key, Long.MAX_VALUE);
+    database.scan(
+        SharedStore.DATA,
+        newest,
+        (stored, record) -> VersionKey.sameKey(stored, newest)
+            && visitor.test(VersionRecord.decode(stored, record, /* value= */ true)));
+  }
+
+  private Optional<byte[]> meta(byte kind, RegionId region) {
+    return database.get(SharedStore.META, RegionMeta.key(kind, region));
+  }
+}
