@@ -10,6 +10,7 @@ import io.quorate.client.json.BytesWriter;
 import io.quorate.client.json.KeyJson;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.client.transport.TransportConfig;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Map;
@@ -59,9 +60,13 @@ final class ClientOptions {
 
   /** Runs the work with a client of another cluster, with the same timeouts and certificates. */
   <T> T withClient(String pd, String user, Function<QuorateClient, T> work) {
-    ClientConfig anybody = ClientConfig.of(pd)
+    TransportConfig transport = tls.transport();
+    if (transport.tls().isEmpty() && pd.contains("https://")) {
+      throw new IllegalArgumentException("'" + pd + "' requires TLS: set --cacert");
+    }
+    ClientConfig anybody = ClientConfig.of(pd.replace("https://", ""))
         .withTimeouts(timeout, timeout.dividedBy(4))
-        .withTransport(tls.transport());
+        .withTransport(transport);
     ClientConfig config = user.isEmpty()
         ? anybody
         : anybody.withCredentials(Credentials.user(Passwords.name(user), Passwords.of(user)));
@@ -85,8 +90,12 @@ final class ClientOptions {
 
   /** Converts a key or value from the command line. */
   Bytes bytes(String text) {
+    return bytes(text, hex);
+  }
+
+  static Bytes bytes(String text, boolean hex) {
     if (!hex) {
-      return Bytes.utf8(text);
+      return Bytes.wrap(RawText.encode(text));
     }
     try {
       return Bytes.fromHex(text);
@@ -102,8 +111,8 @@ final class ClientOptions {
   }
 
   /** Formats a value for {@code get}, which prints it unchanged even if it is not printable. */
-  String raw(Bytes bytes) {
-    return hex ? bytes.toHex() : bytes.toUtf8();
+  Bytes raw(Bytes bytes) {
+    return hex ? Bytes.utf8(bytes.toHex()) : bytes;
   }
 
   Map<String, Object> json(KeyValue kv) {

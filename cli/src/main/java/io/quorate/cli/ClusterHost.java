@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -60,8 +62,18 @@ record ClusterHost(Path directory) {
 
   private static void writeOnce(ProcessHost process, String config) throws IOException {
     if (!Files.exists(process.configFile())) {
-      Files.writeString(process.configFile(), config);
+      Files.writeString(process.configFile(), withoutOverridden(config));
     }
+  }
+
+  /** Keeps the last line of each option, so that a setting replaces a generated line. */
+  private static String withoutOverridden(String config) {
+    Map<String, String> lines = new LinkedHashMap<>();
+    config
+        .lines()
+        .forEach(line -> lines.put(
+            line.replaceFirst("=.*", "").replaceFirst("^max-replicas$", "replicas"), line + "\n"));
+    return String.join("", lines.values());
   }
 
   private String pdConfig(ClusterLayout layout, int member) {
@@ -69,7 +81,8 @@ record ClusterHost(Path directory) {
         + "listen=" + layout.pdAddress(member) + "\n"
         + "metrics-listen=" + layout.pdMetrics(member) + "\n"
         + "peers=" + layout.pdPeers() + "\n"
-        + "data-dir=" + process(layout.pdName(member)).dataDirectory() + "\n"
+        + "data-dir="
+        + ConfigLine.escape(process(layout.pdName(member)).dataDirectory().toString()) + "\n"
         + "bootstrap-stores=" + layout.bootstrapStores() + "\n"
         + layout.shape().encode()
         + layout.pdSettings();
@@ -80,7 +93,8 @@ record ClusterHost(Path directory) {
         + "peer-listen=" + layout.storePeerAddress(store) + "\n"
         + "metrics-listen=" + layout.storeMetrics(store) + "\n"
         + "pd=" + layout.pdAddresses() + "\n"
-        + "data-dir=" + process(layout.storeName(store)).dataDirectory() + "\n"
+        + "data-dir="
+        + ConfigLine.escape(process(layout.storeName(store)).dataDirectory().toString()) + "\n"
         + layout.storeSettings();
   }
 

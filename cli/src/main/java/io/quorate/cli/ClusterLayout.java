@@ -93,7 +93,11 @@ record ClusterLayout(
     StringBuilder lines = new StringBuilder();
     settings.forEach((name, value) -> {
       if (name.startsWith(kind)) {
-        lines.append(name.substring(kind.length())).append('=').append(value).append('\n');
+        lines
+            .append(name.substring(kind.length()))
+            .append('=')
+            .append(ConfigLine.escape(value))
+            .append('\n');
       }
     });
     return lines.toString();

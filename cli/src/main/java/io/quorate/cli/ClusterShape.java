@@ -20,6 +20,9 @@ record ClusterShape(List<String> splitKeys, int splitEven, String keyPrefix, int
     if (!splitKeys.isEmpty() && splitEven > 0) {
       throw new IllegalArgumentException("--split-keys and --split-even cannot be used together");
     }
+    if (!RawText.isUtf8(keyPrefix + String.join(",", splitKeys))) {
+      throw new IllegalArgumentException("--split-keys and --key-prefix must be UTF-8");
+    }
     if (replicas < 1 || replicas > 7) {
       throw new IllegalArgumentException("--replicas must be 1 to 7, not " + replicas);
     }
@@ -47,7 +50,8 @@ record ClusterShape(List<String> splitKeys, int splitEven, String keyPrefix, int
     StringBuilder escaped = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (c == '\\' || c == ' ' || c == '#' || c == '!' || c == '=' || c == ':') {
+      if (c == '\\' || c == ' ' || c == '#' || c == '!' || c == '=' || c == ':' || c == '"'
+          || c == '\'') {
         escaped.append('\\').append(c);
       } else if (c < 0x20 || c > 0x7e) {
         escaped.append(String.format("\\u%04x", (int) c));

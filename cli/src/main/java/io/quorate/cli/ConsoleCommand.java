@@ -48,7 +48,7 @@ final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "The certificate's private key (PEM, PKCS#8, no password).")
+      description = "The certificate's private key (PEM, no password).")
   private @Nullable Path keyFile;
 
   @Option(

@@ -51,6 +51,7 @@ final class ElectCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       description =
           "TTL of the leader's lease: the others wait this long after this process dies. Default: ${DEFAULT-VALUE}.")

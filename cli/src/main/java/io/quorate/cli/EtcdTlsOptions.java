@@ -25,7 +25,7 @@ final class EtcdTlsOptions {
       names = "--etcd-key",
       paramLabel = "FILE",
       defaultValue = "",
-      description = "The certificate's private key (PEM, PKCS#8, no password). Default: none.")
+      description = "The certificate's private key (PEM, no password). Default: none.")
   private String key = "";
 
   TransportConfig transport() {

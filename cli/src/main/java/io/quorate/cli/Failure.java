@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.auth.AuthError;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
@@ -15,6 +16,7 @@ import io.quorate.placement.node.PlacementStartException;
 import io.quorate.proto.PlacementError;
 import io.quorate.store.StoreStartException;
 import java.io.UncheckedIOException;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Message and exit code of a failed command. Pure.
@@ -29,7 +31,7 @@ record Failure(String message, int exitCode) {
       return ended.failure();
     }
     String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    if (cause instanceof IllegalArgumentException) {
+    if (cause instanceof IllegalArgumentException || cause instanceof TypeConversionException) {
       return new Failure(message, ExitCode.USAGE);
     }
     if (cause instanceof StoreStartException
@@ -39,6 +41,10 @@ record Failure(String message, int exitCode) {
     }
     if (cause instanceof OutcomeUnknownException) {
       return new Failure(message, ExitCode.UNKNOWN);
+    }
+    if (message.contains(AuthError.AUTH_FAILED.text())) {
+      return new Failure(
+          "wrong user name or password (" + AuthError.AUTH_FAILED.text() + ")", ExitCode.REFUSED);
     }
     if (cause instanceof RefusedException
         || cause instanceof BackupException

@@ -29,6 +29,11 @@ final class GetCommand implements Callable<Integer> {
       description = "Read at revision R. Default: the newest.")
   private long revision;
 
+  @Option(
+      names = {"-n", "--no-newline"},
+      description = "Print only the bytes of the value, without a line break after them.")
+  private boolean noNewline;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -47,7 +52,14 @@ final class GetCommand implements Callable<Integer> {
       json.put("revision", result.revision());
       json.put("found", found.isPresent());
       found.ifPresent(kv -> json.putAll(cluster.json(kv)));
-      output.print(json, out -> found.ifPresent(kv -> out.println(cluster.raw(kv.value()))));
+      output.print(
+          json,
+          out -> found.ifPresent(kv -> {
+            Output.printBytes(out, cluster.raw(kv.value()));
+            if (!noNewline) {
+              out.println();
+            }
+          }));
       return found.isPresent() ? ExitCode.OK : ExitCode.NO;
     });
   }

@@ -63,7 +63,9 @@ final class LeaseCommand implements Runnable {
       @Mixin Output output,
       @Parameters(
               paramLabel = "TTL",
-              description = "TTL in seconds. The minimum is 2, more than 9000000000 is rejected.")
+              converter = Quantities.Seconds.class,
+              description =
+                  "TTL in seconds, or a duration such as 5m. The minimum is 2 seconds, more than 9000000000 is rejected.")
           long ttl,
       @Option(
               names = "--id",

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "lock",
     description = {
-      "Acquires a lock, prints its key and its fencing token (a revision), and holds it until interrupted,",
-      "or, if a command is given, until that command exits. Then its exit status is returned.",
+      "Acquires a lock, prints its key and its fencing token (a revision), and holds it until interrupted.",
+      "If a command is given, the lock is held until that command exits, and its exit status is returned.",
       "Exits with 1 if the lock is lost. A running command is terminated then."
     })
 final class LockCommand implements Callable<Integer> {
@@ -43,6 +43,7 @@ final class LockCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "SECONDS",
+      converter = Quantities.Seconds.class,
       defaultValue = "10",
       description =
           "TTL of the lock's lease: the others wait this long after this process dies. Default: ${DEFAULT-VALUE}.")
@@ -56,6 +57,9 @@ final class LockCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    for (String word : command) {
+      RawText.requireLocale(word);
+    }
     return cluster.withClient(this::hold);
   }
 
@@ -87,7 +91,7 @@ final class LockCommand implements Callable<Integer> {
   private int run(Held held) {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     for (String whose : List.of("QUORATE", "ETCD")) {
-      builder.environment().put(whose + "_LOCK_KEY", cluster.raw(held.key()));
+      builder.environment().put(whose + "_LOCK_KEY", cluster.raw(held.key()).toUtf8());
       builder.environment().put(whose + "_LOCK_REV", Long.toString(held.fencingToken()));
     }
     try {

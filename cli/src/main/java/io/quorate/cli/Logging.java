@@ -13,6 +13,10 @@ final class Logging {
 
   private static final Set<String> PROCESSES = Set.of("dev", "run");
 
+  /** Commands that scripts call often. */
+  private static final Set<String> SHORT_COMMANDS =
+      Set.of("get", "put", "del", "range", "txn", "lease", "status");
+
   /**
    * Keeps a reference, since the JDK forgets the level of an unreferenced logger. This logger warns once for each class
    * of jraft's generated messages, which cannot be avoided.
@@ -39,6 +43,12 @@ final class Logging {
     } else if (System.getProperty(LEVEL) == null) {
       boolean process = arguments.stream().limit(2).anyMatch(PROCESSES::contains);
       System.setProperty(LEVEL, process ? "INFO" : "ERROR");
+      if (!arguments.isEmpty()
+          && SHORT_COMMANDS.contains(arguments.get(0))
+          && System.getProperty("logback.configurationFile") == null) {
+        System.setProperty("slf4j.provider", ErrorLogProvider.class.getName());
+        System.setProperty("slf4j.internal.verbosity", "WARN");
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.model.Bytes;
 import java.io.PrintWriter;
 import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,8 +14,6 @@ final class Output {
   static final Failure FAILED = new Failure(
       "cannot write to standard output: its reader has ended, or the disk is full",
       ExitCode.OUTPUT_FAILED);
-
-  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   @Spec(Spec.Target.MIXEE)
   @SuppressWarnings("NullAway.Init")
@@ -32,6 +31,15 @@ final class Output {
       forPeople.accept(out);
     }
     requireWritten(out);
+  }
+
+  /** Prints bytes unchanged. A writer other than the standard output receives them as UTF-8 text. */
+  static void printBytes(PrintWriter out, Bytes bytes) {
+    if (out instanceof StandardOutput standard) {
+      standard.writeBytes(bytes.unsafeArray());
+    } else {
+      out.print(bytes.toUtf8());
+    }
   }
 
   /** Flushes the output. A {@link PrintWriter} reports failures in no other way. */
@@ -52,9 +60,14 @@ final class Output {
   /** Returns a value as JSON. */
   static String text(Object value) {
     try {
-      return MAPPER.writeValueAsString(value);
+      return Json.MAPPER.writeValueAsString(value);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Loaded on first use: most commands print no JSON. */
+  private static final class Json {
+    static final ObjectMapper MAPPER = new ObjectMapper();
   }
 }

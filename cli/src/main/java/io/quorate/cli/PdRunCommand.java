@@ -7,6 +7,7 @@ import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.memory.MemoryBudget;
+import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
@@ -151,7 +152,9 @@ final class PdRunCommand implements Callable<Integer> {
     for (String peer : peers) {
       int at = peer.indexOf('@');
       try {
-        members.put(Long.parseLong(peer.substring(0, Math.max(at, 0))), peer.substring(at + 1));
+        members.put(
+            Long.parseLong(peer.substring(0, Math.max(at, 0)).strip()),
+            HostPort.parse("--peers", peer.substring(at + 1)).toString());
       } catch (NumberFormatException e) {
         throw new IllegalArgumentException("--peers contains '" + peer + "': use N@HOST:PORT", e);
       }
@@ -164,7 +167,11 @@ final class PdRunCommand implements Callable<Integer> {
         .withRaftSilence(raft.silence())
         .withSpace(space.space())
         .withTracer(ConfiguredTracer.get())
-        .withMember(id, listen, advertise, members)
+        .withMember(
+            id,
+            HostPort.parse("--listen", listen).toString(),
+            advertise.isEmpty() ? "" : HostPort.parse("--advertise", advertise).toString(),
+            members)
         .withRebuild(rebuild)
         .withRejoin(rejoin)
         .withTimings(raft.electionTimeout(), defaults.tick())

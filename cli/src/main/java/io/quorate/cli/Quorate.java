@@ -2,11 +2,14 @@ package io.quorate.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.bench.BenchCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -34,47 +37,6 @@ import picocli.CommandLine.Spec;
       "5:a write was sent but its outcome is unknown",
       "6:a process could not start (data directory, port, identity)",
       "7:standard output is closed or full; the command may have been executed"
-    },
-    subcommands = {
-      DevCommand.class,
-      ConsoleCommand.class,
-      ClusterCommand.class,
-      PdCommand.class,
-      StoreCommand.class,
-      GatewayCommand.class,
-      RegionCommand.class,
-      OperatorCommand.class,
-      SchedulerCommand.class,
-      StatusCommand.class,
-      GetCommand.class,
-      PutCommand.class,
-      DelCommand.class,
-      RangeCommand.class,
-      TxnCommand.class,
-      LocksCommand.class,
-      CompactCommand.class,
-      SafepointCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      VerifyCommand.class,
-      ArchiveCommand.class,
-      ChangesCommand.class,
-      MirrorCommand.class,
-      MigrateCommand.class,
-      RecoverCommand.class,
-      WatchCommand.class,
-      LeaseCommand.class,
-      LockCommand.class,
-      ElectCommand.class,
-      UserCommand.class,
-      RoleCommand.class,
-      AuthCommand.class,
-      CompletionCommand.class,
-      SoakCommand.class,
-      SoakWatchCommand.class,
-      SoakLeaseCommand.class,
-      SoakFaultsCommand.class,
-      BenchCommand.class
     })
 public final class Quorate implements Runnable {
   @Spec
@@ -90,46 +52,84 @@ public final class Quorate implements Runnable {
   }
 
   public static void main(String[] arguments) {
+    if (isVersionRequest(List.of(arguments))) {
+      // Without picocli and logging, which take most of the time of a start.
+      System.out.println(Version.text());
+      System.exit(System.out.checkError() ? ExitCode.OUTPUT_FAILED : ExitCode.OK);
+    }
     Logging.configure(List.of(arguments));
-    System.exit(execute(new StandardOutput(), new PrintWriter(System.err, true, UTF_8), arguments));
+    PrintWriter err = new PrintWriter(System.err, true, UTF_8);
+    String[] typed;
+    try {
+      typed = RawText.ofProcessArguments(arguments);
+    } catch (IllegalArgumentException e) {
+      System.exit(usage(err, String.valueOf(e.getMessage())));
+      return;
+    }
+    System.exit(execute(new StandardOutput(), err, typed));
   }
 
   /** Executes one command line and returns its exit code. */
   public static int execute(PrintWriter out, PrintWriter err, String... arguments) {
-    CommandLine command = commandLine().setOut(out).setErr(err);
-    try {
-      Optional<ConfigFile> file = ConfigFile.named(List.of(arguments));
-      if (file.isPresent()) {
-        file.get().applyTo(chosen(command, arguments));
-      }
-    } catch (IllegalArgumentException e) {
-      err.println("quorate: " + e.getMessage());
-      return ExitCode.USAGE;
+    return execute(out, err, System.getenv(), List.of(arguments));
+  }
+
+  static int execute(
+      PrintWriter out, PrintWriter err, Map<String, String> environment, List<String> typed) {
+    List<String> arguments = withStandardHelp(typed);
+    CommandLine root = commandLineFor(arguments).setOut(out).setErr(err);
+    CommandLine chosen = chosen(root, arguments);
+    boolean server = chosen.getCommandSpec().findOption(ConfigFile.OPTION) != null;
+    // Elsewhere, an argument that starts with @ is a key or a value.
+    root.setExpandAtFiles(server);
+    Consumer<String> warn = warning -> err.println("quorate: warning: " + warning);
+    if (server || chosen.getCommand() instanceof DevCommand) {
+      EtcdNames.serverWarnings(environment, chosen.getCommandSpec()).forEach(warn);
     }
-    int exitCode = command.execute(arguments);
+    Optional<ConfigFile> file;
+    try {
+      Suggestions.requireKnownCommand(chosen, arguments);
+      file = server ? ConfigFile.named(arguments) : Optional.empty();
+      file.ifPresent(config -> config.applyTo(chosen).forEach(warn));
+    } catch (IllegalArgumentException e) {
+      return usage(err, String.valueOf(e.getMessage()));
+    }
+    root.setParameterExceptionHandler((failure, unused) -> usage(
+        err,
+        file.flatMap(config -> config.origin(failure)).orElse("")
+            + Suggestions.explain(failure, arguments)));
+    int exitCode = root.execute(arguments.toArray(String[]::new));
     if (exitCode == ExitCode.OK && out.checkError()) {
       err.println("quorate: " + Output.FAILED.message());
       return Output.FAILED.exitCode();
     }
+    if (exitCode == ExitCode.UNAVAILABLE || exitCode == ExitCode.REFUSED) {
+      EtcdNames.clientWarnings(environment).forEach(warn);
+    }
     return exitCode;
   }
 
+  /** Returns the command line with all commands. */
   static CommandLine commandLine() {
-    CommandLine command = new CommandLine(new Quorate());
-    ScheduleOptions.addTo(command.getCommandSpec().subcommands().get("pd"));
-    return command
-        .setUsageHelpAutoWidth(true)
+    return commandLine(name -> true);
+  }
+
+  /** Builds only the named command, unless the arguments ask for a list of all. */
+  static CommandLine commandLineFor(List<String> arguments) {
+    String first = arguments.isEmpty() ? "" : arguments.get(0);
+    return first.equals("completion") || (first.startsWith("-") && !isVersionRequest(arguments))
+        ? commandLine()
+        : commandLine(first::equals);
+  }
+
+  private static CommandLine commandLine(Predicate<String> wanted) {
+    CommandLine root = new CommandLine(new Quorate());
+    Commands.addTo(root, wanted);
+    return root.setUsageHelpAutoWidth(true)
         .setAbbreviatedOptionsAllowed(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.AUTO))
         .registerConverter(Duration.class, Quantities::duration)
-        .setParameterExceptionHandler((failure, arguments) -> {
-          CommandLine at = failure.getCommandLine();
-          at.getErr()
-              .println("quorate: " + oneLine(String.valueOf(failure.getMessage())) + " (see '"
-                  + at.getCommandSpec().qualifiedName() + " --help')");
-          return ExitCode.USAGE;
-        })
         .setExecutionExceptionHandler((failure, at, parsed) -> {
           Failure what = Failure.of(failure);
           at.getErr().println("quorate: " + oneLine(what.message()));
@@ -137,7 +137,26 @@ public final class Quorate implements Runnable {
         });
   }
 
-  private static CommandLine chosen(CommandLine root, String... arguments) {
+  private static boolean isVersionRequest(List<String> arguments) {
+    return arguments.size() == 1
+        && List.of("--version", "-V", "version").contains(arguments.get(0));
+  }
+
+  /** Replaces {@code help COMMAND} and {@code version} by the options for them. */
+  private static List<String> withStandardHelp(List<String> arguments) {
+    if (isVersionRequest(arguments)) {
+      return List.of("--version");
+    }
+    if (arguments.isEmpty() || !arguments.get(0).equals("help")) {
+      return arguments;
+    }
+    List<String> command = new ArrayList<>(arguments.subList(1, arguments.size()));
+    command.removeIf(word -> word.startsWith("-"));
+    command.add("--help");
+    return command;
+  }
+
+  private static CommandLine chosen(CommandLine root, List<String> arguments) {
     CommandLine command = root;
     for (String argument : arguments) {
       CommandLine sub = command.getSubcommands().get(argument);
@@ -147,6 +166,11 @@ public final class Quorate implements Runnable {
       command = sub;
     }
     return command;
+  }
+
+  private static int usage(PrintWriter err, String message) {
+    err.println("quorate: " + oneLine(message));
+    return ExitCode.USAGE;
   }
 
   private static String oneLine(String text) {

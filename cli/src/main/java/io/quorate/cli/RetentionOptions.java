@@ -36,7 +36,11 @@ final class RetentionOptions {
   private boolean usersMayCompact;
 
   HistoryLimits limits() {
-    return HistoryLimits.of(Retention.parse(mode, retention)).withUsersMayCompact(usersMayCompact);
+    // Retention takes one number and one unit.
+    String amount = retention.matches(".*[.a-z]\\d.*")
+        ? Quantities.withOneUnit(Quantities.duration(retention))
+        : retention;
+    return HistoryLimits.of(Retention.parse(mode, amount)).withUsersMayCompact(usersMayCompact);
   }
 
   /** Returns the options as settings of a cluster's placement drivers. Defaults are omitted. */

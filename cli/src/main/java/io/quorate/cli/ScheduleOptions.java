@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Creates the scheduler options of {@code pd run} from the list of {@link Setting}s, which contains their names,
@@ -43,9 +44,23 @@ final class ScheduleOptions {
     for (Setting setting : Setting.values()) {
       OptionSpec option = run.findOption("--" + setting.key());
       if (option != null && option.getValue() instanceof String text) {
-        given.put(setting.key(), text);
+        given.put(setting.key(), withOneUnit(setting.kind(), text));
       }
     }
     return ScheduleConfig.defaults().with(given);
+  }
+
+  /** Lets the settings take the same durations and sizes as the other options. */
+  private static String withOneUnit(Setting.Kind kind, String text) {
+    try {
+      return switch (kind) {
+        case TIME -> Quantities.withOneUnit(Quantities.duration(text));
+        case BYTES -> Long.toString(Quantities.bytes(text));
+        default -> text;
+      };
+    } catch (TypeConversionException e) {
+      // The message of the scheduler names the setting.
+      return text;
+    }
   }
 }

@@ -20,7 +20,7 @@ final class ServerTlsOptions {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "The certificate's private key (PEM, PKCS#8, no password).")
+      description = "The certificate's private key (PEM, no password).")
   private @Nullable Path keyFile;
 
   @Option(
@@ -61,7 +61,7 @@ final class ServerTlsOptions {
           "Certificate authorities (PEM) for the certificates of cluster processes. Default: --trusted-ca-file.")
   private @Nullable Path peerTrustedCaFile;
 
-  /** Returns the TLS configuration of the client port. */
+  /** Returns the TLS configuration of the client port. Other processes connect to it with their peer certificates. */
   Optional<ListenerTls> clients() {
     Optional<TlsConfig.Identity> own =
         ClientTlsOptions.identity("--cert-file", certFile, "--key-file", keyFile);
@@ -71,8 +71,12 @@ final class ServerTlsOptions {
       throw new IllegalArgumentException(
           "--client-cert-auth and --trusted-ca-file need TLS: set --cert-file and --key-file");
     }
-    return own.map(identity ->
-        new ListenerTls(identity, Optional.ofNullable(trustedCaFile), demanding, naming));
+    return own.map(identity -> new ListenerTls(
+        identity,
+        Optional.ofNullable(trustedCaFile),
+        demanding,
+        naming,
+        Optional.ofNullable(peerTrustedCaFile)));
   }
 
   /** Returns the TLS configuration of the peer port, which always requires a client certificate. */
@@ -80,14 +84,17 @@ final class ServerTlsOptions {
     return peer().map(identity -> new ListenerTls(identity, peerTrusted(), /* demanding= */ true));
   }
 
-  /** Returns the TLS configuration of the connections to other processes of the cluster. */
+  /** Returns the TLS configuration of the connections to the peer ports and client ports of other processes. */
   Optional<TlsConfig> outbound() {
     Optional<TlsConfig.Identity> own = peer();
     if (own.isEmpty() && peerTrustedCaFile != null) {
       throw new IllegalArgumentException(
           "--peer-trusted-ca-file needs TLS: set --peer-cert-file and --peer-key-file");
     }
-    return own.map(identity -> new TlsConfig(peerTrusted(), Optional.of(identity)));
+    return own.map(identity -> new TlsConfig(
+        peerTrusted(),
+        Optional.of(identity),
+        Optional.ofNullable(peerTrustedCaFile == null ? null : trustedCaFile)));
   }
 
   private Optional<TlsConfig.Identity> peer() {

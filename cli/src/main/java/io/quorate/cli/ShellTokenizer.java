@@ -2,7 +2,6 @@ package io.quorate.cli;
 
 import io.quorate.model.Bytes;
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -100,7 +99,7 @@ final class ShellTokenizer {
   }
 
   private static void write(ByteArrayOutputStream word, String text) {
-    word.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+    word.writeBytes(RawText.encode(text));
   }
 
   private IllegalArgumentException unclosed() {

@@ -17,9 +17,10 @@ import picocli.CommandLine.Option;
     name = "soak-lease",
     sortOptions = false,
     description = {
-      "Tests leases with keys in all regions during faults and region changes on a local cluster of real processes: no key may be deleted before",
-      "its lease ends, and all must be deleted in time. Uses an existing cluster in the directory, and appends a line per round to",
-      "DIR/soak-lease-results.jsonl. Exits with 1 at the first violation, and leaves the processes running."
+      "Tests leases with keys in all regions during faults and region changes on a local cluster of real processes.",
+      "No key may be deleted before its lease ends, and all must be deleted in time.",
+      "Uses an existing cluster in the directory, and appends a line per round to DIR/soak-lease-results.jsonl.",
+      "Exits with 1 at the first violation, and leaves the processes running."
     })
 final class SoakLeaseCommand implements Callable<Integer> {
   @Mixin

@@ -17,8 +17,9 @@ import picocli.CommandLine.Option;
     name = "soak-watch",
     sortOptions = false,
     description = {
-      "Tests watches with writers, faults and region changes on a local cluster of real processes: the events of each watch must equal",
-      "the stored history. Uses an existing cluster in the directory, and appends a line per round to DIR/soak-watch-results.jsonl.",
+      "Tests watches with writers, faults and region changes on a local cluster of real processes.",
+      "The events of each watch must equal the stored history.",
+      "Uses an existing cluster in the directory, and appends a line per round to DIR/soak-watch-results.jsonl.",
       "Exits with 1 at the first difference, and leaves the processes running."
     })
 final class SoakWatchCommand implements Callable<Integer> {

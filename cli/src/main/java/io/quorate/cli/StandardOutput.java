@@ -20,6 +20,12 @@ final class StandardOutput extends PrintWriter {
     super(System.out, true, UTF_8);
   }
 
+  /** Writes bytes unchanged. */
+  void writeBytes(byte[] bytes) {
+    flush();
+    System.out.write(bytes, 0, bytes.length);
+  }
+
   /** Syncs the output if it is a file. Returns false while it is a pipe with text that its reader has not taken. */
   boolean settle() throws IOException {
     int type = type();

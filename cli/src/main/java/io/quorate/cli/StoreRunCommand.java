@@ -214,9 +214,11 @@ final class StoreRunCommand implements Callable<Integer> {
         etcd.advertise(),
         Optional.ofNullable(peerAdvertise).map(text -> HostPort.parse("--peer-advertise", text)));
     List<Endpoint> placement = Endpoint.parseList(etcd.placementDrivers());
+    Map<String, String> strippedLabels = new LinkedHashMap<>();
+    labels.forEach((key, value) -> strippedLabels.put(key.strip(), value.strip()));
     long heap = ProcessMemory.heapBytes();
     return StoreConfig.defaults(addresses, placement, raft.dataDir())
-        .withLabels(labels)
+        .withLabels(strippedLabels)
         .withTimeouts(pdTimeout, shutdownTimeout)
         .withSecurity(new StoreSecurity(
             server.tls().clients(), server.tls().peers(), server.tls().outbound()))

@@ -11,7 +11,6 @@ import io.quorate.client.TxnResult;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +86,7 @@ final class TxnCommand implements Callable<Integer> {
 
   private static String standardInput() {
     try {
-      return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+      return RawText.decode(System.in.readAllBytes());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

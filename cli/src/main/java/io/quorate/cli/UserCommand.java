@@ -47,6 +47,10 @@ final class UserCommand implements Runnable {
                   "User name and password. Without a password, the command prompts for it.")
           String user,
       @Option(
+              names = "--password-stdin",
+              description = "Read the password from the first line of standard input.")
+          boolean passwordStdin,
+      @Option(
               names = "--no-password",
               description = "The user has no password and logs in with a client certificate.")
           boolean noPassword) {
@@ -55,7 +59,7 @@ final class UserCommand implements Runnable {
         cluster,
         call -> call.setUserAdd(AuthUserAddRequest.newBuilder()
             .setName(name)
-            .setPassword(noPassword ? "" : Passwords.chosen(user))
+            .setPassword(noPassword ? "" : Passwords.chosen(user, passwordStdin))
             .setOptions(UserAddOptions.newBuilder().setNoPassword(noPassword))));
     return Administration.done(output, "user", name, "added");
   }
@@ -102,13 +106,17 @@ final class UserCommand implements Runnable {
               paramLabel = "NAME[:PASSWORD]",
               description =
                   "User name and password. Without a password, the command prompts for it.")
-          String user) {
+          String user,
+      @Option(
+              names = "--password-stdin",
+              description = "Read the password from the first line of standard input.")
+          boolean passwordStdin) {
     String name = Passwords.name(user);
     Administration.ask(
         cluster,
         call -> call.setChangePassword(AuthUserChangePasswordRequest.newBuilder()
             .setName(name)
-            .setPassword(Passwords.chosen(user))));
+            .setPassword(Passwords.chosen(user, passwordStdin))));
     return Administration.done(output, "user", name, "has a new password");
   }
 

@@ -9,7 +9,11 @@ final class Version implements IVersionProvider {
 
   @Override
   public String[] getVersion() {
+    return new String[] {text()};
+  }
+
+  static String text() {
     String packaged = Version.class.getPackage().getImplementationVersion();
-    return new String[] {"quorate " + Objects.requireNonNullElse(packaged, UNPACKAGED)};
+    return "quorate ".concat(Objects.requireNonNullElse(packaged, UNPACKAGED));
   }
 }

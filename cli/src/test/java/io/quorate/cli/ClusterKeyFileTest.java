@@ -29,4 +29,12 @@ class ClusterKeyFileTest {
   void aMissingKeyOfTheUserIsNotMade() {
     assertThat(ClusterKeyFile.makeIfOwn(directory.resolve("secret"))).doesNotExist();
   }
+
+  @Test
+  void byteOrderMarkIsNoticed() throws Exception {
+    Path file = ClusterKeyFile.makeIfOwn(ClusterKeyFile.path(directory));
+    assertThat(KeyOptions.hasByteOrderMark(file)).isFalse();
+    Files.writeString(file, "\ufeff" + Files.readString(file));
+    assertThat(KeyOptions.hasByteOrderMark(file)).isTrue();
+  }
 }

@@ -130,7 +130,9 @@ class CommandLineTest {
 
   private static void check(CommandLine command, List<String> missing) {
     String name = command.getCommandSpec().qualifiedName();
-    if (command.getCommandSpec().usageMessage().description().length == 0) {
+    String[] description = command.getCommandSpec().usageMessage().description();
+    // The list of commands shows only the first line.
+    if (description.length == 0 || !description[0].endsWith(".")) {
       missing.add(name);
     }
     for (OptionSpec option : command.getCommandSpec().options()) {

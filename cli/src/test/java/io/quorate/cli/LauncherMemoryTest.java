@@ -72,7 +72,7 @@ class LauncherMemoryTest {
         .isEqualTo(sizes.stream()
             .map(size -> Long.toString(Quantities.bytes(size) / MB))
             .toList());
-    assertThat(lines("mebibytes lots; mebibytes -1; mebibytes 1.5g; mebibytes ''"))
+    assertThat(lines("mebibytes lots; mebibytes -1; mebibytes 1,5g; mebibytes ''"))
         .containsOnly("0");
   }
 

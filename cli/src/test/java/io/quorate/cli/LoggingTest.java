@@ -3,6 +3,9 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.logging.Level;
@@ -28,5 +31,22 @@ class LoggingTest {
     assertThat(Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport")
             .isLoggable(Level.INFO))
         .isFalse();
+  }
+
+  @Test
+  void shortCommandsLogOnlyErrors() {
+    PrintStream original = System.err;
+    ByteArrayOutputStream logged = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+    try {
+      var logger = new ErrorLogProvider().getLoggerFactory().getLogger("io.quorate.Sample");
+      logger.warn("hidden");
+      logger.error("region={} failed", 7, new IllegalStateException("cause"));
+    } finally {
+      System.setErr(original);
+    }
+    assertThat(logged.toString(StandardCharsets.UTF_8))
+        .contains(" ERROR Sample region=7 failed", "IllegalStateException: cause")
+        .doesNotContain("hidden");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.transport.ListenerTls;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -45,5 +46,19 @@ class ServerTlsOptionsTest {
       assertThat(tls.demanding() && tls.namesUsers()).as(demand).isTrue();
     }
     assertThatThrownBy(() -> clients("--client-cert-auth")).hasMessageContaining("--cert-file");
+  }
+
+  @Test
+  void onlyThePeerPortIsLimitedToTheAuthoritiesOfPeers() {
+    Server server = new Server();
+    var unused = new CommandLine(server)
+        .parseArgs(
+            "--cert-file=c",
+            "--key-file=k",
+            "--trusted-ca-file=clients",
+            "--peer-trusted-ca-file=peers");
+    assertThat(server.tls.clients().orElseThrow().alsoTrusted()).contains(Path.of("peers"));
+    assertThat(server.tls.outbound().orElseThrow().alsoTrusted()).contains(Path.of("clients"));
+    assertThat(server.tls.peers().orElseThrow().alsoTrusted()).isEmpty();
   }
 }

@@ -17,8 +17,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,8 +53,11 @@ class RecoveryIT {
 
   private static void configure(List<String> processes, String line) throws IOException {
     for (String name : processes) {
-      Files.writeString(
-          directory.resolve(name + ".properties"), line + "\n", StandardOpenOption.APPEND);
+      Path file = directory.resolve(name + ".properties");
+      List<String> lines = new ArrayList<>(Files.readAllLines(file));
+      lines.removeIf(old -> old.startsWith(line.substring(0, line.indexOf('=') + 1)));
+      lines.add(line);
+      Files.write(file, lines);
     }
   }
 
