@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.failure.ClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
@@ -92,7 +93,7 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   /** Returns the client and opens it on first use. Thread-safe. */
   synchronized QuorateClient client() {
     if (closed) {
-      throw new IllegalStateException("the store is stopping");
+      throw new ClosedException("the store is stopping");
     }
     QuorateClient open = client;
     if (open == null) {

@@ -1,5 +1,6 @@
 package io.quorate.placement.cluster;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.auth.AuthImage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -126,7 +127,7 @@ public final class PlacementCodec {
       requireEnd(in, type);
       return record;
     } catch (IOException e) {
-      throw new IllegalStateException("a placement record ends too early: " + bytes.toHex(), e);
+      throw new CorruptDataException("a placement record ends too early: " + bytes.toHex(), e);
     }
   }
 
@@ -167,7 +168,7 @@ public final class PlacementCodec {
       DataInputStream in = open(bytes);
       byte type = in.readByte();
       if (type != IMAGE) {
-        throw new IllegalStateException("snapshot type " + type + " is not a cluster image");
+        throw new CorruptDataException("snapshot type " + type + " is not a cluster image");
       }
       long clusterId = in.readLong();
       long featureLevel = in.readLong();
@@ -207,7 +208,7 @@ public final class PlacementCodec {
           history,
           auth);
     } catch (IOException e) {
-      throw new IllegalStateException("the cluster image ends too early", e);
+      throw new CorruptDataException("the cluster image ends too early", e);
     }
   }
 
@@ -234,7 +235,7 @@ public final class PlacementCodec {
       case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.readLong());
       case NOTE_TIME -> new RecordRevisionTime(HistoryCodec.readSample(in));
       default ->
-        throw new IllegalStateException("a placement record has unknown type " + type
+        throw new CorruptDataException("a placement record has unknown type " + type
             + ": run the newer version that wrote it");
     };
   }
@@ -261,16 +262,16 @@ public final class PlacementCodec {
   private static DataInputStream open(byte[] bytes) throws IOException {
     int length = bytes.length - CHECKSUM_BYTES;
     if (length < 2) {
-      throw new IllegalStateException(
+      throw new CorruptDataException(
           "a placement record of " + bytes.length + " bytes is too short");
     }
     int stored = ByteBuffer.wrap(bytes, length, CHECKSUM_BYTES).getInt();
     if (stored != checksum(bytes, length)) {
-      throw new IllegalStateException("a placement record of " + bytes.length
+      throw new CorruptDataException("a placement record of " + bytes.length
           + " bytes is corrupt (checksum mismatch): replace this member by a new one");
     }
     if (bytes[0] != FORMAT) {
-      throw new IllegalStateException("a placement record has format " + bytes[0]
+      throw new CorruptDataException("a placement record has format " + bytes[0]
           + ", this version reads " + FORMAT + ": run the version that wrote it");
     }
     return new DataInputStream(new ByteArrayInputStream(bytes, 1, length - 1));
@@ -284,7 +285,7 @@ public final class PlacementCodec {
 
   private static void requireEnd(DataInputStream in, byte type) throws IOException {
     if (in.available() > 0) {
-      throw new IllegalStateException("a placement record of type " + type + " has "
+      throw new CorruptDataException("a placement record of type " + type + " has "
           + in.available() + " unexpected trailing bytes");
     }
   }
@@ -375,7 +376,7 @@ public final class PlacementCodec {
   private static byte[] readBytes(DataInputStream in) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > in.available()) {
-      throw new IllegalStateException("a placement record needs " + length + " bytes, but only "
+      throw new CorruptDataException("a placement record needs " + length + " bytes, but only "
           + in.available() + " are left");
     }
     return in.readNBytes(length);

@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.failure.ClosedException;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.SnapshotFile;
@@ -80,7 +81,7 @@ final class OutgoingSnapshot {
       return files;
     }
     if (closed || released) {
-      throw new IllegalStateException("the snapshot was closed");
+      throw new ClosedException("the snapshot was closed");
     }
     boolean whole = false;
     try {

@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.failure.CorruptDataException;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.SnapshotFile;
@@ -117,7 +118,7 @@ final class SnapshotReceiver implements AutoCloseable {
     }
     close();
     if ((int) crc.getValue() != file.getCrc()) {
-      throw new IllegalStateException("file " + file.getName() + " is corrupt: checksum mismatch");
+      throw new CorruptDataException("file " + file.getName() + " is corrupt: checksum mismatch");
     }
     current = null;
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.failure.CorruptDataException;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
@@ -138,11 +139,11 @@ final class StateSnapshotTransfer {
     ByteBuffer in = ByteBuffer.wrap(packed);
     byte format = in.get();
     if (format != FORMAT) {
-      throw new IllegalStateException(
+      throw new CorruptDataException(
           "state of format " + format + " is not supported, expected format " + FORMAT);
     }
     if (in.getInt() != crc(packed)) {
-      throw new IllegalStateException("the received state is corrupt: checksum mismatch");
+      throw new CorruptDataException("the received state is corrupt: checksum mismatch");
     }
     byte[] head = new byte[in.getInt()];
     in.get(head);
@@ -151,7 +152,7 @@ final class StateSnapshotTransfer {
     try {
       return new Whole(SnapshotMeta.parseFrom(head), Bytes.wrap(state));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the state's metadata cannot be decoded", e);
+      throw new CorruptDataException("the state's metadata cannot be decoded", e);
     }
   }
 

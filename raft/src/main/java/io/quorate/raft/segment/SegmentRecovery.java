@@ -1,5 +1,6 @@
 package io.quorate.raft.segment;
 
+import io.quorate.failure.CorruptDataException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -134,7 +135,7 @@ final class SegmentRecovery {
         lowest.merge(group, index + 1, Math::min);
       }
       default ->
-        throw new IllegalStateException("the Raft log contains a record of kind " + kind
+        throw new CorruptDataException("the Raft log contains a record of kind " + kind
             + ", which this version does not support: run the newer version that wrote it");
     }
   }

@@ -1,5 +1,7 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.DiskFailedException;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -86,9 +88,9 @@ public final class DiskWatchdogLoop implements AutoCloseable {
     try {
       database.probe();
       probesFinished.incrementAndGet();
-    } catch (IllegalStateException failedOrClosed) {
+    } catch (DiskFailedException | ClosedException e) {
       // The database has reported a failure to its owner.
-      log.debug("disk probe failed: cause={}", failedOrClosed.getMessage());
+      log.debug("disk probe failed: cause={}", e.getMessage());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class GroupSeeds {
           database.raftFamily(), bounds, new LogBounds(seed.index() + 1, start).encode(bounds));
       batch.put(database.raftFamily(), hard, HardState.unvoted(seed.term()).encode(hard));
     } catch (RocksDBException e) {
-      throw new IllegalStateException("group=" + group + " could not be initialized", e);
+      throw new DiskFailedException("group=" + group + " could not be initialized", e);
     }
   }
 
@@ -96,7 +97,7 @@ public final class GroupSeeds {
         records.next();
       }
     } catch (RocksDBException e) {
-      throw new IllegalStateException("group=" + group + " could not be deleted", e);
+      throw new DiskFailedException("group=" + group + " could not be deleted", e);
     }
   }
 }

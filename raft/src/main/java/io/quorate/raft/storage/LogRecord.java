@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.CorruptDataException;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
@@ -55,13 +56,13 @@ final class LogRecord {
   /**
    * Reads a sealed record.
    *
-   * @throws IllegalStateException if the record is corrupt
+   * @throws CorruptDataException if the record is corrupt
    */
   static LogEntry read(byte[] key, byte[] value, PeerIds peers) {
     ByteBuffer in = RecordFrame.open(key, value);
     EntryType type = EntryType.forNumber(in.get());
     if (type == null) {
-      throw new IllegalStateException("log entry of unknown type");
+      throw new CorruptDataException("log entry of unknown type");
     }
     LogEntry entry = new LogEntry(type);
     entry.setId(new LogId(RaftKeys.getLong(key, Long.BYTES), in.getLong()));

@@ -1,5 +1,7 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
@@ -95,7 +97,7 @@ public final class LogWriter {
   void appendIndependent(WriteBatchEncoder batch) {
     if (!tryAppendIndependent(batch)) {
       String failure = commits.failure();
-      throw new IllegalStateException(failure == null ? "the database is closed" : failure);
+      throw failure == null ? new ClosedException("the database is closed") : new DiskFailedException(failure);
     }
   }
 
@@ -109,7 +111,7 @@ public final class LogWriter {
     try {
       owner.suspendBypass().run();
       return true;
-    } catch (IllegalStateException failedOrClosed) {
+    } catch (DiskFailedException | ClosedException e) {
       return false;
     }
   }

@@ -1,5 +1,7 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -453,17 +455,17 @@ public final class RaftDatabase implements AutoCloseable {
   private void checkUsable() {
     String reason = failure.get();
     if (reason != null) {
-      throw new IllegalStateException(reason);
+      throw new DiskFailedException(reason);
     }
     if (closed.get()) {
-      throw new IllegalStateException("the database is closed");
+      throw new ClosedException("the database is closed");
     }
   }
 
-  private IllegalStateException broken(String what, Exception cause) {
+  private DiskFailedException broken(String what, Exception cause) {
     String reason = "database " + what + ", the store stops: " + cause.getMessage();
     fail(reason);
-    return new IllegalStateException(reason, cause);
+    return new DiskFailedException(reason, cause);
   }
 
   private void fail(String reason) {

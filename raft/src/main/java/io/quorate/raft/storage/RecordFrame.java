@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.CorruptDataException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -33,21 +34,21 @@ final class RecordFrame {
   /**
    * Returns the content of a record.
    *
-   * @throws IllegalStateException if the format is unknown or the record is corrupt
+   * @throws CorruptDataException if the format is unknown or the record is corrupt
    */
   static ByteBuffer open(byte[] key, byte[] value) {
     if (value.length < BYTES) {
-      throw new IllegalStateException("record is truncated, " + value.length + " bytes");
+      throw new CorruptDataException("record is truncated, " + value.length + " bytes");
     }
     if (value[0] != FORMAT) {
-      throw new IllegalStateException(
+      throw new CorruptDataException(
           "record of format " + value[0] + " is not supported, expected format " + FORMAT);
     }
     ByteBuffer buffer = ByteBuffer.wrap(value, 1, value.length - 1);
     int stored = buffer.getInt();
     int actual = crc(key, value, BYTES, value.length - BYTES);
     if (stored != actual) {
-      throw new IllegalStateException("record is corrupt, checksum " + Integer.toHexString(actual)
+      throw new CorruptDataException("record is corrupt, checksum " + Integer.toHexString(actual)
           + ", stored checksum " + Integer.toHexString(stored));
     }
     return buffer.slice();

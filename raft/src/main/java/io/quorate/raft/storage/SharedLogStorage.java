@@ -1,5 +1,8 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.CorruptDataException;
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.DiskFailedException;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -292,7 +295,7 @@ public final class SharedLogStorage implements LogStorage {
     try {
       database.saveReplayable(batch);
       return true;
-    } catch (IllegalStateException failedOrClosed) {
+    } catch (DiskFailedException | ClosedException e) {
       return false;
     }
   }
@@ -419,7 +422,7 @@ public final class SharedLogStorage implements LogStorage {
     Optional<byte[]> record = entries.read(index);
     try {
       return record.map(value -> LogRecord.read(RaftKeys.log(group, index), value, peers));
-    } catch (IllegalStateException e) {
+    } catch (CorruptDataException e) {
       entries.foundCorrupt(index);
       throw damaged(index, String.valueOf(e.getMessage()));
     }

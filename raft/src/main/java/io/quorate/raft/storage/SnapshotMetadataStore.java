@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
@@ -26,7 +27,7 @@ public final class SnapshotMetadataStore {
     try {
       batch.put(database.raftFamily(), key, snapshot.encode(key));
     } catch (RocksDBException e) {
-      throw new IllegalStateException(
+      throw new DiskFailedException(
           "group=" + group + " snapshot record could not be written", e);
     }
   }

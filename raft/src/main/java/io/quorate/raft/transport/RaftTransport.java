@@ -1,5 +1,6 @@
 package io.quorate.raft.transport;
 
+import io.quorate.failure.ClosedException;
 import io.grpc.BindableService;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.memory.MemoryPool;
@@ -78,7 +79,7 @@ public final class RaftTransport implements AutoCloseable {
       return known;
     }
     if (closed) {
-      throw new IllegalStateException("transport of store " + self.storeId() + " is closed");
+      throw new ClosedException("transport of store " + self.storeId() + " is closed");
     }
     return links.computeIfAbsent(
         store,

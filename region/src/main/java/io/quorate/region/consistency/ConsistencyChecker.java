@@ -1,5 +1,6 @@
 package io.quorate.region.consistency;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.raft.LogException;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.storage.RegionChecksum;
@@ -65,7 +66,7 @@ public final class ConsistencyChecker {
    */
   public synchronized void check() {
     if (damage != null) {
-      throw new IllegalStateException(damage);
+      throw new CorruptDataException(damage);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.region.merge;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
@@ -93,7 +94,7 @@ public final class MergeLoop {
     later(() -> {
       try {
         heard(new StoreId(from), MergeMessage.decode(word));
-      } catch (IllegalStateException e) {
+      } catch (CorruptDataException e) {
         log.warn("merge message cannot be decoded: from_store={} cause={}", from, e.getMessage());
       }
     });

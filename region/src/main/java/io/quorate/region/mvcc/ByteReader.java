@@ -1,5 +1,6 @@
 package io.quorate.region.mvcc;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -31,7 +32,7 @@ public final class ByteReader {
   }
 
   public IllegalStateException damaged(String why) {
-    return new IllegalStateException("corrupt " + what.get() + ": " + why);
+    return new CorruptDataException("corrupt " + what.get() + ": " + why);
   }
 
   private void need(int bytes) {

@@ -1,5 +1,7 @@
 package io.quorate.region.storage;
 
+import io.quorate.failure.DiskFailedException;
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -329,7 +331,7 @@ public final class SharedStore implements AutoCloseable {
   private byte[] needMeta(byte kind, RegionId region, String what) {
     byte[] record = readMeta(kind, region);
     if (record == null) {
-      throw new IllegalStateException("region " + region + " has no " + what + " in this store");
+      throw new CorruptDataException("region " + region + " has no " + what + " in this store");
     }
     return record;
   }
@@ -429,14 +431,14 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /** Like {@link #failed}, for a read. A corrupt file stops the store. */
-  IllegalStateException readFailed(String doing, RocksDBException cause) {
+  DiskFailedException readFailed(String doing, RocksDBException cause) {
     onReadFailure.accept(cause);
     return failed(doing, cause);
   }
 
   /** Creates the exception for a failure of the disk or the database. No region can continue after it. */
-  static IllegalStateException failed(String doing, RocksDBException cause) {
-    return new IllegalStateException(doing + " failed: " + cause.getMessage(), cause);
+  static DiskFailedException failed(String doing, RocksDBException cause) {
+    return new DiskFailedException(doing + " failed: " + cause.getMessage(), cause);
   }
 
   /** Estimates the size of the range's versions on disk and in memory, in bytes. */

@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.MergeState;
@@ -55,7 +56,7 @@ record SnapshotDescription(Map<Byte, Bytes> records) {
   private byte[] need(byte kind) {
     @Nullable Bytes record = records.get(kind);
     if (record == null) {
-      throw new IllegalStateException("the snapshot has no record of kind " + (char) kind);
+      throw new CorruptDataException("the snapshot has no record of kind " + (char) kind);
     }
     return record.toByteArray();
   }

@@ -1,5 +1,6 @@
 package io.quorate.region.watch;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.ChangeScan;
@@ -102,7 +103,7 @@ final class CatchUp {
       return Slice.failed(Result.COMPACTED, job);
     }
     if (slice == null) {
-      throw new IllegalStateException("region " + store.descriptor().id()
+      throw new CorruptDataException("region " + store.descriptor().id()
           + " has a change index entry without data above the GC safe point " + store.floor());
     }
     return slice;

@@ -1,5 +1,7 @@
 package io.quorate.region.watch;
 
+import io.quorate.failure.DiskFailedException;
+import io.quorate.failure.CorruptDataException;
 import com.google.protobuf.ByteString;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
@@ -460,7 +462,7 @@ public final class WatchHub {
    * data. Any other failure ends only this watch.
    */
   void broken(Cursor cursor, RuntimeException problem) {
-    if (problem instanceof IllegalStateException) {
+    if (problem instanceof CorruptDataException || problem instanceof DiskFailedException) {
       onBroken.accept("reading changes for a watch failed: " + problem);
     }
     synchronized (lock) {

@@ -1,5 +1,6 @@
 package io.quorate.gateway.large;
 
+import io.quorate.failure.ClosedException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -275,7 +276,7 @@ public final class LargeMessage implements AutoCloseable {
         parts,
         new Stored(
             closedFile -> {
-              throw new IllegalStateException("the response was closed");
+              throw new ClosedException("the response was closed");
             },
             0));
   }

@@ -1,5 +1,6 @@
 package io.quorate.region.serve.watch;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -198,7 +199,7 @@ public final class ResolvedRevisionTransport {
     ResolvedRevisionMessage word;
     try {
       word = ResolvedRevisionMessage.decode(bytes);
-    } catch (IllegalStateException e) {
+    } catch (CorruptDataException e) {
       log.warn(
           "resolved revision message cannot be decoded: from_store={} cause={}",
           from,

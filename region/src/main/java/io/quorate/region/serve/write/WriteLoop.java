@@ -1,5 +1,6 @@
 package io.quorate.region.serve.write;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
@@ -302,7 +303,7 @@ public final class WriteLoop implements WriteQueue {
   }
 
   static LogException.Kind kind(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = Futures.cause(failure);
     return cause instanceof LogException refusal ? refusal.kind() : LogException.Kind.INDETERMINATE;
   }
 
