@@ -52,7 +52,12 @@ public record MemoryBudget(
       return least * MB;
     }
 
-    /** Returns the total that is sufficient for a small cluster. */
+    /**
+     * Returns the total that is sufficient for a small cluster.
+     *
+     * @deprecated has no use in Quorate, and no replacement
+     */
+    @Deprecated
     public long usualBytes() {
       return usual * MB;
     }

@@ -1,7 +1,7 @@
 package io.quorate.placement.cluster;
 
-import io.quorate.failure.CorruptDataException;
 import io.quorate.auth.AuthImage;
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -285,8 +285,8 @@ public final class PlacementCodec {
 
   private static void requireEnd(DataInputStream in, byte type) throws IOException {
     if (in.available() > 0) {
-      throw new CorruptDataException("a placement record of type " + type + " has "
-          + in.available() + " unexpected trailing bytes");
+      throw new CorruptDataException("a placement record of type " + type + " has " + in.available()
+          + " unexpected trailing bytes");
     }
   }
 

@@ -313,10 +313,6 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     return Optional.ofNullable(ended);
   }
 
-  RaftMetrics metrics() {
-    return host.metrics();
-  }
-
   LeadershipView leadership() {
     return leadership;
   }

@@ -5,7 +5,6 @@ import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.transport.RaftTransport;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -22,7 +21,6 @@ final class HostParts {
   private final StateSnapshotTransfer states;
   private final RangeSnapshotTransfer ranges;
   private final RaftTransport transport;
-  private final Map<Long, Group> groups;
   private final Participation participation;
   private final RaftMetrics metrics;
   private final MemoryPool entries;
@@ -38,7 +36,6 @@ final class HostParts {
       StateSnapshotTransfer states,
       RangeSnapshotTransfer ranges,
       RaftTransport transport,
-      Map<Long, Group> groups,
       Participation participation,
       RaftMetrics metrics) {
     this.config = config;
@@ -50,7 +47,6 @@ final class HostParts {
     this.states = states;
     this.ranges = ranges;
     this.transport = transport;
-    this.groups = groups;
     this.participation = participation;
     this.metrics = metrics;
     this.entries = new MemoryPool("Raft log entries", config.maxLogBytesInMemory(), Duration.ZERO);
@@ -86,10 +82,6 @@ final class HostParts {
 
   RaftTransport transport() {
     return transport;
-  }
-
-  Map<Long, Group> groups() {
-    return groups;
   }
 
   Participation participation() {

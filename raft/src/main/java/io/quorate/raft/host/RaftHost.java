@@ -110,16 +110,7 @@ public final class RaftHost implements AutoCloseable {
     RaftMetrics.bindLeaderChecks(metrics, transport);
     ranges.bind(metrics);
     this.parts = new HostParts(
-        config,
-        database,
-        threads,
-        timers,
-        states,
-        ranges,
-        transport,
-        groups,
-        participation,
-        meters);
+        config, database, threads, timers, states, ranges, transport, participation, meters);
     RaftMetrics.bindLoops(metrics, parts.loops());
     transport.sendWhile(participation::isFull);
     this.watchdog = DiskWatchdogLoop.start(database, metrics, participation::setStalled);
@@ -240,7 +231,12 @@ public final class RaftHost implements AutoCloseable {
     return groups.containsKey(group.value());
   }
 
-  /** Returns all groups with Raft state in the database. */
+  /**
+   * Returns all groups with Raft state in the database.
+   *
+   * @deprecated has no use in Quorate, and no replacement
+   */
+  @Deprecated
   public List<GroupId> groupsOnDisk() {
     return seeds.listGroups();
   }

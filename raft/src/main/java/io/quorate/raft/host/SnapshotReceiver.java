@@ -1,8 +1,8 @@
 package io.quorate.raft.host;
 
-import io.quorate.failure.CorruptDataException;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
+import io.quorate.failure.CorruptDataException;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotPiece;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.quorate.raft.storage;
 
-import io.quorate.failure.ClosedException;
-import io.quorate.failure.DiskFailedException;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.DiskFailedException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,10 +1,10 @@
 package io.quorate.raft.storage;
 
-import io.quorate.failure.CorruptDataException;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.quorate.failure.CorruptDataException;
 import io.quorate.raft.ReplicaId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

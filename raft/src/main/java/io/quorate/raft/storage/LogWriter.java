@@ -97,7 +97,9 @@ public final class LogWriter {
   void appendIndependent(WriteBatchEncoder batch) {
     if (!tryAppendIndependent(batch)) {
       String failure = commits.failure();
-      throw failure == null ? new ClosedException("the database is closed") : new DiskFailedException(failure);
+      throw failure == null
+          ? new ClosedException("the database is closed")
+          : new DiskFailedException(failure);
     }
   }
 

@@ -29,6 +29,7 @@ final class SegmentInventory implements AutoCloseable {
   private final boolean sync;
 
   private int oldest;
+
   private volatile int newest;
 
   private SegmentInventory(Path database, int oldest, int newest, boolean sync) throws IOException {

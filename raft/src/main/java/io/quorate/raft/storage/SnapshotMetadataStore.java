@@ -27,8 +27,7 @@ public final class SnapshotMetadataStore {
     try {
       batch.put(database.raftFamily(), key, snapshot.encode(key));
     } catch (RocksDBException e) {
-      throw new DiskFailedException(
-          "group=" + group + " snapshot record could not be written", e);
+      throw new DiskFailedException("group=" + group + " snapshot record could not be written", e);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.quorate.raft.transport;
 
-import io.quorate.failure.ClosedException;
 import io.grpc.BindableService;
 import io.quorate.concurrent.BatchCounter;
+import io.quorate.failure.ClosedException;
 import io.quorate.memory.MemoryPool;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotPiece;

@@ -68,7 +68,12 @@ public record Version(
     return isLive() ? Optional.of(value) : Optional.empty();
   }
 
-  /** Returns whether this version was written after the other one. */
+  /**
+   * Returns whether this version was written after the other one.
+   *
+   * @deprecated has no use in Quorate, and no replacement
+   */
+  @Deprecated
   public boolean isNewerThan(Version other) {
     return modRevision > other.modRevision || (modRevision == other.modRevision && sub > other.sub);
   }

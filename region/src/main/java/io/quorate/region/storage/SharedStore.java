@@ -1,7 +1,7 @@
 package io.quorate.region.storage;
 
-import io.quorate.failure.DiskFailedException;
 import io.quorate.failure.CorruptDataException;
+import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;

@@ -84,20 +84,12 @@ final class Cursor {
     wantResolved.run();
   }
 
-  State state() {
-    return state;
-  }
-
   boolean isLive() {
     return state == State.LIVE;
   }
 
   ChangeRevision place() {
     return place;
-  }
-
-  long queuedBytes() {
-    return queuedBytes;
   }
 
   /** Switches to live: from now on all applied changes are added to the queue. */
@@ -204,10 +196,6 @@ final class Cursor {
     boolean told = createdTold;
     createdTold = true;
     return !told;
-  }
-
-  boolean createdTold() {
-    return createdTold;
   }
 
   /** Records the resolved revision that the watcher has requested. */

@@ -1,8 +1,8 @@
 package io.quorate.region.watch;
 
-import io.quorate.failure.DiskFailedException;
-import io.quorate.failure.CorruptDataException;
 import com.google.protobuf.ByteString;
+import io.quorate.failure.CorruptDataException;
+import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;

@@ -1,6 +1,5 @@
 package io.quorate.region.serve.call;
 
-import io.quorate.concurrent.Futures;
 import io.quorate.raft.LogException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,7 +27,7 @@ public final class LogFailures {
 
   /** Returns the log's own exception. Any other failure counts as an unknown outcome. */
   public static LogException unwrap(@Nullable Throwable failure) {
-    Throwable cause = Futures.cause(failure);
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof LogException known
         ? known
         : new LogException(LogException.Kind.INDETERMINATE, String.valueOf(cause));

@@ -1,6 +1,5 @@
 package io.quorate.region.serve.read;
 
-import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
@@ -331,7 +330,7 @@ public final class ReadLoop {
   }
 
   private RegionError error(@Nullable Throwable failure) {
-    Throwable cause = Futures.cause(failure);
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof LogException refusal
         ? context.errors().of(refusal.kind(), String.valueOf(refusal.getMessage()), false)
         : context.errors().noOracle(String.valueOf(cause));

@@ -1,6 +1,5 @@
 package io.quorate.region.serve.write;
 
-import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReplicatedLog;
@@ -303,7 +302,7 @@ public final class WriteLoop implements WriteQueue {
   }
 
   static LogException.Kind kind(@Nullable Throwable failure) {
-    Throwable cause = Futures.cause(failure);
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof LogException refusal ? refusal.kind() : LogException.Kind.INDETERMINATE;
   }
 
