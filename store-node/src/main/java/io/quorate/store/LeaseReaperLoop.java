@@ -1,9 +1,9 @@
 package io.quorate.store;
 
-import io.quorate.failure.ClosedException;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.failure.ClosedException;
 import io.quorate.model.KeyRange;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.lease.LeaseRecord;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.auth.AuthImage;
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
@@ -170,7 +171,7 @@ class ClusterImageProperties {
     byte[] bytes = PlacementCodec.encode(new RegisterStore(store(random)));
     bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
     assertThatThrownBy(() -> PlacementCodec.decode(Bytes.wrap(bytes)))
-        .isInstanceOf(IllegalStateException.class);
+        .isInstanceOf(CorruptDataException.class);
   }
 
   @Test
@@ -178,8 +179,7 @@ class ClusterImageProperties {
     byte[] bytes = PlacementCodec.encode(new InitCluster(7, 1));
     for (int length = 0; length < bytes.length; length++) {
       Bytes cut = Bytes.wrap(bytes).slice(0, length);
-      assertThatThrownBy(() -> PlacementCodec.decode(cut))
-          .isInstanceOf(IllegalStateException.class);
+      assertThatThrownBy(() -> PlacementCodec.decode(cut)).isInstanceOf(CorruptDataException.class);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.quorate.raft.host;
 
-import io.quorate.failure.ClosedException;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
+import io.quorate.failure.ClosedException;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotFiles;
 import io.quorate.raft.GroupId;

@@ -1,8 +1,5 @@
 package io.quorate.raft.storage;
 
-import io.quorate.failure.CorruptDataException;
-import io.quorate.failure.ClosedException;
-import io.quorate.failure.DiskFailedException;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
@@ -10,6 +7,9 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.CorruptDataException;
+import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import java.time.Duration;
 import java.util.List;

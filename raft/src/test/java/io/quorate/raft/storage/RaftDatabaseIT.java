@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
 import java.io.UncheckedIOException;
@@ -182,7 +183,7 @@ class RaftDatabaseIT {
       assertThatThrownBy(() -> database
               .logWriter()
               .append(new WriteBatchEncoder(0).put(NO_FAMILY, utf8("key"), utf8("value"))))
-          .isInstanceOf(IllegalStateException.class)
+          .isInstanceOf(DiskFailedException.class)
           .hasMessageContaining("log write failed, the store stops");
       assertThat(told.await(60, TimeUnit.SECONDS)).isTrue();
 
@@ -191,13 +192,13 @@ class RaftDatabaseIT {
           .isZero();
       assertThat(log.getLastLogIndex()).isEqualTo(1);
       assertThatThrownBy(() -> meta.setTermAndVotedFor(2, PeerId.emptyPeer()))
-          .isInstanceOf(IllegalStateException.class);
+          .isInstanceOf(DiskFailedException.class);
       assertThat(meta.getTerm()).isZero();
       assertThat(meta.promisedTerm())
           .as("a promise that may have reached the disk counts")
           .isEqualTo(2);
       try (WriteBatch batch = new WriteBatch()) {
-        assertThatThrownBy(() -> database.write(batch)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> database.write(batch)).isInstanceOf(DiskFailedException.class);
       }
       assertThat(reports).hasSize(1);
     }

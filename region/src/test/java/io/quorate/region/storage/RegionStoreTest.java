@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
@@ -74,7 +75,7 @@ final class RegionStoreTest {
     overwrite("data", VersionKey.encode(Keyspace.USER, KEY, 5, 0, false), 12);
     region = store.store().open(new RegionId(7));
     assertThatThrownBy(() -> region.newest(KEY))
-        .isInstanceOf(IllegalStateException.class)
+        .isInstanceOf(CorruptDataException.class)
         .hasMessage("corrupt version record of key k: checksum mismatch");
   }
 
@@ -82,7 +83,7 @@ final class RegionStoreTest {
   void aRegionWithADamagedPositionDoesNotOpen() throws RocksDBException {
     overwrite("meta", RegionMeta.key(RegionMeta.APPLIED, new RegionId(7)), 1);
     assertThatThrownBy(() -> store.store().open(new RegionId(7)))
-        .isInstanceOf(IllegalStateException.class)
+        .isInstanceOf(CorruptDataException.class)
         .hasMessageContaining("corrupt applied position");
   }
 

@@ -1,10 +1,10 @@
 package io.quorate.gateway.large;
 
-import io.quorate.failure.ClosedException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.quorate.failure.ClosedException;
 import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;

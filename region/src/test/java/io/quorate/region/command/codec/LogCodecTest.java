@@ -3,6 +3,7 @@ package io.quorate.region.command.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionEpoch;
@@ -56,7 +57,7 @@ final class LogCodecTest {
       byte[] damaged = bytes.clone();
       damaged[i / 8] ^= (byte) (1 << i % 8);
       assertThatThrownBy(() -> LogCodec.decode(damaged))
-          .isInstanceOf(IllegalStateException.class)
+          .isInstanceOf(CorruptDataException.class)
           .hasMessageStartingWith("corrupt log entry: ");
     }
   }
@@ -80,10 +81,9 @@ final class LogCodecTest {
 
   @Test
   void anEmptyEntryIsDamage() {
-    assertThatThrownBy(() -> LogCodec.decode(new byte[0]))
-        .isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> LogCodec.decode(new byte[0])).isInstanceOf(CorruptDataException.class);
     assertThatThrownBy(
             () -> LogCodec.decode(new ByteWriter(8).putByte(1).putChecksum(0).toByteArray()))
-        .isInstanceOf(IllegalStateException.class);
+        .isInstanceOf(CorruptDataException.class);
   }
 }
