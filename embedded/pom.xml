@@ -94,9 +94,10 @@
                     <relocation><pattern>org.jctools</pattern><shadedPattern>io.quorate.raft.shaded.jctools</shadedPattern></relocation>
                     <relocation><pattern>org.apache.commons</pattern><shadedPattern>io.quorate.raft.shaded.commons</shadedPattern></relocation>
                     <relocation><pattern>com.codahale.metrics</pattern><shadedPattern>io.quorate.raft.shaded.metrics</shadedPattern></relocation>
+                    <relocation><pattern>com.google.protobuf.ZeroByteStringHelper</pattern><shadedPattern>io.quorate.embedded.jraft.ByteStrings</shadedPattern></relocation>
                   </relocations>
                   <filters>
-                    <filter><artifact>*:*</artifact><excludes><exclude>**/module-info.class</exclude></excludes></filter>
+                    <filter><artifact>*:*</artifact><excludes><exclude>**/module-info.class</exclude><exclude>com/google/**</exclude><exclude>*.proto</exclude><exclude>gen.sh</exclude></excludes></filter>
                   </filters>
                   <transformers>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

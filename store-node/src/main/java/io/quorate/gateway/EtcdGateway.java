@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -83,7 +84,8 @@ public final class EtcdGateway implements AutoCloseable {
         .toList();
     this.pages = new EtcdPages(client, around.trouble(), around.alarm(), around.metrics());
     String name = InProcessServerBuilder.generateName();
-    InProcessServerBuilder server = InProcessServerBuilder.forName(name).directExecutor();
+    // The superclass of this builder differs between versions of gRPC.
+    ServerBuilder<?> server = InProcessServerBuilder.forName(name).directExecutor();
     services.forEach(server::addService);
     around
         .key()

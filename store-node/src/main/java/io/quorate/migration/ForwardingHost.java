@@ -5,6 +5,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
@@ -91,7 +92,7 @@ public final class ForwardingHost implements AutoCloseable {
             : ForwardedServices.of(service, url, withoutOwnName(old), toCluster, gate))
         .toList();
     String name = InProcessServerBuilder.generateName();
-    InProcessServerBuilder server = InProcessServerBuilder.forName(name).directExecutor();
+    ServerBuilder<?> server = InProcessServerBuilder.forName(name).directExecutor();
     services.forEach(server::addService);
     try {
       this.inside = server.build().start();

@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.quorate.auth.Callers;
@@ -22,7 +23,8 @@ final class InProcessStoreServer implements AutoCloseable {
   private final Server server;
 
   InProcessStoreServer(Optional<ClusterKey> key, List<BindableService> services) {
-    InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor();
+    // The superclass of this builder differs between versions of gRPC.
+    ServerBuilder<?> builder = InProcessServerBuilder.forName(name).directExecutor();
     services.forEach(builder::addService);
     key.ifPresent(known -> builder.intercept(Callers.proving(known, /* certificates= */ false)));
     try {
