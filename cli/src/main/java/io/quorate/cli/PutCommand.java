@@ -36,6 +36,9 @@ final class PutCommand implements Callable<Integer> {
   private String lease = "0";
 
   @Mixin
+  private TtlOption ttl = new TtlOption();
+
+  @Mixin
   private ClientOptions cluster = new ClientOptions();
 
   @Mixin
@@ -43,8 +46,8 @@ final class PutCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Bytes to = value.equals("-") ? standardInput() : cluster.bytes(value);
-    PutOptions plain = PutOptions.DEFAULT.withLease(LeaseCommand.id(lease));
+    Bytes to = value(cluster, value);
+    PutOptions plain = ttl.options().withLease(LeaseCommand.id(lease));
     PutOptions options = previous ? plain.withPrevious() : plain;
     return cluster.withClient(client -> {
       PutResult result = client.put(cluster.bytes(key), to, options).join();
@@ -57,6 +60,11 @@ final class PutCommand implements Callable<Integer> {
       });
       return ExitCode.OK;
     });
+  }
+
+  /** Converts a value of the command line; {@code -} reads standard input. */
+  static Bytes value(ClientOptions cluster, String argument) {
+    return argument.equals("-") ? standardInput() : cluster.bytes(argument);
   }
 
   private static Bytes standardInput() {

@@ -1,7 +1,9 @@
 package io.quorate.cli;
 
+import io.quorate.client.AppendResult;
 import io.quorate.client.Compare;
 import io.quorate.client.DeleteResult;
+import io.quorate.client.NumberResult;
 import io.quorate.client.OpResult;
 import io.quorate.client.PutResult;
 import io.quorate.client.RangeResult;
@@ -29,7 +31,8 @@ import picocli.CommandLine.Option;
       "Exits with 1 if a condition did not hold.",
       "",
       "Conditions: version(KEY), create(KEY), mod(KEY), lease(KEY), value(KEY), then =, !=, < or >, then a number or text.",
-      "Actions: put KEY VALUE; get KEY [END] [--prefix] [--limit N]; del KEY [END] [--prefix].",
+      "Actions: put KEY VALUE [--ttl TIME]; add|min|max KEY NUMBER; append PREFIX VALUE [--ttl TIME];",
+      "get KEY [END] [--prefix] [--limit N]; del KEY [END] [--prefix].",
       "Quote text that contains spaces in ' or \" (with the escapes \\\" \\\\ \\n \\t \\xNN).",
       "",
       "Example: quorate txn --when 'version(lock) = 0' --then 'put lock me' --else 'get lock'",
@@ -103,6 +106,10 @@ final class TxnCommand implements Callable<Integer> {
       json.put("kvs", range.kvs().stream().map(cluster::json).toList());
     } else if (result instanceof DeleteResult delete) {
       json.put("deleted", delete.deleted());
+    } else if (result instanceof NumberResult number) {
+      json.put("number", number.value());
+    } else if (result instanceof AppendResult append) {
+      cluster.put(json, "key", append.key());
     }
     return json;
   }
@@ -116,6 +123,10 @@ final class TxnCommand implements Callable<Integer> {
       out.println("deleted " + delete.deleted());
     } else if (result instanceof PutResult) {
       out.println("put");
+    } else if (result instanceof NumberResult number) {
+      out.println(number.value());
+    } else if (result instanceof AppendResult append) {
+      out.println(cluster.text(append.key()));
     }
   }
 }

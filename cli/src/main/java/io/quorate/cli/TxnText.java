@@ -4,16 +4,21 @@ import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.Compare.Target;
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.PutOptions;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * Parses transactions from text: conditions such as {@code version(k) = 0}, and actions such as {@code put k v}. Pure.
@@ -113,8 +118,9 @@ final class TxnText {
     String verb = words.isEmpty() ? "" : words.remove(0).toUtf8().toLowerCase(Locale.ROOT);
     long limit = takeLimit(words, text);
     boolean prefix = words.remove(Bytes.utf8("--prefix"));
-    if (verb.equals("put") && words.size() == 2 && !prefix && limit == 0) {
-      return TxnOp.put(words.get(0), words.get(1));
+    Optional<TxnOp> write = prefix || limit != 0 ? Optional.empty() : write(verb, words, text);
+    if (write.isPresent()) {
+      return write.get();
     }
     boolean read = verb.equals("get");
     if ((read || (verb.equals("del") && limit == 0))
@@ -126,8 +132,38 @@ final class TxnText {
           ? TxnOp.range(range, RangeOptions.DEFAULT.withLimit(limit))
           : TxnOp.delete(range, DeleteOptions.DEFAULT);
     }
-    throw new IllegalArgumentException("'" + text + "' is not an action: use put KEY VALUE,"
+    throw new IllegalArgumentException("'" + text
+        + "' is not an action: use put KEY VALUE [--ttl TIME], add, min or max KEY NUMBER, append PREFIX VALUE [--ttl TIME],"
         + " get KEY [END] [--prefix] [--limit N] or del KEY [END] [--prefix]");
+  }
+
+  /** Parses an action that writes one key; empty if the words are none. */
+  private static Optional<TxnOp> write(String verb, List<Bytes> words, String text) {
+    boolean expires = words.size() == 4
+        && words.get(2).equals(Bytes.utf8("--ttl"))
+        && Set.of("put", "append").contains(verb);
+    if (words.size() != 2 && !expires) {
+      return Optional.empty();
+    }
+    PutOptions options =
+        expires ? PutOptions.DEFAULT.withTtl(duration(words.get(3))) : PutOptions.DEFAULT;
+    Bytes key = words.get(0);
+    return switch (verb) {
+      case "put" -> Optional.of(TxnOp.put(key, words.get(1), options));
+      case "append" -> Optional.of(new TxnOp.Append(key, words.get(1), options.ttlMillis()));
+      case "add" -> Optional.of(TxnOp.add(key, number(words.get(1), text)));
+      case "min" -> Optional.of(TxnOp.min(key, number(words.get(1), text)));
+      case "max" -> Optional.of(TxnOp.max(key, number(words.get(1), text)));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Duration duration(Bytes word) {
+    try {
+      return Quantities.duration(word.toUtf8());
+    } catch (TypeConversionException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   private static long takeLimit(List<Bytes> words, String text) {
