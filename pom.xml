@@ -8,7 +8,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
-  <description>etcd's data model at TiKV's scale: an ordered keyspace split into Raft groups.</description>
+  <description>etcd's data model on an ordered keyspace that is split into Raft groups.</description>
 
   <modules>
     <module>proto</module>
@@ -64,7 +64,6 @@
     <!-- Tests only: etcd's Java client, and the netty of its Vert.x. -->
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
-    <bolt.netty.version>4.1.42.Final</bolt.netty.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -83,14 +82,16 @@
     <flatten.mode>ossrh</flatten.mode>
     <flatten.dependencies>direct</flatten.dependencies>
     <deploy.skip>true</deploy.skip>
+    <!-- "none" in modules of which f29f8852 kept only a part of fedf471's API: the comparison with f29f8852 covers that part. -->
+    <api.fedf471.phase>verify</api.fedf471.phase>
     <!-- Packages without Javadoc. -->
     <javadoc.excluded/>
   </properties>
 
   <repositories>
     <repository>
-      <!-- Holds the parent POM of jraft-core, which its publisher left out of Maven Central, and the signatures of the public API as of
-           commit fedf471 (io.quorate.api), which the build compares the API with. -->
+      <!-- Holds the parent POM of jraft-core, which its publisher left out of Maven Central, and the public signatures of the
+           releases (io.quorate.api, written by build/api-baseline). -->
       <id>quorate-build</id>
       <url>file://${maven.multiModuleProjectDirectory}/build/repository</url>
       <snapshots><enabled>false</enabled></snapshots>
@@ -219,7 +220,9 @@
         <artifactId>jraft-core</artifactId>
         <version>${jraft.version}</version>
         <exclusions>
-          <!-- Replaced by the stand-in of module raft (docs/decisions), or not needed at run time. -->
+          <!-- Replaced by module raft, or not needed at run time (docs/jraft.md). -->
+          <exclusion><groupId>com.alipay.sofa</groupId><artifactId>bolt</artifactId></exclusion>
+          <exclusion><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></exclusion>
           <exclusion><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></exclusion>
           <exclusion><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></exclusion>
           <exclusion><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId></exclusion>
@@ -297,34 +300,53 @@
           </executions>
         </plugin>
         <plugin>
-          <!-- Fails the build where a program written against commit fedf471 would no longer compile or link. -->
+          <!-- Fails the build where a program written against a release would no longer compile or link. -->
           <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.23.1</version>
           <configuration>
-            <oldVersion>
-              <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>1</version></dependency>
-            </oldVersion>
             <parameter>
               <accessModifier>protected</accessModifier>
               <onlyModified>true</onlyModified>
-              <excludes>
-                <!-- Only the type argument of their answer has a new name; stores use them, programs do not. -->
-                <exclude>io.quorate.client.placement.AuthView#fresh()</exclude>
-                <exclude>io.quorate.client.placement.AuthView#valid()</exclude>
-                <exclude>io.quorate.client.transport.TransportConfig#own()</exclude>
-              </excludes>
               <ignoreMissingClasses>true</ignoreMissingClasses>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               <overrideCompatibilityChangeParameters>
+                <!-- Wrongly reported for new classes that inherit a default method. A new abstract method fails for its own interface. -->
+                <overrideCompatibilityChangeParameter><compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange><binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible></overrideCompatibilityChangeParameter>
                 <!-- A new default method can only clash in a class that inherits two of the same signature. -->
                 <overrideCompatibilityChangeParameter><compatibilityChange>METHOD_ABSTRACT_NOW_DEFAULT</compatibilityChange><binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible></overrideCompatibilityChangeParameter>
                 <overrideCompatibilityChangeParameter><compatibilityChange>METHOD_NEW_DEFAULT</compatibilityChange><binaryCompatible>true</binaryCompatible><sourceCompatible>true</sourceCompatible></overrideCompatibilityChangeParameter>
               </overrideCompatibilityChangeParameters>
               <skipXmlReport>true</skipXmlReport>
               <skipHtmlReport>true</skipHtmlReport>
+              <skipMarkdownReport>true</skipMarkdownReport>
             </parameter>
           </configuration>
-          <executions><execution><phase>verify</phase><goals><goal>cmp</goal></goals></execution></executions>
+          <executions>
+            <execution>
+              <id>f29f8852</id><phase>verify</phase><goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>f29f8852</version></dependency>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>fedf471</id><phase>${api.fedf471.phase}</phase><goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>fedf471</version></dependency>
+                </oldVersion>
+                <parameter>
+                  <excludes>
+                    <!-- Only the type argument of their result has a new name; stores use them, programs do not. -->
+                    <exclude>io.quorate.client.placement.AuthView#fresh()</exclude>
+                    <exclude>io.quorate.client.placement.AuthView#valid()</exclude>
+                    <exclude>io.quorate.client.transport.TransportConfig#own()</exclude>
+                  </excludes>
+                </parameter>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>appassembler-maven-plugin</artifactId><version>2.1.0</version>

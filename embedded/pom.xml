@@ -18,14 +18,12 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- jetcd's Vert.x takes netty 4.2 throughout; bolt, which is never called here, keeps the one it came with. -->
-      <dependency><groupId>io.netty</groupId><artifactId>netty-all</artifactId><version>${bolt.netty.version}</version></dependency>
+      <!-- jetcd's Vert.x takes netty 4.2 throughout. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${jetcd.netty.version}</version><type>pom</type><scope>import</scope></dependency>
     </dependencies>
   </dependencyManagement>
 
   <dependencies>
-    <!-- First, so that its netty comes before bolt's on the tests' class path. -->
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><optional>${raft.included}</optional></dependency>

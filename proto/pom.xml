@@ -12,6 +12,7 @@
   <description>The contract: wire messages and the value records that every part shares.</description>
 
   <properties>
+    <api.fedf471.phase>none</api.fedf471.phase>
     <!-- Generated classes would take minutes and thousands of pages. -->
     <javadoc.excluded>io.quorate.proto:io.quorate.proto.*</javadoc.excluded>
   </properties>
@@ -28,6 +29,18 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <excludes>
+              <!-- Generated for each message, whose own methods show every change. Each new field adds methods to these interfaces. -->
+              <exclude>io.quorate.proto.*OrBuilder</exclude>
+              <exclude>io.quorate.proto.*$Builder</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId>
         <configuration>

@@ -11,6 +11,10 @@
   <name>Quorate region</name>
   <description>One region: commands and their rules, MVCC, the shared RocksDB, the state machine.</description>
 
+  <properties>
+    <api.fedf471.phase>none</api.fedf471.phase>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -25,6 +29,7 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>

@@ -12,6 +12,7 @@
   <description>A client for Spring Boot 3.5 and 4 applications, with health, metrics, locks and leader election.</description>
 
   <properties>
+    <api.fedf471.phase>none</api.fedf471.phase>
     <spring-boot.version>4.0.10</spring-boot.version>
     <spring-boot-3.version>3.5.7</spring-boot-3.version>
     <spring-integration.version>7.0.4</spring-integration.version>
@@ -43,6 +44,7 @@
 
   <build>
     <plugins>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>
