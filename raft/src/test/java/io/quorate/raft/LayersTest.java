@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.lang.reflect.AccessibleObject;
 
 /** Checks the dependency rules of this module. */
 @AnalyzeClasses(packages = "io.quorate.raft", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -23,6 +24,8 @@ class LayersTest {
       .definedBy("io.quorate.raft")
       .layer("mailbox")
       .definedBy("io.quorate.raft.mailbox")
+      .layer("jraft")
+      .definedBy("io.quorate.raft.jraft")
       .layer("segment")
       .definedBy("io.quorate.raft.segment")
       .layer("storage")
@@ -33,6 +36,8 @@ class LayersTest {
       .definedBy("io.quorate.raft.host")
       .whereLayer("host")
       .mayNotBeAccessedByAnyLayer()
+      .whereLayer("jraft")
+      .mayOnlyBeAccessedByLayers("host")
       .whereLayer("transport")
       .mayOnlyBeAccessedByLayers("host")
       .whereLayer("segment")
@@ -40,7 +45,7 @@ class LayersTest {
       .whereLayer("storage")
       .mayOnlyBeAccessedByLayers("host")
       .whereLayer("mailbox")
-      .mayOnlyBeAccessedByLayers("storage", "transport", "host");
+      .mayOnlyBeAccessedByLayers("storage", "transport", "jraft", "host");
 
   @ArchTest
   static final ArchRule portKnowsNoEngine = noClasses()
@@ -66,11 +71,11 @@ class LayersTest {
       .dependOnClassesThat()
       .resideInAPackage("io.grpc..");
 
-  /**
-   * jraft's own transport must be on the class path because jraft's classes refer to it, but it is
-   * never used.
-   */
   @ArchTest
-  static final ArchRule nobodyUsesBolt =
-      noClasses().should().dependOnClassesThat().resideInAPackage("com.alipay.remoting..");
+  static final ArchRule onlyJraftFieldsUsesReflection = noClasses()
+      .that()
+      .doNotHaveSimpleName("JraftFields")
+      .should()
+      .dependOnClassesThat()
+      .areAssignableTo(AccessibleObject.class);
 }

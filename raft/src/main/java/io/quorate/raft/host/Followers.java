@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.util.Utils;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
+import io.quorate.raft.jraft.JraftFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

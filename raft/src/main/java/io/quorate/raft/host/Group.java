@@ -16,6 +16,7 @@ import io.quorate.raft.LogEntry;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.SharedLogStorage;
 import io.quorate.raft.storage.SharedMetaStorage;

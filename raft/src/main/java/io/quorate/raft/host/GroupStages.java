@@ -1,6 +1,7 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.mailbox.BatchedStage;
 import io.quorate.raft.mailbox.EventQueue;
 import io.quorate.raft.mailbox.Mailbox;

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.raft.jraft.JraftThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.jraft.JraftFields;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

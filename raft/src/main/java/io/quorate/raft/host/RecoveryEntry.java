@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorate.model.Bytes;
 import io.quorate.raft.LogEntry;
+import io.quorate.raft.jraft.JraftFields;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

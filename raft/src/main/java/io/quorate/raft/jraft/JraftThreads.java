@@ -1,8 +1,5 @@
-package io.quorate.raft.host;
+package io.quorate.raft.jraft;
 
-import com.alipay.sofa.jraft.rpc.RpcUtils;
-import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
-import com.alipay.sofa.jraft.util.Utils;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * again, or an append would never reach the disk. So the pools are shut down, and their rejected tasks run here in FIFO
  * order, on few threads that stop when idle.
  */
-final class JraftThreads {
+public final class JraftThreads {
   private static final Logger log = LoggerFactory.getLogger(JraftThreads.class);
   private static final int THREADS = 16;
 
@@ -50,11 +47,7 @@ final class JraftThreads {
     if (adopted) {
       return;
     }
-    adopt(JraftFields.pool(RpcUtils.class, "RPC_CLOSURE_EXECUTOR"));
-    adopt(JraftFields.pool(Utils.class, "CLOSURE_EXECUTOR"));
-    String factory = ThreadPoolsFactory.class.getName();
-    adopt(JraftFields.pool(factory + "$GlobalThreadPoolHolder", "INSTANCE"));
-    adopt(JraftFields.pool(factory + "$InternalClosureExecutorHolder", "INSTANCE"));
+    JraftFields.pools().forEach(JraftThreads::adopt);
     adopted = true;
   }
 
@@ -76,7 +69,7 @@ final class JraftThreads {
    * Runs a task and then, on the same thread, the tasks that it submitted to jraft's pools. This saves a thread switch
    * for each heartbeat.
    */
-  static void runWithAftermath(Runnable task) {
+  public static void runWithAftermath(Runnable task) {
     Deque<Runnable> afterwards = new ArrayDeque<>(2);
     AFTERWARDS.set(afterwards);
     try {
@@ -89,7 +82,7 @@ final class JraftThreads {
     }
   }
 
-  static Executor callbacks() {
+  public static Executor callbacks() {
     return CALLBACKS;
   }
 }

@@ -1,9 +1,11 @@
-package io.quorate.raft.host;
+package io.quorate.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.raft.host.RaftConfig;
+import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.storage.RaftDatabaseConfig;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.raft.jraft;
+
+import org.jspecify.annotations.NullMarked;
