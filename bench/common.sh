@@ -1,0 +1,53 @@
+# Functions for all scripts in bench. $QUORATE names another launcher than that of this checkout.
+
+bench=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+quorate=${QUORATE:-$bench/../quorate}
+name=$(basename "$0")
+# A terminated script must not report success.
+trap 'exit 143' TERM
+
+die() { echo "$name: $*" >&2; exit 1; }
+
+# Prints the comment at the top of the script.
+usage() { sed -n '1d; /^#/!q; s/^# \{0,1\}//p' "$0"; }
+
+# parse_options 'NAME…' ARGUMENT…: "--NAME VALUE" sets the variable NAME. Write NAME=VARIABLE for another variable, and NAME! for an option
+# without a value, which sets it to 1.
+parse_options() {
+  local _known=$1 _option
+  shift
+  while (($#)); do
+    case $1 in -h | --help) usage; exit 0 ;; esac
+    for _option in $_known ''; do
+      [ "$1" != "--${_option%%[=!]*}" ] || break
+    done
+    case $_option in
+      '') echo "$name: unknown option $1: see --help" >&2; exit 2 ;;
+      *!) printf -v "${_option%!}" 1; shift ;;
+      *)
+        [ $# -ge 2 ] || { echo "$name: $1 needs a value" >&2; exit 2; }
+        printf -v "${_option#*=}" %s "$2"
+        shift 2 ;;
+    esac
+  done
+}
+
+# needs PROGRAM PACKAGE: exits if the program is not installed.
+needs() { command -v "$1" >/dev/null || { echo "$name: $1 is missing: install $2" >&2; exit 2; }; }
+
+# until_true SECONDS WHAT COMMAND…: runs the command twice per second until it succeeds.
+until_true() {
+  local seconds=$1 what=$2 i
+  shift 2
+  for ((i = 0; i < 2 * seconds; i++)); do
+    if "$@"; then return; fi
+    sleep 0.5
+  done
+  die "timed out after $seconds s: $what"
+}
+
+# cluster_pids DIRECTORY: prints the process ids of a cluster, separated by commas.
+cluster_pids() { cat "$1"/*.pid | paste -sd,; }
+
+# stop_cluster DIRECTORY: stops the cluster if there is one. Never fails, so that a trap continues.
+stop_cluster() { "$quorate" cluster stop --dir "$1" >/dev/null 2>&1 || true; }
