@@ -39,7 +39,7 @@ splitKeys: []
 # Whether two pods of a kind may never share a node (required) or should not (preferred).
 antiAffinity: required
 
-# A secret with the file "key", at least 32 random bytes: needed for users and roles (docs/authentication.md).
+# A secret with the file "key", at least 32 random bytes: needed for users and roles (docs/security.md).
 clusterKeySecret: ""
 
 # A secret with ca.crt, tls.crt and tls.key for all connections (docs/security.md).

@@ -24,6 +24,7 @@ class DocumentLinksTest {
     Path root = Path.of(System.getProperty("user.dir")).toAbsolutePath().getParent();
     List<Path> pages = new ArrayList<>(List.of(
         root.resolve("README.md"),
+        root.resolve("CONTRIBUTING.md"),
         root.resolve("raft/README.md"),
         root.resolve("bench/peers/README.md")));
     try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
