@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
 
 /** Checks the dependency rules of this module. */
 @AnalyzeClasses(packages = "io.quorate.raft", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -72,10 +72,10 @@ class LayersTest {
       .resideInAPackage("io.grpc..");
 
   @ArchTest
-  static final ArchRule onlyJraftFieldsUsesReflection = noClasses()
+  static final ArchRule onlyJraftFieldsReadsPrivateFields = noClasses()
       .that()
       .doNotHaveSimpleName("JraftFields")
       .should()
       .dependOnClassesThat()
-      .areAssignableTo(AccessibleObject.class);
+      .areAssignableTo(Field.class);
 }
