@@ -32,6 +32,13 @@ final class ConflictException extends RuntimeException {
     return conflict;
   }
 
+  /** Returns the keys that the transaction has read and writes; none if they are not known. */
+  List<Bytes> readAndWritten() {
+    return writes == null
+        ? List.of()
+        : writes.stream().filter(write -> !write.blind()).map(KeyWrite::key).toList();
+  }
+
   /** Returns whether the transaction writes the key, or true if that is not known. */
   boolean mayWrite(Bytes key) {
     return writes == null || writes.stream().anyMatch(write -> write.key().equals(key));

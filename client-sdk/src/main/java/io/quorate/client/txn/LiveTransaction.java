@@ -7,6 +7,7 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.TxnOp;
+import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveTransaction implements Transaction {
   private final StartReads reads;
+  private final Predicate<Bytes> latched;
   private final OwnWrites own = new OwnWrites();
   private final Map<Bytes, KeyWrite> changes = new LinkedHashMap<>();
 
@@ -43,8 +46,15 @@ final class LiveTransaction implements Transaction {
   private final StartState state = new StartState();
   private boolean over;
 
-  LiveTransaction(StartReads reads) {
+  /** @param latched tests whether another transaction of this client is about to write a key */
+  LiveTransaction(StartReads reads, Predicate<Bytes> latched) {
     this.reads = reads;
+    this.latched = latched;
+  }
+
+  /** Returns the conflict at a key whose latch another transaction has. */
+  static Conflict latched(Bytes key) {
+    return new Conflict("another transaction of this client writes key " + key, List.of(), key);
   }
 
   @Override
@@ -65,7 +75,9 @@ final class LiveTransaction implements Transaction {
       }
       reliedOn.add(KeyRange.single(key));
     }
-    return read(key);
+    return latched.test(key)
+        ? CompletableFuture.failedFuture(new ConflictException(latched(key)))
+        : read(key);
   }
 
   /** Reads a key at the start revision, and evaluates its updates. */

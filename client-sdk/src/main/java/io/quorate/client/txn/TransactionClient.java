@@ -55,6 +55,7 @@ public final class TransactionClient {
   private final CommitRequests requests;
   private final TransactionLimits limits;
   private final LockResolver resolver;
+  private final KeyLatches latches = new KeyLatches();
   private final RetryBackoff retryBackoff;
   private final CommitSession.Surroundings around;
 
@@ -74,7 +75,7 @@ public final class TransactionClient {
     this.requests = requests;
     this.limits = limits;
     this.resolver = resolver;
-    this.retryBackoff = new RetryBackoff(requests, resolver, limits);
+    this.retryBackoff = new RetryBackoff(requests, resolver, limits, latches);
     this.around = new CommitSession.Surroundings(
         requests, resolver, limits, new Semaphore(limits.background()), settling, goesOn);
   }
@@ -113,7 +114,7 @@ public final class TransactionClient {
     if (Futures.cause(failure) instanceof ConflictException met) {
       return retryBackoff.after(failed, met, deadlineNanos).thenCompose(next);
     }
-    retryBackoff.giveBack(failed, failed.contended().keySet());
+    retryBackoff.end(failed);
     return CompletableFuture.failedFuture(failure);
   }
 
@@ -136,7 +137,7 @@ public final class TransactionClient {
       } catch (ConflictException met) {
         attempt = waiting.on(retryBackoff.after(attempt, met, deadlineNanos), /* writes= */ false);
       } catch (RuntimeException ended) {
-        retryBackoff.giveBack(attempt, attempt.contended().keySet());
+        retryBackoff.end(attempt);
         throw ended;
       }
     }
@@ -147,10 +148,18 @@ public final class TransactionClient {
    */
   private CompletableFuture<LiveTransaction> begin(Attempt attempt, long deadlineNanos) {
     boolean givesWay = attempt.number() <= GIVES_WAY_ATTEMPTS;
-    return requests
-        .current(deadlineNanos)
-        .thenApply(start ->
-            new LiveTransaction(reads(start, givesWay, deadlineNanos, AnswerMemory.UNLIMITED)));
+    return startRevision(attempt, deadlineNanos)
+        .thenApply(start -> new LiveTransaction(
+            reads(start, givesWay, deadlineNanos, AnswerMemory.UNLIMITED),
+            key -> givesWay && latches.isTaken(key, attempt.id())));
+  }
+
+  private CompletableFuture<Long> startRevision(Attempt attempt, long deadlineNanos) {
+    return requests.current(deadlineNanos).whenComplete((start, failure) -> {
+      if (failure != null) {
+        retryBackoff.end(attempt);
+      }
+    });
   }
 
   private StartReads reads(long start, boolean givesWay, long deadlineNanos, AnswerMemory memory) {
@@ -161,12 +170,25 @@ public final class TransactionClient {
       LiveTransaction transaction, Attempt attempt, long deadlineNanos) {
     return transaction.finish().thenCompose(work -> {
       if (work.writes().isEmpty()) {
-        retryBackoff.giveBack(attempt, attempt.contended().keySet());
+        retryBackoff.end(attempt);
         return CompletableFuture.completedFuture(transaction.start());
       }
       Optional<RefusedException> tooMuch = check(work.writes());
       if (tooMuch.isPresent()) {
         return CompletableFuture.failedFuture(tooMuch.get());
+      }
+      List<Bytes> rewritten = work.writes().stream()
+          .filter(write -> !write.blind())
+          .map(KeyWrite::key)
+          .toList();
+      if (rewritten.size() <= RetryBackoff.LATCHES_MAX
+          && !latches.tryAcquire(rewritten, attempt.id())) {
+        Bytes key = rewritten.stream()
+            .filter(each -> latches.isTaken(each, attempt.id()))
+            .findFirst()
+            .orElse(rewritten.get(0));
+        return CompletableFuture.failedFuture(
+            new ConflictException(LiveTransaction.latched(key), work.writes()));
       }
       return commitDespiteBlindWrites(attempt, transaction.start(), work, deadlineNanos);
     });
@@ -189,7 +211,7 @@ public final class TransactionClient {
               .thenCompose(next -> commitDespiteBlindWrites(next, start, work, deadlineNanos)
                   .whenComplete((revision, again) -> {
                     if (again != null) {
-                      retryBackoff.giveBack(next, next.contended().keySet());
+                      retryBackoff.end(next);
                     }
                   }));
         });
@@ -224,7 +246,7 @@ public final class TransactionClient {
 
   private CompletableFuture<TxnResult> attempt(
       Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
-    return requests.current(deadlineNanos).thenCompose(start -> {
+    return startRevision(attempt, deadlineNanos).thenCompose(start -> {
       Attempt begun = attempt.at(start);
       boolean givesWay = txn.writes() && attempt.number() <= GIVES_WAY_ATTEMPTS;
       return branch(txn, begun, reads(start, givesWay, deadlineNanos, memory))
@@ -245,7 +267,7 @@ public final class TransactionClient {
         }
         TxnRun.Ran ran = TxnRun.run(path, state, direct, reads.start(), Map.of(), requests::newId);
         if (ran.writes().isEmpty()) {
-          retryBackoff.giveBack(attempt, attempt.contended().keySet());
+          retryBackoff.end(attempt);
           return CompletableFuture.completedFuture(ran.result());
         }
         ReadSet read = new ReadSet(needed.reliedOn());
@@ -347,7 +369,8 @@ public final class TransactionClient {
               : new CommitSession(around, head, deadlineNanos)
                   .run(parts)
                   .thenCompose(verdict -> result(id, verdict, writes));
-        });
+        })
+        .whenComplete((revision, failure) -> latches.release(attempt.id()));
   }
 
   /** Returns the write of the primary key. An append must be it. A blind write costs its region a dedupe record. */
