@@ -10,6 +10,7 @@ import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
 import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.Throttle;
 import io.quorate.memory.MemoryPool;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.RangeResponse;
@@ -30,6 +31,7 @@ final class LargeRange {
 
   private final QuorateClient client;
   private final ResponseHeaders headers;
+  private final Throttle throttle = new Throttle();
   private final MemoryPool turns = new MemoryPool("turns of large ranges", 1, TURN_WAIT);
 
   LargeRange(QuorateClient client, ResponseHeaders headers) {
@@ -156,7 +158,7 @@ final class LargeRange {
   }
 
   /** Returns whether there was a page. */
-  private static CompletableFuture<Boolean> readPage(
+  private CompletableFuture<Boolean> readPage(
       PageReader pages, LargeMessage response, Consumer<List<KeyValue>> action) {
     return CompletableFuture.completedFuture(pages)
         .thenComposeAsync(
@@ -164,10 +166,14 @@ final class LargeRange {
                 ? CompletableFuture.failedFuture(CallMemory.ENDED.asRuntimeException())
                 : reader.next(),
             response.executor())
-        .thenApplyAsync(
+        .thenComposeAsync(
             page -> {
               page.ifPresent(found -> action.accept(found.kvs()));
-              return page.isPresent();
+              long bytes = page.stream()
+                  .flatMap(found -> found.kvs().stream())
+                  .mapToLong(KvResponses::bytes)
+                  .sum();
+              return throttle.after(bytes).thenApply(paid -> page.isPresent());
             },
             response.executor());
   }

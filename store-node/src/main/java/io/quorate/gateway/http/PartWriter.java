@@ -5,13 +5,17 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.Throttle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Writes a large message part by part, as fast as its client reads. Stateless. */
+/** Writes a large message part by part, as fast as its client reads and the {@link Throttle} allows. Thread-safe. */
 final class PartWriter {
+  /** Shared by all connections, since they share the processors. */
+  private static final Throttle THROTTLE = new Throttle();
+
   private PartWriter() {}
 
   /**
@@ -41,6 +45,7 @@ final class PartWriter {
     var unused = CompletableFuture.completedFuture(next)
         .thenApplyAsync(
             bytes -> Unpooled.wrappedBuffer(bytes.get().toByteArray()), message.executor())
+        .thenCompose(bytes -> THROTTLE.after(bytes.readableBytes()).thenApply(paid -> bytes))
         .thenAcceptAsync(
             bytes -> {
               var unusedWrite = write.apply(bytes).addListener(result -> {
