@@ -14,8 +14,9 @@ final class Logging {
   private static final Set<String> PROCESSES = Set.of("dev", "run");
 
   /** Commands that scripts call often. */
-  private static final Set<String> SHORT_COMMANDS =
-      Set.of("get", "put", "del", "range", "txn", "lease", "status");
+  private static final Set<String> SHORT_COMMANDS = Set.of(
+      "get", "put", "del", "range", "txn", "lease", "status", "get-all", "put-all", "add", "min",
+      "max", "append");
 
   /**
    * Keeps a reference, since the JDK forgets the level of an unreferenced logger. This logger warns once for each class
