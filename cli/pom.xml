@@ -11,6 +11,12 @@
   <name>Quorate cli</name>
   <description>The command quorate: runs processes and clusters, reads and writes, inspects.</description>
 
+  <properties>
+    <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
+    <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
+    <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId></dependency>
@@ -43,13 +49,28 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version>
         <executions>
           <execution>
-            <id>launcher-class-path</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
+            <id>launcher-class-path</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <includeScope>runtime</includeScope>
+              <excludeGroupIds>${tools.groups}</excludeGroupIds>
+              <excludeArtifactIds>${tools.artifacts}</excludeArtifactIds>
+              <includeScope>runtime</includeScope><overWriteSnapshots>true</overWriteSnapshots>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>tools-by-group</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeGroupIds>${tools.groups}</includeGroupIds>
+              <includeScope>runtime</includeScope><overWriteSnapshots>true</overWriteSnapshots>
+              <outputDirectory>${project.build.directory}/lib/tools</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>tools-by-artifact</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeArtifactIds>${tools.artifacts}</includeArtifactIds>
+              <includeScope>runtime</includeScope><overWriteSnapshots>true</overWriteSnapshots>
+              <outputDirectory>${project.build.directory}/lib/tools</outputDirectory>
             </configuration>
           </execution>
         </executions>

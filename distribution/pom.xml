@@ -16,7 +16,7 @@
   </properties>
 
   <dependencies>
-    <!-- Renders the Helm chart. First, so that its JNA comes before the one of jraft on the tests' class path. -->
+    <!-- Renders the Helm chart. -->
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>0.0.16</version><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
@@ -39,6 +39,36 @@
             <configuration>
               <mainClass>io.quorate.cli.PackageFiles</mainClass>
               <arguments><argument>${project.build.directory}/generated-files</argument></arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.5.0</version>
+        <executions>
+          <execution>
+            <id>third-party-notices</id><phase>prepare-package</phase><goals><goal>add-third-party</goal></goals>
+            <configuration>
+              <excludedScopes>test,provided</excludedScopes>
+              <excludedGroups>^io\.quorate$</excludedGroups>
+              <outputDirectory>${project.build.directory}/generated-files</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+        <executions>
+          <execution>
+            <id>bill-of-materials</id><phase>prepare-package</phase><goals><goal>makeBom</goal></goals>
+            <configuration>
+              <projectType>application</projectType>
+              <includeProvidedScope>false</includeProvidedScope>
+              <skipNotDeployed>false</skipNotDeployed>
+              <skipAttach>true</skipAttach>
+              <outputFormat>json</outputFormat>
+              <outputName>sbom</outputName>
+              <outputDirectory>${project.build.directory}/generated-files</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -12,6 +12,7 @@
   <fileSets>
     <fileSet><directory>${project.build.directory}/generated-files</directory><outputDirectory>/</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>${project.basedir}/src/files</directory><outputDirectory>/</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory><fileMode>0644</fileMode></fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
@@ -19,6 +20,37 @@
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
       <fileMode>0644</fileMode>
+      <excludes>
+        <exclude>software.amazon.awssdk:*</exclude>
+        <exclude>org.reactivestreams:*</exclude>
+        <exclude>org.apache.kafka:*</exclude>
+        <exclude>org.openjdk.jmh:*</exclude>
+        <exclude>net.sf.jopt-simple:*</exclude>
+        <exclude>site.ycsb:*</exclude>
+        <exclude>org.apache.htrace:*</exclude>
+        <exclude>org.codehaus.jackson:*</exclude>
+        <exclude>io.quorate:quorate-soak</exclude>
+        <exclude>org.apache.commons:commons-math3</exclude>
+      </excludes>
+    </dependencySet>
+    <dependencySet>
+      <!-- Only the commands that need them load these. A checkout has the same list: cli/pom.xml. -->
+      <outputDirectory>lib/tools</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <fileMode>0644</fileMode>
+      <includes>
+        <include>software.amazon.awssdk:*</include>
+        <include>org.reactivestreams:*</include>
+        <include>org.apache.kafka:*</include>
+        <include>org.openjdk.jmh:*</include>
+        <include>net.sf.jopt-simple:*</include>
+        <include>site.ycsb:*</include>
+        <include>org.apache.htrace:*</include>
+        <include>org.codehaus.jackson:*</include>
+        <include>io.quorate:quorate-soak</include>
+        <include>org.apache.commons:commons-math3</include>
+      </includes>
     </dependencySet>
   </dependencySets>
 </assembly>

@@ -34,6 +34,8 @@ class ArchiveIT {
     assertThat(files())
         .contains(
             Path.of("bin/quorate"),
+            Path.of("README.md"),
+            Path.of("docs/README.md"),
             Path.of("conf/pd.properties"),
             Path.of("conf/store.properties"),
             Path.of("conf/gateway.properties"),
@@ -42,6 +44,42 @@ class ArchiveIT {
             Path.of("systemd/quorate-pd.service"),
             Path.of("systemd/quorate-store.service"));
     assertThat(Files.isExecutable(archive.home().resolve("bin/quorate"))).isTrue();
+  }
+
+  @Test
+  void jarsOfToolsAreApartAndUnusedOnesAreAbsent() throws Exception {
+    List<String> files = files().stream().map(Path::toString).toList();
+    for (String tool :
+        List.of("jmh-core", "kafka-clients", "s3-", "jackson-core-asl", "quorate-soak")) {
+      assertThat(files)
+          .anyMatch(file -> file.startsWith("lib/tools/" + tool))
+          .noneMatch(file -> file.startsWith("lib/" + tool));
+    }
+    assertThat(files).noneMatch(file -> file.matches(".*/(bolt|hessian|netty-all)-.*"));
+    for (String list : List.of("THIRD-PARTY.txt", "sbom.json")) {
+      assertThat(archive.home().resolve(list))
+          .content()
+          .contains("jraft-core", "kafka-clients")
+          .doesNotContain("junit-jupiter-engine");
+    }
+  }
+
+  /** Class data of a rehearsal with more jars would not be valid for servers. */
+  @Test
+  void rehearsalNeedsNoJarsOfTools() throws Exception {
+    Process process = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            archive.home().resolve("lib") + "/*",
+            "io.quorate.cli.Quorate",
+            "bench",
+            "rehearse",
+            "--help")
+        .redirectErrorStream(true)
+        .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,11 +82,12 @@ public final class TxnLoadCommand implements Callable<Integer> {
           "Number of SDK clients shared by the closed-loop clients, each with its own connections (default ${DEFAULT-VALUE}).")
   int sdks;
 
-  private ZipfianGenerator skewed = new ZipfianGenerator(0, 1);
+  // Not YCSB's type: the launcher's rehearsal builds this command without the jars of tools.
+  private Supplier<Long> skewed = () -> 0L;
 
   @Override
   public Integer call() throws Exception {
-    skewed = new ZipfianGenerator(0, Math.max(1, keys - 1));
+    skewed = new ZipfianGenerator(0, Math.max(1, keys - 1))::nextValue;
     boolean failed = false;
     List<QuorateClient> open = new ArrayList<>();
     List<QuorateClient> bare = new ArrayList<>();
@@ -182,7 +184,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
   }
 
   private Bytes key(SplittableRandom random) {
-    int number = zipf ? skewed.nextValue().intValue() : random.nextInt(keys);
+    int number = zipf ? skewed.get().intValue() : random.nextInt(keys);
     return LoadCommand.key(number);
   }
 }
