@@ -71,8 +71,10 @@
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- JDK 24 and later warn of native access unless it is enabled. -->
     <jvm.native.access></jvm.native.access>
-    <!-- These checks take most of the compilation time. -Dcompiler.checks=-Xdiags:compact disables them, as the launcher does. -->
-    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</compiler.checks>
+    <!-- These checks take most of the compilation time. -Dcompiler.checks=-Xdiags:compact disables them, as the launcher does.
+         InlineMeSuggester is off: its annotation would be a dependency of every user.
+         InvalidBlockTag is off: it rejects Javadoc's standard tag hidden. -->
+    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</compiler.checks>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves. -->
     <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:+UseParallelGC</test.jvm.options>
     <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute. -->
@@ -85,8 +87,6 @@
     <deploy.skip>true</deploy.skip>
     <!-- "none" in modules of which f29f8852 kept only a part of fedf471's API: the comparison with f29f8852 covers that part. -->
     <api.fedf471.phase>verify</api.fedf471.phase>
-    <!-- Packages without Javadoc. -->
-    <javadoc.excluded/>
   </properties>
 
   <repositories>
@@ -418,7 +418,47 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
-            <configuration><doclint>none</doclint><quiet>true</quiet><notimestamp>true</notimestamp><excludePackageNames>${javadoc.excluded}</excludePackageNames></configuration>
+            <configuration>
+              <doclint>none</doclint><quiet>true</quiet><notimestamp>true</notimestamp>
+              <!-- The packages with API; ApiLineTest checks the list. Their internal types have the tag hidden. -->
+              <sourceFileIncludes>
+                <sourceFileInclude>io/quorate/api/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/auth/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/backup/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/changes/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/lease/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/placement/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/recipe/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/retry/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/store/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/trace/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/transport/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/txn/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/typed/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/client/watch/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/archive/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/backup/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/etcd/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/feed/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/migrate/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/mirror/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/sink/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/storage/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/transfer/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/embedded/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/embedded/junit/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/model/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/placement/node/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/raft/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/raft/host/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/raft/storage/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/raft/transport/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/spring/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/store/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/trace/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+            </configuration>
             <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
           </plugin>
           <plugin>

@@ -14,7 +14,6 @@
   <properties>
     <api.fedf471.phase>none</api.fedf471.phase>
     <!-- Generated classes would take minutes and thousands of pages. -->
-    <javadoc.excluded>io.quorate.proto:io.quorate.proto.*</javadoc.excluded>
   </properties>
 
   <dependencies>

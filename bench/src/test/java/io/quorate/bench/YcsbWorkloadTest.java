@@ -19,7 +19,7 @@ class YcsbWorkloadTest {
   }
 
   @Test
-  void anUnknownLetterIsAnsweredByTheList() {
+  void unknownLetterListsTheValidOnes() {
     assertThatThrownBy(() -> YcsbWorkload.named("g"))
         .hasMessageContaining("'g'")
         .hasMessageContaining("a (half reads, half updates)");

@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import io.quorate.cli.common.ConfigLine;
+import io.quorate.cli.common.RawText;
 import io.quorate.model.Bytes;
 import java.io.File;
 import java.io.FileInputStream;
@@ -157,8 +159,8 @@ final class ConfigFile implements IDefaultValueProvider {
       value = "";
     }
     if (value.equals("~") || value.startsWith("~/")) {
-      String home = System.getenv("HOME");
-      value = (home == null || home.isEmpty() ? System.getProperty("user.home") : home)
+      String owner = System.getenv("HOME");
+      value = (owner == null || owner.isEmpty() ? System.getProperty("user.home") : owner)
           + value.substring(1);
     }
     if (inUse && (value.isEmpty() || !value.equals(literal))) {

@@ -2,6 +2,13 @@ package io.quorate.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Failure;
+import io.quorate.cli.common.Output;
+import io.quorate.cli.common.Quantities;
+import io.quorate.cli.common.RawText;
+import io.quorate.cli.common.StandardOutput;
+import io.quorate.cli.local.DevCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

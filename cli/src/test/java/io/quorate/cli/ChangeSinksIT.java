@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code changes} with a cluster of two regions, files and a real Kafka broker. */
 class ChangeSinksIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static EmbeddedCluster cluster;
   private static QuorateClient client;
   private static KafkaBroker kafka;
@@ -71,7 +71,7 @@ class ChangeSinksIT {
   /** A running command; an interrupt stands for its end. */
   private record Command(Future<Integer> exitCode, StringWriter out, StringWriter err) {
     int awaitEnd() throws Exception {
-      return exitCode.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return exitCode.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
   }
 
@@ -163,7 +163,7 @@ class ChangeSinksIT {
       List<ConsumerRecord<byte[], byte[]>> records,
       String round,
       Command writer) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     int marks = 0;
     while (marks < 2) {
       assertThat(System.nanoTime()).as("%d records", records.size()).isLessThan(deadline);
@@ -313,7 +313,7 @@ class ChangeSinksIT {
         Awaitility.await()
             .pollInSameThread()
             .pollInterval(Duration.ofMillis(1))
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> {
               assertThat(feed.exitCode.isDone()).as(feed.err.toString()).isFalse();
               consumer.poll(Duration.ofMillis(50)).forEach(record -> {

@@ -2,6 +2,8 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.server.StoreRunCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -104,7 +106,7 @@ class CommandLineTest {
   }
 
   @Test
-  void whatThereIsToChooseFromIsListed() {
+  void availableChoicesAreListed() {
     for (String soak : List.of("soak-watch", "soak-lease")) {
       Ended ended = quorate(soak, "--dir", "nowhere", "--change-kinds", "SPLIT,SPLITS");
       assertThat(ended.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -115,7 +117,7 @@ class CommandLineTest {
   }
 
   @Test
-  void clusterThatCannotBeReachedIsSaidSo() {
+  void unreachableClusterIsReported() {
     Ended ended = quorate("get", "k", "--pd", "127.0.0.1:1", "--timeout", "300ms");
     assertThat(ended.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
     assertThat(ended.err().lines()).singleElement().asString().contains("127.0.0.1:1");
@@ -156,7 +158,7 @@ class CommandLineTest {
   }
 
   @Test
-  void configFileFillsInWhatTheCommandLineLeavesOut() throws Exception {
+  void configFileSuppliesOptionsMissingFromTheCommandLine() throws Exception {
     Path file = Files.writeString(
         directory.resolve("store.properties"),
         "data-dir=/from/file\npd-timeout=7s\nlisten=127.0.0.1:1111\n");

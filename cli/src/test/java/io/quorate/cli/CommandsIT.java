@@ -2,6 +2,9 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.local.ClusterHost;
+import io.quorate.cli.local.ClusterLayout;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.txn.CommitStep;

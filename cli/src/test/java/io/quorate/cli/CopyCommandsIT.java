@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.common.ExitCode;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import java.io.FilterWriter;
@@ -168,7 +169,7 @@ class CopyCommandsIT {
   }
 
   @Test
-  void theCheckpointDoesNotPassWhatAPipeStillHolds() throws Exception {
+  void checkpointDoesNotPassDataBufferedInAPipe() throws Exception {
     cluster.client().put(Bytes.utf8("small"), Bytes.EMPTY).join();
     Path checkpoint = directory.resolve("checkpoint");
     Process feed = new ProcessBuilder(

@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.common.Quantities;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import java.io.IOException;
@@ -44,9 +45,9 @@ class LauncherMemoryTest {
       long machine = 7 * i * i;
       commands.append("split_memory " + kind + " 0 " + machine + "\n");
       expected.add(line(rule.apply(role.defaultBytes(machine * MB))));
-      long told = role.leastBytes() / MB + machine - 7;
-      commands.append("split_memory " + kind + " " + told + " 0\n");
-      expected.add(line(rule.apply(told * MB)));
+      long reported = role.leastBytes() / MB + machine - 7;
+      commands.append("split_memory " + kind + " " + reported + " 0\n");
+      expected.add(line(rule.apply(reported * MB)));
     }
     assertThat(lines(commands.toString())).isEqualTo(expected);
   }

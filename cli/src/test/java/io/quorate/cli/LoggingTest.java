@@ -14,10 +14,10 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 class LoggingTest {
-  private static boolean isTold(Logger of, Throwable thrown) {
-    LogRecord told = new LogRecord(Level.SEVERE, "Exception while executing runnable");
-    told.setThrown(thrown);
-    return Objects.requireNonNull(of.getFilter()).isLoggable(told);
+  private static boolean isReported(Logger of, Throwable thrown) {
+    LogRecord reported = new LogRecord(Level.SEVERE, "Exception while executing runnable");
+    reported.setThrown(thrown);
+    return Objects.requireNonNull(of.getFilter()).isLoggable(reported);
   }
 
   /** Any client can send such bytes at any rate. */
@@ -25,8 +25,8 @@ class LoggingTest {
   void bytesThatAreNoMessageFillNoLog() {
     Logging.configure(List.of());
     Logger calls = Logger.getLogger("io.grpc.internal.SerializeReentrantCallsDirectExecutor");
-    assertThat(isTold(calls, Status.INTERNAL.asRuntimeException())).isFalse();
-    assertThat(isTold(calls, new IllegalStateException("a mistake in a service")))
+    assertThat(isReported(calls, Status.INTERNAL.asRuntimeException())).isFalse();
+    assertThat(isReported(calls, new IllegalStateException("a mistake in a service")))
         .isTrue();
     assertThat(Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport")
             .isLoggable(Level.INFO))

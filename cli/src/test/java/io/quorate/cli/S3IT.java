@@ -2,6 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.common.ExitCode;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backup, archive and restore with an S3 server, by the commands. The archiving process is killed in between. */
 class S3IT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String ARCHIVE = "s3://" + S3Server.BUCKET + "/archive";
 
   @TempDir
@@ -95,7 +96,7 @@ class S3IT {
   /** Waits until the archive has a revision, and returns what can be restored. */
   private static List<Range> awaitArchived(FileStorage archive, long revision) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsMatching(
             e -> e instanceof BackupException || e instanceof StorageException.Missing)
         .until(

@@ -1,11 +1,15 @@
 package io.quorate.client;
 
+import io.quorate.api.Internal;
 import java.util.List;
 
 /**
  * Counts the memory that the response to one request uses, part by part as it is read. An implementation can end a
  * request whose response grows too large. Must be thread-safe.
+ *
+ * @hidden
  */
+@Internal
 @FunctionalInterface
 public interface AnswerMemory {
   /** Estimated bytes of the objects that hold one key and its value. */

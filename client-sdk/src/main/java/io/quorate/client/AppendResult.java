@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.SequentialKeys;
 
@@ -9,4 +10,5 @@ import io.quorate.model.SequentialKeys;
  * @param revision revision of the write
  * @param key the prefix followed by this revision, see {@link SequentialKeys}
  */
+@Api
 public record AppendResult(long revision, Bytes key) implements OpResult {}

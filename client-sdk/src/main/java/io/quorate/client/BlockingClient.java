@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionId;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@link QuorateClient} with blocking methods: the same requests, deadlines and exceptions. Thread-safe, but must not
  * be called on the client's I/O threads. The I/O thread wakes the waiting thread directly.
  */
+@Api
 public final class BlockingClient {
   private final QuorateClient client;
 
@@ -181,17 +183,17 @@ public final class BlockingClient {
 
     @Override
     public boolean hasNext() {
-      CompletableFuture<Optional<RangeResult>> coming = ahead;
-      while (at == page.size() && !ended && coming != null) {
-        Optional<RangeResult> next = CallResults.await(coming, false);
+      CompletableFuture<Optional<RangeResult>> incoming = ahead;
+      while (at == page.size() && !ended && incoming != null) {
+        Optional<RangeResult> next = CallResults.await(incoming, false);
         if (next.isEmpty()) {
           ended = true;
           ahead = null;
         } else {
           page = next.get().kvs();
           at = 0;
-          coming = pages.nextDirect();
-          ahead = coming;
+          incoming = pages.nextDirect();
+          ahead = incoming;
         }
       }
       return at < page.size();

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.client.lease.Lease;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeaseStatus;
@@ -7,6 +8,7 @@ import io.quorate.client.lease.Session;
 import java.util.List;
 
 /** {@link LeaseClient} with blocking methods. Thread-safe. */
+@Api
 public final class BlockingLeases {
   private final LeaseClient leases;
 

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A watch whose updates a thread takes when it is ready for them. Used by one thread; {@link #close} is thread-safe. */
+@Api
 public final class BlockingWatch implements AutoCloseable {
   private final WatchSubscription subscription;
 
@@ -32,16 +34,16 @@ public final class BlockingWatch implements AutoCloseable {
       }
 
       @Override
-      public void onEnd(Throwable why) {
-        end(why);
+      public void onEnd(Throwable cause) {
+        end(cause);
       }
     };
     this.subscription = client.watch(range, options, listener, /* demand= */ 1);
   }
 
-  private void end(Throwable why) {
-    failure = why;
-    next.completeExceptionally(why);
+  private void end(Throwable cause) {
+    failure = cause;
+    next.completeExceptionally(cause);
   }
 
   CompletableFuture<Long> started() {

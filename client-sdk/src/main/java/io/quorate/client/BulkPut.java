@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.route.Route;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -26,8 +27,14 @@ final class BulkPut {
   private final long deadlineNanos;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private final NavigableMap<Bytes, Bytes> left;
+
+  @GuardedBy("this")
   private int inFlight;
+
+  @GuardedBy("this")
   private long revision;
+
+  @GuardedBy("this")
   private @Nullable QuorateException failure;
 
   BulkPut(RegionClient regions, Map<Bytes, Bytes> values, PutOptions options) {

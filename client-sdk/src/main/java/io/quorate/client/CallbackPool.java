@@ -65,7 +65,7 @@ final class CallbackPool implements Executor, AutoCloseable {
     try {
       threads.execute(callback);
     } catch (RejectedExecutionException refused) {
-      if (callback.begun) {
+      if (callback.started) {
         // The executor runs tasks on the calling thread, so the exception is the task's own.
         throw refused;
       }
@@ -100,7 +100,7 @@ final class CallbackPool implements Executor, AutoCloseable {
   /** Runs one task with the client's class loader. */
   private final class Callback implements Runnable {
     private final Runnable task;
-    private volatile boolean begun;
+    private volatile boolean started;
 
     Callback(Runnable task) {
       this.task = task;
@@ -108,7 +108,7 @@ final class CallbackPool implements Executor, AutoCloseable {
 
     @Override
     public void run() {
-      begun = true;
+      started = true;
       Thread thread = Thread.currentThread();
       ClassLoader before = thread.getContextClassLoader();
       if (before == loader) {

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
+
 /** The client was closed before the request was sent. The request was certainly not executed. */
+@Api
 public final class ClientClosedException extends QuorateException {
   /**
    * Creates the exception.

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.api.Api;
 import io.quorate.client.retry.RetryPolicy;
 import io.quorate.client.store.StoreLimits;
 import io.quorate.client.transport.Endpoint;
@@ -44,6 +45,7 @@ import java.util.function.Predicate;
  *     process had died, to test recovery
  * @param tracer makes a span of each request to a region
  */
+@Api
 public record ClientConfig(
     List<Endpoint> placement,
     long clusterId,
@@ -207,8 +209,6 @@ public record ClientConfig(
    * @deprecated use {@link #retriesWrites}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The replacement annotation would add a dependency for every user.
   public boolean repeatsWrites() {
     return retriesWrites;
   }
@@ -217,8 +217,6 @@ public record ClientConfig(
    * @deprecated use {@link #withRetriedWrites}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The replacement annotation would add a dependency for every user.
   public ClientConfig withRepeatedWrites(boolean repeats) {
     return withRetriedWrites(repeats);
   }
@@ -241,8 +239,8 @@ public record ClientConfig(
   }
 
   /** Sets the hook for tests of interrupted commits, see {@link #commitSteps}. */
-  public ClientConfig withCommitSteps(Predicate<CommitStep> goesOn) {
-    return with(builder -> builder.commitSteps = goesOn);
+  public ClientConfig withCommitSteps(Predicate<CommitStep> stepFilter) {
+    return with(builder -> builder.commitSteps = stepFilter);
   }
 
   private ClientConfig with(Consumer<Builder> change) {

@@ -59,15 +59,15 @@ final class ClientMetrics {
   /**
    * Counts a failed attempt if it is retried.
    *
-   * @param doubtful whether the attempt was a write that may have been executed
+   * @param outcomeUnknown whether the attempt was a write that may have been executed
    */
-  void decided(Decision decision, boolean doubtful) {
+  void decided(Decision decision, boolean outcomeUnknown) {
     if (retries != null
         && writeRetries != null
         && repeats != null
         && decision instanceof Decision.Retry) {
       retries.increment();
-      if (doubtful) {
+      if (outcomeUnknown) {
         writeRetries.increment();
         repeats.increment();
       }

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
@@ -16,6 +17,7 @@ import io.quorate.proto.CompareTarget;
  * @param number expected number, unless the target is the value
  * @param value expected value, if the target is the value
  */
+@Api
 public record Compare(KeyRange range, Target target, Relation relation, long number, Bytes value) {
   /** The field of a key that is compared. */
   public enum Target {

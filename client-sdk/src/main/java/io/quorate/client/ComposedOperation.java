@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param key key that selects the region
  * @param span range of all keys involved; null if {@code key} is the only one
  * @param writes whether the operation is not idempotent
- * @param heedsLocks whether to wait for locks of other transactions; otherwise the operation fails on them
+ * @param respectsLocks whether to wait for locks of other transactions; otherwise the operation fails on them
  * @param sizeBytes estimated size of the request
  * @param body sets the body of the request
- * @param answer expected type of the response body
+ * @param responseType expected type of the response body
  * @param reading extracts the result from the response
  */
 record ComposedOperation<T>(
@@ -26,10 +26,10 @@ record ComposedOperation<T>(
     Bytes key,
     @Nullable KeyRange span,
     boolean writes,
-    boolean heedsLocks,
+    boolean respectsLocks,
     int sizeBytes,
     Consumer<Request.Builder> body,
-    Response.BodyCase answer,
+    Response.BodyCase responseType,
     Function<Response, T> reading)
     implements RegionOperation<T> {
   @Override

@@ -1,8 +1,10 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.auth.ClusterKey;
 
 /** Identity of a client, with the proof for it. */
+@Api
 public sealed interface Credentials {
   /** Identifies a user of the cluster. Ignored while authentication is disabled. */
   static Credentials user(String name, String password) {

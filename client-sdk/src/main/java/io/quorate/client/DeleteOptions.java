@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param previous whether to return the deleted keys and values
  * @param timeout of the whole request; absent: the client's request timeout
  */
+@Api
 public record DeleteOptions(boolean previous, Optional<Duration> timeout) {
   public static final DeleteOptions DEFAULT = new DeleteOptions(false, Optional.empty());
 

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.proto.DeleteRangeResponse;
 import java.util.List;
 
@@ -10,6 +11,7 @@ import java.util.List;
  * @param deleted number of deleted keys
  * @param previous deleted keys and values in key order, if they were requested
  */
+@Api
 public record DeleteResult(long revision, long deleted, List<KeyValue> previous)
     implements OpResult {
   public DeleteResult {

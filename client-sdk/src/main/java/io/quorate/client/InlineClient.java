@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
  * {@link QuorateClient} for callers that never block: the same requests, but their futures complete on the client's I/O
  * threads. This saves a thread switch per request. A callback that blocks delays all requests to that store.
  * Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class InlineClient {
   private final QuorateClient client;
 

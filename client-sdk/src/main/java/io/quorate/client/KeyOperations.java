@@ -49,7 +49,7 @@ record KeyOperations(QuorateClient client, RegionClient regions) {
               .range(
                   KeyRange.single(key),
                   options,
-                  /* givesWay= */ false,
+                  /* yields= */ false,
                   deadlineNanos,
                   AnswerMemory.UNLIMITED)
               .thenApply(found -> found.kvs().stream().findFirst()));

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param lease id of the attached lease; 0 if none
  * @param ttlMillis time after the write of this version at which the key is deleted; 0 if it has no time to live
  */
+@Api
 public record KeyValue(
     Bytes key,
     Bytes value,

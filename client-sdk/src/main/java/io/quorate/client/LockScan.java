@@ -47,14 +47,15 @@ record LockScan(RegionClient regions, int limit, long deadlineNanos) {
                 range.start(),
                 range,
                 /* writes= */ false,
-                /* heedsLocks= */ false,
+                /* respectsLocks= */ false,
                 body.getSerializedSize(),
                 request -> request.setScanLocks(body),
                 Response.BodyCase.SCAN_LOCKS,
                 Response::getScanLocks),
             deadlineNanos,
             /* direct= */ true)
-        .thenApply(answer -> answer.getLocksList().stream().map(ForeignLock::of).toList())
+        .thenApply(
+            response -> response.getLocksList().stream().map(ForeignLock::of).toList())
         .exceptionallyCompose(
             failure -> CallResults.unwrap(failure) instanceof RefusedException refused
                     && refused.code() == RefusalCode.SPANS_REGIONS

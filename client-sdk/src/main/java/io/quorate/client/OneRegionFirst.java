@@ -19,11 +19,11 @@ final class OneRegionFirst {
         result.complete(value);
       } else if (failure instanceof RefusedException refused
           && refused.code() == RefusalCode.SPANS_REGIONS) {
-        var unusedToo = several.get().whenComplete((found, why) -> {
-          if (why == null) {
+        var unusedToo = several.get().whenComplete((found, cause) -> {
+          if (cause == null) {
             result.complete(found);
           } else {
-            result.completeExceptionally(CallResults.unwrap(why));
+            result.completeExceptionally(CallResults.unwrap(cause));
           }
         });
       } else {

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.client.txn.TransactionId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A write was sent and its response was lost: the write may have been executed, or may still be. The client does not
  * retry it any more. Read the keys to find out. For a transaction over several regions, request its status.
  */
+@Api
 public final class OutcomeUnknownException extends QuorateException {
   private final transient @Nullable TransactionId transaction;
 

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.model.Bytes;
@@ -15,6 +16,7 @@ import java.util.function.Function;
  * Reads a range page by page in key order, all pages at one revision, over any number of regions. Holds one page at a
  * time. Not thread-safe: request the next page only after the previous one has arrived.
  */
+@Api
 public final class PageReader {
   private final RegionClient regions;
   private final OracleClient oracle;
@@ -85,12 +87,12 @@ public final class PageReader {
         .thenCompose(page -> page.isPresent() || done
             ? CompletableFuture.completedFuture(page)
             : page(deadlineNanos))
-        .exceptionallyCompose(failure -> isOtherwiseCut(failure, deadlineNanos)
+        .exceptionallyCompose(failure -> hasOtherLimit(failure, deadlineNanos)
             ? page(deadlineNanos)
             : CompletableFuture.failedFuture(failure));
   }
 
-  private static boolean isOtherwiseCut(Throwable failure, long deadlineNanos) {
+  private static boolean hasOtherLimit(Throwable failure, long deadlineNanos) {
     return CallResults.unwrap(failure) instanceof RefusedException refused
         && refused.code() == RefusalCode.SPANS_REGIONS
         && deadlineNanos - System.nanoTime() > 0;
@@ -108,7 +110,7 @@ public final class PageReader {
     return regions
         .execute(
             new RegionOperation.RangePart(
-                part, how.request(Wire.range(part)).build(), /* heedsLocks= */ true),
+                part, how.request(Wire.range(part)).build(), /* respectsLocks= */ true),
             deadlineNanos,
             /* direct= */ true)
         .thenApply(page -> advance(part, page));

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.Protocol;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param timeout of the whole request; absent: the client's request timeout
  * @param ttlMillis time to live of the key; 0 removes the current one
  */
+@Api
 public record PutOptions(
     long lease,
     boolean previous,

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePeers;
@@ -44,6 +45,7 @@ import java.util.function.Supplier;
  * unless they name a revision or allow stale data. The client retries reads until the deadline. It retries a write only
  * if the write was certainly not executed, or with an idempotency key.
  */
+@Api
 public final class QuorateClient implements AutoCloseable {
 
   private final ClientConfig config;
@@ -282,13 +284,13 @@ public final class QuorateClient implements AutoCloseable {
 
   /**
    * Same as {@link #compact(long)}, but also waits until the versions are removed on all stores that are up, or until
-   * {@code patience} has passed.
+   * {@code timeout} has passed.
    */
-  public CompletableFuture<Void> compactAndRemove(long revision, Duration patience) {
+  public CompletableFuture<Void> compactAndRemove(long revision, Duration timeout) {
     return callbacks.publish(compactDirect(revision)
         .thenCompose(done -> regions
             .cancellableDelays()
-            .untilClosed(new RemovalWait(placement, revision, patience).run())));
+            .untilClosed(new RemovalWait(placement, revision, timeout).run())));
   }
 
   /**
@@ -471,7 +473,7 @@ public final class QuorateClient implements AutoCloseable {
             options,
             regions.deadlineNanos(options.timeout()),
             config.scanParallelism(),
-            /* heedsLocks= */ true,
+            /* respectsLocks= */ true,
             memory)
         .run();
   }

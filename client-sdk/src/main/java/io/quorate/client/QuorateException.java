@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * nothing was written, after {@link OutcomeUnknownException} the write may have been executed, and {@link
  * ClientClosedException} means that the client was closed before the request was sent.
  */
+@Api
 public abstract sealed class QuorateException extends RuntimeException
     permits RefusedException, OutcomeUnknownException, UnavailableException, ClientClosedException {
   QuorateException(@Nullable String message) {

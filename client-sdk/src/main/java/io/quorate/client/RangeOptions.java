@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.proto.KeyRange;
 import io.quorate.proto.RangeRequest;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  *     most one or two seconds old while the replicas receive messages from their leaders; the result contains its
  *     revision
  */
+@Api
 public record RangeOptions(
     long limit,
     long revision,

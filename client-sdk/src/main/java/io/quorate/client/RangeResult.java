@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.proto.RangeResponse;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  * @param more whether the limit or the page size truncated the result
  * @param count number of keys in the whole range, independent of limit and filters; 0 if it was not requested
  */
+@Api
 public record RangeResult(long revision, List<KeyValue> kvs, boolean more, long count)
     implements OpResult {
   public RangeResult {

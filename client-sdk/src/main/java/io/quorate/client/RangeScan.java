@@ -36,13 +36,13 @@ final class RangeScan {
   private final RangeOptions options;
   private final long deadlineNanos;
   private final int parallelism;
-  private final boolean heedsLocks;
+  private final boolean respectsLocks;
   private final AnswerMemory memory;
 
   /**
    * Creates a scan.
    *
-   * @param heedsLocks whether to resolve or wait for locks; otherwise the read fails on them
+   * @param respectsLocks whether to resolve or wait for locks; otherwise the read fails on them
    * @param memory receives the size of each part
    */
   RangeScan(
@@ -52,7 +52,7 @@ final class RangeScan {
       RangeOptions options,
       long deadlineNanos,
       int parallelism,
-      boolean heedsLocks,
+      boolean respectsLocks,
       AnswerMemory memory) {
     this.regions = regions;
     this.oracle = oracle;
@@ -60,7 +60,7 @@ final class RangeScan {
     this.options = options;
     this.deadlineNanos = deadlineNanos;
     this.parallelism = parallelism;
-    this.heedsLocks = heedsLocks;
+    this.respectsLocks = respectsLocks;
     this.memory = memory;
   }
 
@@ -175,7 +175,7 @@ final class RangeScan {
   /** Reads the part of one region, page by page if the store limits the response size. */
   private CompletableFuture<RangeResult> fetch(KeyRange part, RangeOptions how) {
     return page(part, how)
-        .thenCompose(first -> isCutBySize(first, how)
+        .thenCompose(first -> isLimitedBySize(first, how)
             ? rest(part, how, first, new ArrayList<>(first.kvs()))
             : CompletableFuture.completedFuture(first));
   }
@@ -188,7 +188,7 @@ final class RangeScan {
         pinned.withLimit(how.limit() == 0 ? 0 : how.limit() - read.size()).withoutCount();
     return page(KeyRange.of(next, part.end()), onward).thenCompose(page -> {
       read.addAll(page.kvs());
-      if (isCutBySize(page, onward)) {
+      if (isLimitedBySize(page, onward)) {
         return rest(part, how, first, read);
       }
       return CompletableFuture.completedFuture(
@@ -196,7 +196,7 @@ final class RangeScan {
     });
   }
 
-  private static boolean isCutBySize(RangeResult page, RangeOptions how) {
+  private static boolean isLimitedBySize(RangeResult page, RangeOptions how) {
     return page.more()
         && how.inKeyOrder()
         && !page.kvs().isEmpty()
@@ -212,7 +212,7 @@ final class RangeScan {
     }
     return regions
         .execute(
-            new RegionOperation.RangePart(part, request.build(), heedsLocks),
+            new RegionOperation.RangePart(part, request.build(), respectsLocks),
             deadlineNanos,
             /* direct= */ true)
         .thenApply(memory::count);

@@ -1,9 +1,11 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 
 /** The request was rejected because of the data or a limit. Nothing was written, and a retry will fail again. */
+@Api
 public final class RefusedException extends QuorateException {
   private final transient Refusal refusal;
 

@@ -31,7 +31,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   private final long deadlineNanos;
   private final long sequence;
   private final boolean direct;
-  private final boolean named;
+  private final boolean hasIdempotencyKey;
 
   private RegionOperation<T> operation;
   private @Nullable LockWait locks;
@@ -44,7 +44,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   private RequestTracer.Span span = RequestTracer.Span.NONE;
 
-  private boolean doubtful;
+  private boolean outcomeUnknown;
   private @Nullable T value;
   private @Nullable QuorateException error;
 
@@ -52,7 +52,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
    * Creates a call.
    *
    * @param sequence sequence number of a write; 0 for a read
-   * @param named whether the region receives an idempotency key, so that it recognizes a retried write
+   * @param hasIdempotencyKey whether the region receives an idempotency key, so that it recognizes a retried write
    * @param direct whether an I/O thread may complete the future, because a blocked thread or the client's own code
    *     waits for it
    */
@@ -62,24 +62,24 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       long startNanos,
       long deadlineNanos,
       long sequence,
-      boolean named,
+      boolean hasIdempotencyKey,
       boolean direct) {
     this.client = client;
     this.operation = operation;
     this.startNanos = startNanos;
     this.deadlineNanos = deadlineNanos;
     this.sequence = sequence;
-    this.named = named;
+    this.hasIdempotencyKey = hasIdempotencyKey;
     this.direct = direct;
   }
 
   /** Makes a span that ends with the call; those of stores and placement drivers belong to it. */
   void trace(RequestTracer tracer) {
-    RequestTracer.Span begun = tracer.begin(
+    RequestTracer.Span started = tracer.begin(
         RequestTracer.Side.CLIENT, "quorate " + operation.kind().tag(), /* parent= */ "");
-    span = begun;
+    span = started;
     var unused = future.whenComplete(
-        (done, failure) -> begun.end(failure == null ? null : failure.toString()));
+        (done, failure) -> started.end(failure == null ? null : failure.toString()));
   }
 
   /** Returns the span of the call; one that records nothing if it is not traced. */
@@ -112,18 +112,18 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   }
 
   /** Returns whether an earlier attempt may have been executed, or may still be. */
-  boolean doubtful() {
-    return doubtful;
+  boolean outcomeUnknown() {
+    return outcomeUnknown;
   }
 
   /** Returns whether the operation may be retried although it may have been executed. */
   boolean repeatable() {
-    return named || !operation.writes();
+    return hasIdempotencyKey || !operation.writes();
   }
 
   /** Records that an attempt of a write has an unknown outcome. */
-  void doubt() {
-    doubtful = true;
+  void markOutcomeUnknown() {
+    outcomeUnknown = true;
   }
 
   int failures() {
@@ -151,24 +151,24 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return peer;
   }
 
-  void goTo(Route to, Peer asked, long attemptDeadlineNanos) {
+  void setTarget(Route to, Peer target, long attemptDeadlineNanos) {
     route = to;
-    peer = asked;
+    peer = target;
     setAttemptDeadlineNanos(attemptDeadlineNanos);
   }
 
   /** Records a lock conflict. A range read is then bound to the revision at which it met the locks. */
-  LockWait meetLocks(long revision) {
+  LockWait onLockConflict(long revision) {
     if (revision > 0) {
       operation = operation.at(revision);
     }
-    LockWait met = locks == null ? new LockWait(operation.lockWait()) : locks;
-    locks = met;
-    return met;
+    LockWait conflict = locks == null ? new LockWait(operation.lockWait()) : locks;
+    locks = conflict;
+    return conflict;
   }
 
-  void fail(QuorateException why, Deliveries deliveries) {
-    error = why;
+  void fail(QuorateException cause, Deliveries deliveries) {
+    error = cause;
     finish(deliveries);
   }
 
@@ -187,28 +187,28 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   @Override
   protected Request.Builder request(long nowNanos) {
     Route to = route;
-    Peer asked = peer;
-    if (to == null || asked == null) {
+    Peer target = peer;
+    if (to == null || target == null) {
       throw new IllegalStateException("the request has no route");
     }
     Request.Builder request = Request.newBuilder()
         .setRegionId(to.region().id().value())
         .setEpoch(to.wireEpoch())
-        .setReplicaId(asked.replica())
+        .setReplicaId(target.replica())
         .setTimeoutMs((int) Math.min(
             Integer.MAX_VALUE,
             Math.max(1, TimeUnit.NANOSECONDS.toMillis(attemptDeadlineNanos() - nowNanos))))
         .setSequence(sequence)
         .setTrace(span.traceparent());
-    if (named) {
-      if (!doubtful) {
+    if (hasIdempotencyKey) {
+      if (!outcomeUnknown) {
         newestKnown = client.newestRevision();
       }
-      request.setNewestKnown(newestKnown).setRepeated(doubtful);
+      request.setNewestKnown(newestKnown).setRepeated(outcomeUnknown);
     }
-    LockWait met = locks;
-    if (met != null) {
-      request.addAllPastTxns(met.passed());
+    LockWait conflict = locks;
+    if (conflict != null) {
+      request.addAllPastTxns(conflict.passed());
     }
     operation.fill(request);
     return request;
@@ -222,15 +222,15 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   @Override
   protected void answered(Response response, Deliveries deliveries) {
     Response.BodyCase body = response.getBodyCase();
-    client.heardOf(response.getRevision());
-    if (body == operation.answer()) {
+    client.observeRevision(response.getRevision());
+    if (body == operation.responseType()) {
       client.succeeded(this);
       value = operation.result(response);
       finish(deliveries);
     } else if (body == Response.BodyCase.REFUSAL
         && response.getRefusal().getCode() == RefusalCode.LOCKED
         // An earlier attempt may still arrive, so only the same write may be sent again.
-        && (operation.heedsLocks() || doubtful)) {
+        && (operation.respectsLocks() || outcomeUnknown)) {
       client.locked(this, response);
     } else if (body == Response.BodyCase.REFUSAL) {
       refused(response.getRefusal(), deliveries);
@@ -246,10 +246,10 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   }
 
   private void refused(Refusal refusal, Deliveries deliveries) {
-    Optional<RegionOperation<T>> next = operation.redirect(refusal, doubtful);
+    Optional<RegionOperation<T>> next = operation.redirect(refusal, outcomeUnknown);
     if (next.isPresent()) {
       operation = next.get();
-      client.heardOf(refusal.getConflict().getRevision());
+      client.observeRevision(refusal.getConflict().getRevision());
       client.start(this);
     } else {
       fail(RefusedException.of(refusal), deliveries);

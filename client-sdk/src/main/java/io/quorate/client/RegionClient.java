@@ -142,7 +142,7 @@ final class RegionClient {
         } else {
           reject(
               call,
-              CallResults.unwrap(failure) instanceof QuorateException why ? why : closedNow());
+              CallResults.unwrap(failure) instanceof QuorateException cause ? cause : closedNow());
         }
       });
     }
@@ -180,8 +180,8 @@ final class RegionClient {
    */
   <T> CompletableFuture<T> bounded(CompletableFuture<T> future, long deadlineNanos) {
     CompletableFuture<T> bounded = new CompletableFuture<>();
-    CompletableFuture<Void> patience = cancellableDelays.pause(deadlineNanos - System.nanoTime());
-    var unusedEnd = patience.whenComplete((over, ended) -> {
+    CompletableFuture<Void> timeout = cancellableDelays.pause(deadlineNanos - System.nanoTime());
+    var unusedEnd = timeout.whenComplete((over, ended) -> {
       if (ended == null) {
         bounded.completeExceptionally(
             new UnavailableException("the placement driver did not respond before the deadline"));
@@ -190,7 +190,7 @@ final class RegionClient {
       }
     });
     var unused = future.whenComplete((value, failure) -> {
-      patience.cancel(false);
+      timeout.cancel(false);
       if (failure == null) {
         bounded.complete(value);
       } else {
@@ -225,13 +225,13 @@ final class RegionClient {
                   + " are in several regions: one request can change keys of only one region"));
       return;
     }
-    Peer peer = peerToAsk(route, call);
+    Peer peer = selectPeer(route, call);
     StoreDescriptor store = directory.store(peer.store());
     if (store == null) {
       retryLater(call, new Failure.NoRoute("the address of store " + peer.store() + " is unknown"));
       return;
     }
-    call.goTo(route, peer, attemptDeadline(call));
+    call.setTarget(route, peer, attemptDeadline(call));
     connections.get(store).submit(call);
   }
 
@@ -239,10 +239,10 @@ final class RegionClient {
    * Selects the replica for the next attempt. If any replica may serve the request, the choice alternates between a
    * near or random replica and the leader, since only one of them may be up.
    */
-  private Peer peerToAsk(Route route, RegionCall<?> call) {
+  private Peer selectPeer(Route route, RegionCall<?> call) {
     int failures = call.failures();
     if (!call.operation().anyReplica() || failures % 2 == 1) {
-      return route.peerToAsk(failures);
+      return route.nextPeer(failures);
     }
     return route
         .voterOn(config.nearStore())
@@ -254,8 +254,8 @@ final class RegionClient {
     if (!call.repeatable()) {
       return call.deadlineNanos();
     }
-    long patience = config.attemptTimeout().toNanos() << Math.min(call.failures(), 10);
-    long attempt = System.nanoTime() + patience;
+    long timeout = config.attemptTimeout().toNanos() << Math.min(call.failures(), 10);
+    long attempt = System.nanoTime() + timeout;
     return attempt - call.deadlineNanos() < 0 ? attempt : call.deadlineNanos();
   }
 
@@ -264,7 +264,7 @@ final class RegionClient {
     return newestRevision.get();
   }
 
-  void heardOf(long revision) {
+  void observeRevision(long revision) {
     if (revision > newestRevision.get()) {
       newestRevision.accumulateAndGet(revision, Math::max);
     }
@@ -288,24 +288,25 @@ final class RegionClient {
 
   /** Handles a failed attempt: updates the routes, then retries or gives up. */
   void failed(RegionCall<?> call, Failure failure, Deliveries deliveries) {
-    if (failure instanceof Failure.Answered answered) {
-      learn(call, answered.error());
+    if (failure instanceof Failure.Answered regionFailure) {
+      learn(call, regionFailure.error());
     }
     if (call.operation().writes() && failure.mayHaveHappened()) {
-      call.doubt();
+      call.markOutcomeUnknown();
     }
     long remaining = TimeUnit.NANOSECONDS.toMillis(call.deadlineNanos() - System.nanoTime());
     Decision decision = config
         .retry()
         .decide(
-            new Attempt(call.countFailure(failure), call.repeatable(), call.doubtful(), remaining),
+            new Attempt(
+                call.countFailure(failure), call.repeatable(), call.outcomeUnknown(), remaining),
             closed ? new Failure.Closed(failure.mayHaveHappened(), failure.message()) : failure,
             ThreadLocalRandom.current().nextDouble());
-    metrics.decided(decision, call.doubtful());
+    metrics.decided(decision, call.outcomeUnknown());
     if (decision instanceof Decision.GiveUp giveUp) {
       call.fail(exception(giveUp), deliveries);
     } else if (decision instanceof Decision.Retry retry) {
-      again(call, retry);
+      retry(call, retry);
     }
   }
 
@@ -313,7 +314,7 @@ final class RegionClient {
    * Handles a lock conflict. The request was certainly not executed, and is sent again after its locks were resolved.
    */
   void locked(RegionCall<?> call, Response response) {
-    LockWait wait = call.meetLocks(response.getRevision());
+    LockWait wait = call.onLockConflict(response.getRevision());
     Future<?> timer = parkUntilDeadline(
         call,
         "the request did not finish before the deadline because of locks: "
@@ -345,7 +346,7 @@ final class RegionClient {
     }
   }
 
-  private void again(RegionCall<?> call, Decision.Retry retry) {
+  private void retry(RegionCall<?> call, Decision.Retry retry) {
     Route route = call.route();
     Peer peer = call.peer();
     if (route != null) {
@@ -394,11 +395,11 @@ final class RegionClient {
         }
         return;
       }
-      String why = String.valueOf(CallResults.unwrap(failure).getMessage());
-      if (isHopeless(failure)) {
-        reject(call, new UnavailableException(why));
+      String reason = String.valueOf(CallResults.unwrap(failure).getMessage());
+      if (isPermanent(failure)) {
+        reject(call, new UnavailableException(reason));
       } else {
-        retryLater(call, new Failure.NoRoute(why));
+        retryLater(call, new Failure.NoRoute(reason));
       }
     });
     rejectIfClosed(call);
@@ -418,7 +419,7 @@ final class RegionClient {
   }
 
   /** Returns whether PD would respond with the same error to every retry. */
-  private static boolean isHopeless(Throwable failure) {
+  private static boolean isPermanent(Throwable failure) {
     Throwable cause = Futures.cause(failure);
     return cause instanceof PlacementException placement
         && (placement.code() == PlacementError.Code.WRONG_CLUSTER
@@ -431,13 +432,13 @@ final class RegionClient {
     deliveries.flush();
   }
 
-  private void reject(RegionCall<?> call, QuorateException why) {
+  private void reject(RegionCall<?> call, QuorateException cause) {
     Deliveries deliveries = new Deliveries(callbacks);
     call.fail(
-        call.doubtful()
+        call.outcomeUnknown()
             ? new OutcomeUnknownException(
-                "the outcome of the write is unknown: " + why.getMessage())
-            : why,
+                "the outcome of the write is unknown: " + cause.getMessage())
+            : cause,
         deliveries);
     deliveries.flush();
   }

@@ -26,25 +26,25 @@ record RegionLeaseCalls(
   private static final Object UNKNOWN = new Object();
 
   @Override
-  public <T> CompletableFuture<T> call(Ask<T> ask, Duration patience) {
+  public <T> CompletableFuture<T> call(Ask<T> request, Duration timeout) {
     ComposedOperation<T> operation = new ComposedOperation<>(
         OpKind.LEASE,
-        ask.key(),
-        ask.span(),
-        ask.writes(),
-        /* heedsLocks= */ true,
-        ask.sizeBytes(),
-        ask.fill(),
-        ask.answer(),
-        ask.result());
+        request.key(),
+        request.span(),
+        request.writes(),
+        /* respectsLocks= */ true,
+        request.sizeBytes(),
+        request.fill(),
+        request.answer(),
+        request.result());
     return regions.execute(
-        operation, regions.deadlineNanos(Optional.of(patience)), /* direct= */ true);
+        operation, regions.deadlineNanos(Optional.of(timeout)), /* direct= */ true);
   }
 
   @Override
-  public CompletableFuture<List<KeyRange>> parts(KeyRange range, Duration patience) {
+  public CompletableFuture<List<KeyRange>> parts(KeyRange range, Duration timeout) {
     return regions
-        .plan(range, regions.deadlineNanos(Optional.of(patience)))
+        .plan(range, regions.deadlineNanos(Optional.of(timeout)))
         .thenApply(pieces -> pieces.stream().map(RoutingTable.Piece::range).toList());
   }
 

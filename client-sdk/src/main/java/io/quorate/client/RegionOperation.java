@@ -48,7 +48,7 @@ interface RegionOperation<T> {
   }
 
   /** Returns whether to wait for locks of other transactions. Otherwise the operation fails on them. */
-  default boolean heedsLocks() {
+  default boolean respectsLocks() {
     return true;
   }
 
@@ -75,9 +75,9 @@ interface RegionOperation<T> {
   /**
    * Returns the operation that continues this one in another region; empty if the refusal is final.
    *
-   * @param doubtful whether an earlier attempt may have been executed
+   * @param outcomeUnknown whether an earlier attempt may have been executed
    */
-  default Optional<RegionOperation<T>> redirect(Refusal refusal, boolean doubtful) {
+  default Optional<RegionOperation<T>> redirect(Refusal refusal, boolean outcomeUnknown) {
     return Optional.empty();
   }
 
@@ -86,7 +86,7 @@ interface RegionOperation<T> {
   void fill(Request.Builder request);
 
   /** Returns the expected type of the response body. */
-  Response.BodyCase answer();
+  Response.BodyCase responseType();
 
   T result(Response response);
 
@@ -133,7 +133,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.GET;
     }
 
@@ -168,7 +168,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.PUT;
     }
 
@@ -201,7 +201,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.UPDATE;
     }
 
@@ -238,13 +238,15 @@ interface RegionOperation<T> {
 
     /** After an unknown outcome no region is skipped, since any of them may have the key of the earlier attempt. */
     @Override
-    public Optional<RegionOperation<AppendResult>> redirect(Refusal refusal, boolean doubtful) {
+    public Optional<RegionOperation<AppendResult>> redirect(
+        Refusal refusal, boolean outcomeUnknown) {
       if (refusal.getCode() != RefusalCode.SEQUENCE_MOVED) {
         return Optional.empty();
       }
       WriteConflict moved = refusal.getConflict();
-      return Optional.of(
-          from(doubtful ? Bytes.of(moved.getKey()) : keyAt(moved.getRevision()), body.toBuilder()));
+      return Optional.of(from(
+          outcomeUnknown ? Bytes.of(moved.getKey()) : keyAt(moved.getRevision()),
+          body.toBuilder()));
     }
 
     private Bytes keyAt(long revision) {
@@ -257,7 +259,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.APPEND;
     }
 
@@ -285,7 +287,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.DELETE_RANGE;
     }
 
@@ -298,9 +300,9 @@ interface RegionOperation<T> {
   /**
    * Reads the part of a range that is in one region.
    *
-   * @param heedsLocks whether to resolve or wait for locks; otherwise the read fails on them
+   * @param respectsLocks whether to resolve or wait for locks; otherwise the read fails on them
    */
-  record RangePart(KeyRange span, RangeRequest body, boolean heedsLocks)
+  record RangePart(KeyRange span, RangeRequest body, boolean respectsLocks)
       implements OfSpan<RangeResult> {
     @Override
     public boolean anyReplica() {
@@ -326,7 +328,7 @@ interface RegionOperation<T> {
           : new RangePart(
               span,
               body.toBuilder().setRevision(revision).setBelowCompacted(true).build(),
-              heedsLocks);
+              respectsLocks);
     }
 
     @Override
@@ -335,7 +337,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.RANGE;
     }
 
@@ -368,7 +370,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.RESTORE;
     }
 
@@ -411,7 +413,7 @@ interface RegionOperation<T> {
     }
 
     @Override
-    public Response.BodyCase answer() {
+    public Response.BodyCase responseType() {
       return Response.BodyCase.TXN;
     }
 

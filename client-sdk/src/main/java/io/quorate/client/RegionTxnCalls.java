@@ -97,7 +97,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
   public CompletableFuture<RangeResult> range(
       KeyRange range,
       RangeOptions options,
-      boolean givesWay,
+      boolean yields,
       long deadlineNanos,
       AnswerMemory memory) {
     return new RangeScan(
@@ -107,7 +107,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
             options,
             deadlineNanos,
             config.scanParallelism(),
-            /* heedsLocks= */ !givesWay,
+            /* respectsLocks= */ !yields,
             memory)
         .run()
         .exceptionallyCompose(
@@ -128,7 +128,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
         .resolver()
         .settle(locks, deadlineNanos)
         .thenCompose(stay -> stay.isEmpty() && deadlineNanos - System.nanoTime() > 0
-            ? range(range, options, /* givesWay= */ true, deadlineNanos, memory)
+            ? range(range, options, /* yields= */ true, deadlineNanos, memory)
             : CompletableFuture.failedFuture(
                 new KeyLockedException(stay.isEmpty() ? locks : stay)));
   }
@@ -172,7 +172,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
       Part part, PrewriteRequest body, boolean writes, long deadlineNanos) {
     return events(
         part,
-        ask(
+        request(
             OpKind.PREWRITE,
             part.key(),
             part.span(),
@@ -193,7 +193,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
     CommitRequest body = TxnMessages.commit(head, part, revision);
     return events(
         part,
-        ask(
+        request(
             OpKind.COMMIT,
             head.id().primary(),
             part.span(),
@@ -228,7 +228,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
     RollbackRequest body = TxnMessages.rollback(head, part, key);
     return events(
         part,
-        ask(
+        request(
             OpKind.ROLLBACK,
             key,
             part.span(),
@@ -323,7 +323,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
       Resolution resolution, KeyRange span, long deadlineNanos) {
     ResolveLocksRequest body =
         ResolveLocksRequest.newBuilder().addResolutions(resolution).build();
-    return ask(
+    return request(
         OpKind.LOCKS,
         span.start(),
         span,
@@ -345,8 +345,9 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
                 .setTxnId(wait.self().toByteString())
                 .setWrites(wait.writes()),
             deadlineNanos)
-        .thenApply(told -> new Waited(
-            told.getFree(), told.getLocksList().stream().map(ForeignLock::of).toList()));
+        .thenApply(response -> new Waited(
+            response.getFree(),
+            response.getLocksList().stream().map(ForeignLock::of).toList()));
   }
 
   @Override
@@ -355,13 +356,13 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
             KeyRange.single(key),
             LockWaitRequest.newBuilder().setTxnId(self.toByteString()).setOver(true),
             deadlineNanos)
-        .thenAccept(told -> {});
+        .thenAccept(response -> {});
   }
 
   private CompletableFuture<LockWaitResponse> turn(
       KeyRange range, LockWaitRequest.Builder request, long deadlineNanos) {
     LockWaitRequest body = request.setRange(Wire.range(range)).build();
-    return ask(
+    return request(
         OpKind.LOCKS,
         range.start(),
         range,
@@ -377,26 +378,42 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
       TransactionId id,
       int sizeBytes,
       Consumer<Request.Builder> body,
-      Response.BodyCase answer,
+      Response.BodyCase responseType,
       Function<Response, T> reading,
       long deadlineNanos) {
-    return ask(
-        OpKind.LOCKS, id.primary(), null, false, sizeBytes, body, answer, reading, deadlineNanos);
+    return request(
+        OpKind.LOCKS,
+        id.primary(),
+        null,
+        false,
+        sizeBytes,
+        body,
+        responseType,
+        reading,
+        deadlineNanos);
   }
 
-  private <T> CompletableFuture<T> ask(
+  private <T> CompletableFuture<T> request(
       OpKind kind,
       Bytes key,
       @Nullable KeyRange span,
       boolean writes,
       int sizeBytes,
       Consumer<Request.Builder> body,
-      Response.BodyCase answer,
+      Response.BodyCase responseType,
       Function<Response, T> reading,
       long deadlineNanos) {
     return regions.execute(
         new ComposedOperation<>(
-            kind, key, span, writes, /* heedsLocks= */ false, sizeBytes, body, answer, reading),
+            kind,
+            key,
+            span,
+            writes,
+            /* respectsLocks= */ false,
+            sizeBytes,
+            body,
+            responseType,
+            reading),
         deadlineNanos,
         /* direct= */ true);
   }
@@ -412,8 +429,8 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
    * @param revision commit revision of the request; 0 if it was not a commit
    */
   private static CompletableFuture<CommitEvent> events(
-      Part part, CompletableFuture<CommitEvent> answer, long revision) {
-    return answer.exceptionallyCompose(failure -> {
+      Part part, CompletableFuture<CommitEvent> response, long revision) {
+    return response.exceptionallyCompose(failure -> {
       if (!(CallResults.unwrap(failure) instanceof RefusedException refused)) {
         return CompletableFuture.failedFuture(failure);
       }

@@ -15,39 +15,39 @@ import java.util.concurrent.TimeUnit;
  * threads.
  */
 final class RemovalWait {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final PlacementClient placement;
   private final long revision;
   private final long deadlineNanos;
 
-  RemovalWait(PlacementClient placement, long revision, Duration patience) {
+  RemovalWait(PlacementClient placement, long revision, Duration timeout) {
     this.placement = placement;
     this.revision = revision;
-    this.deadlineNanos = System.nanoTime() + patience.toNanos();
+    this.deadlineNanos = System.nanoTime() + timeout.toNanos();
   }
 
   CompletableFuture<Void> run() {
     return placement
         .history()
         .show()
-        .thenCombine(placement.listStores(), this::hindrance)
-        .thenCompose(hindrance -> {
-          if (hindrance.isEmpty()) {
+        .thenCombine(placement.listStores(), this::blocker)
+        .thenCompose(blocker -> {
+          if (blocker.isEmpty()) {
             return CompletableFuture.completedFuture(null);
           }
           if (deadlineNanos - System.nanoTime() <= 0) {
             return CompletableFuture.failedFuture(new UnavailableException("compacted to "
-                + revision + ", but old versions are not removed everywhere yet: " + hindrance));
+                + revision + ", but old versions are not removed everywhere yet: " + blocker));
           }
           return new CompletableFuture<Void>()
-              .completeOnTimeout(null, LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
+              .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
               .thenCompose(later -> run());
         });
   }
 
   /** Returns the reason why old versions still exist; empty if all are removed. */
-  private String hindrance(ShowHistoryResponse history, List<StoreStatus> stores) {
+  private String blocker(ShowHistoryResponse history, List<StoreStatus> stores) {
     if (history.getFloor() < revision) {
       return "a GC barrier holds revision " + history.getFloor();
     }

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
+
 /**
  * Selects keys by their revisions. Both bounds are inclusive; 0 means no bound.
  *
@@ -8,6 +10,7 @@ package io.quorate.client;
  * @param minCreate lowest creation revision
  * @param maxCreate highest creation revision
  */
+@Api
 public record RevisionFilter(long minMod, long maxMod, long minCreate, long maxCreate) {
   public static final RevisionFilter NONE = new RevisionFilter(0, 0, 0, 0);
 

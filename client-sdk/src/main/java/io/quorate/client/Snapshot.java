@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * The whole keyspace at one revision. Holds no resources and needs no closing. It is readable until that revision is
  * compacted; after that, reads fail with {@code COMPACTED}. Thread-safe.
  */
+@Api
 public final class Snapshot {
   private final QuorateClient client;
   private final long revision;

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
+
 /** Sort direction of a range. */
+@Api
 public enum SortOrder {
   ASCENDING,
   DESCENDING;

@@ -1,8 +1,10 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import java.util.Comparator;
 
 /** Field by which a range is sorted. Ties are sorted by key. */
+@Api
 public enum SortTarget {
   KEY,
   VERSION,

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.TxnRequest;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param success operations to execute if all conditions hold
  * @param failure operations to execute otherwise
  */
+@Api
 public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failure) {
   public Txn {
     compares = List.copyOf(compares);

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.function.BiFunction;
  *
  * @param <R> type that {@link #commit} returns: the result, or a future of it
  */
+@Api
 public final class TxnBuilder<R> {
   private final BiFunction<Txn, Optional<Duration>, R> commit;
   private final List<Compare> compares = new ArrayList<>();

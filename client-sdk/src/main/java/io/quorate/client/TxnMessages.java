@@ -107,13 +107,14 @@ final class TxnMessages {
         .build();
   }
 
-  static PrimaryState state(TxnStateResponse told) {
-    List<KeyRange> spans = told.getSpansList().stream().map(Wire::range).toList();
-    return switch (told.getStateCase()) {
-      case COMMITTED -> new PrimaryState.Committed(told.getCommitted(), spans);
+  static PrimaryState state(TxnStateResponse response) {
+    List<KeyRange> spans = response.getSpansList().stream().map(Wire::range).toList();
+    return switch (response.getStateCase()) {
+      case COMMITTED -> new PrimaryState.Committed(response.getCommitted(), spans);
       case ROLLED_BACK -> new PrimaryState.RolledBack(spans);
       case LIVE ->
-        new PrimaryState.Live(told.getLive().getTtlLeftMs(), told.getLive().getMinCommit(), spans);
+        new PrimaryState.Live(
+            response.getLive().getTtlLeftMs(), response.getLive().getMinCommit(), spans);
       case ABSENT, STATE_NOT_SET -> new PrimaryState.Absent();
     };
   }

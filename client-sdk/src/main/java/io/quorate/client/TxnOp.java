@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** One operation in a branch of a transaction. */
+@Api
 public sealed interface TxnOp {
   static TxnOp put(Bytes key, Bytes value) {
     return new Put(key, value, PutOptions.DEFAULT);

@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
 import io.quorate.proto.OperationResponse;
 import io.quorate.proto.TxnResponse;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.List;
  * @param succeeded whether all conditions held, so that the success branch was executed
  * @param results one result per operation of the executed branch, in order
  */
+@Api
 public record TxnResult(long revision, boolean succeeded, List<OpResult> results)
     implements OpResult {
   public TxnResult {

@@ -1,6 +1,9 @@
 package io.quorate.client;
 
+import io.quorate.api.Api;
+
 /** The request was not executed before its deadline, and certainly never will be. It can be retried. */
+@Api
 public final class UnavailableException extends QuorateException {
   private final boolean busy;
 

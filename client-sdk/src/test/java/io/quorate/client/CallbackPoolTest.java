@@ -36,7 +36,7 @@ class CallbackPoolTest {
 
   @Test
   @SuppressWarnings("try") // The test closes the pool early.
-  void callbacksSeeTheClassLoaderOfWhoeverMadeTheClient() throws Exception {
+  void callbacksUseTheClassLoaderOfTheClientsCreator() throws Exception {
     ExecutorService users = Executors.newSingleThreadExecutor();
     try (URLClassLoader application = new URLClassLoader(new URL[0], null);
         CallbackPool own = of(CONFIG, application);
@@ -55,7 +55,7 @@ class CallbackPoolTest {
   }
 
   @Test
-  void aTaskThatIsRefusedByWhatItCallsRunsOnce() {
+  void taskThatThrowsARejectionRunsOnce() {
     AtomicInteger runs = new AtomicInteger();
     CallbackPool inPlace = CallbackPool.of(CONFIG.withCallbackExecutor(Runnable::run));
     Assertions.assertThatThrownBy(() -> inPlace.execute(() -> {

@@ -10,7 +10,7 @@ import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.ServiceRegistry;
 import io.quorate.client.recipe.WorkQueue;
 import io.quorate.client.sim.SimCluster;
-import io.quorate.client.sim.SimStore.Fate;
+import io.quorate.client.sim.SimStore.Outcome;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class ClosedClientTest {
   private static final Bytes KEY = Bytes.utf8("a");
   private static final KeyRange RANGE = KeyRange.prefix(KEY);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private SimCluster cluster;
   private QuorateClient client;
@@ -67,7 +67,7 @@ class ClosedClientTest {
   }
 
   @Test
-  void aClientThatNeverAskedAnythingFailsLikewise() {
+  void unusedClientFailsLikewise() {
     client.close();
     assertAllFail(requests());
   }
@@ -90,7 +90,7 @@ class ClosedClientTest {
     calls.put("snapshot", client::snapshot);
     calls.put("snapshotAt", () -> client.snapshotAt(1).get(KEY));
     calls.put("compact", () -> client.compact(1));
-    calls.put("compactAndRemove", () -> client.compactAndRemove(1, PATIENCE));
+    calls.put("compactAndRemove", () -> client.compactAndRemove(1, TIMEOUT));
     calls.put("restore", () -> client.restore(List.of(new KeyValue(KEY, KEY, 1, 1, 1, 0))));
     calls.put(
         "copyChanges",
@@ -117,8 +117,8 @@ class ClosedClientTest {
     calls.put("list", leases::list);
     calls.put("keepAliveOnce", () -> leases.keepAliveOnce(1));
     calls.put("keepAlive", () -> leases.keepAlive(1));
-    calls.put("hold", () -> leases.hold(1, PATIENCE));
-    calls.put("release", () -> leases.release(1, PATIENCE));
+    calls.put("hold", () -> leases.hold(1, TIMEOUT));
+    calls.put("release", () -> leases.release(1, TIMEOUT));
     calls.put("session", () -> leases.session(10));
     assertThat(calls.keySet()).containsAll(asynchronousMethods(LeaseClient.class));
     calls.put("barrier shut", () -> new Barrier(client, KEY).shut());
@@ -156,25 +156,25 @@ class ClosedClientTest {
   }
 
   @Test
-  void callsUnderWayEndWhenTheClientCloses() throws Exception {
+  void callsInProgressEndWhenTheClientCloses() throws Exception {
     client.blocking().put(KEY, KEY);
-    CountDownLatch began = new CountDownLatch(1);
+    CountDownLatch started = new CountDownLatch(1);
     CompletableFuture<?> body = client.transact(transaction -> {
-      began.countDown();
+      started.countDown();
       return new CompletableFuture<Void>();
     });
-    assertThat(began.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(started.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     CompletableFuture<Throwable> watching = new CompletableFuture<>();
     client.watch(KEY, new WatchListener() {
       @Override
       public void onUpdate(WatchUpdate update) {}
 
       @Override
-      public void onEnd(Throwable why) {
-        watching.complete(why);
+      public void onEnd(Throwable cause) {
+        watching.complete(cause);
       }
     });
-    cluster.leaderOf("a").fault(request -> Fate.SWALLOW);
+    cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
     CompletableFuture<?> read = client.get(KEY);
     CompletableFuture<?> write = client.put(KEY, KEY);
 
@@ -183,7 +183,7 @@ class ClosedClientTest {
     assertThat(failure(read)).isInstanceOf(ClientClosedException.class);
     assertThat(failure(write))
         .isInstanceOfAny(ClientClosedException.class, OutcomeUnknownException.class);
-    assertThat(watching.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+    assertThat(watching.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isInstanceOf(ClientClosedException.class);
   }
 
@@ -220,7 +220,7 @@ class ClosedClientTest {
 
   private static @Nullable Object failure(CompletableFuture<?> future) {
     try {
-      return "a value: " + future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return "a value: " + future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
       return failed.getCause();
     } catch (InterruptedException | java.util.concurrent.TimeoutException never) {
@@ -243,8 +243,8 @@ class ClosedClientTest {
       public void onNext(T item) {}
 
       @Override
-      public void onError(Throwable why) {
-        end.completeExceptionally(subscribed ? why : new AssertionError("not subscribed", why));
+      public void onError(Throwable cause) {
+        end.completeExceptionally(subscribed ? cause : new AssertionError("not subscribed", cause));
       }
 
       @Override

@@ -83,7 +83,7 @@ class LayersTest {
       .resideInAPackage("io.grpc.netty..");
 
   @ArchTest
-  static final ArchRule partsDoNotKnowTheDoor = noClasses()
+  static final ArchRule partsDoNotDependOnTheEntryPoints = noClasses()
       .that()
       .resideInAnyPackage(
           "..client.transport..",

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.sim.SimCluster;
 import io.quorate.client.sim.SimStore;
-import io.quorate.client.sim.SimStore.Fate;
+import io.quorate.client.sim.SimStore.Outcome;
 import io.quorate.client.store.StoreLimits;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -136,7 +136,7 @@ class QuorateClientTest {
   }
 
   @Test
-  void aRangeReadsOnWhenItsRegionWasCutMeanwhile() {
+  void rangeReadContinuesAfterASplit() {
     for (int i = 0; i < 8; i++) {
       client.blocking().put(key("" + (char) ('a' + i)), key("v"));
     }
@@ -173,12 +173,12 @@ class QuorateClientTest {
   }
 
   @Test
-  void aWriteWhoseStreamBreaksAfterItWasSentIsAskedForAgainUnderItsName() {
+  void writeOnABrokenStreamIsRetriedWithItsIdempotencyKey() {
     long before = client.blocking().put(key("a"), key("1")).revision();
     AtomicInteger breaks = new AtomicInteger(2);
     SimStore leader = cluster.leaderOf("a");
     int seen = leader.seen().size();
-    leader.fault(request -> breaks.getAndDecrement() > 0 ? Fate.BREAK_AFTER : null);
+    leader.fault(request -> breaks.getAndDecrement() > 0 ? Outcome.BREAK_AFTER : null);
     PutResult put = client.blocking().put(key("a"), key("2"));
     List<Request> attempts = leader.seen().subList(seen, leader.seen().size());
     assertThat(attempts).extracting(Request::getRepeated).containsExactly(false, true, true);
@@ -191,11 +191,11 @@ class QuorateClientTest {
   }
 
   @Test
-  void aWriteThatMayHaveHappenedStaysUnknownWhateverComesAfter() {
+  void unknownOutcomeStaysUnknownAfterLaterFailures() {
     AtomicInteger first = new AtomicInteger(1);
     cluster
         .leaderOf("a")
-        .fault(request -> first.getAndDecrement() > 0 ? Fate.INDETERMINATE : Fate.BUSY);
+        .fault(request -> first.getAndDecrement() > 0 ? Outcome.INDETERMINATE : Outcome.BUSY);
     PutOptions options = PutOptions.DEFAULT.withTimeout(SHORT);
     assertThatThrownBy(() -> client.blocking().put(key("a"), key("2"), options))
         .isInstanceOf(OutcomeUnknownException.class)
@@ -203,14 +203,14 @@ class QuorateClientTest {
   }
 
   @Test
-  void withoutNamesAWriteWhoseStreamBreaksAfterItWasSentHasAnUnknownOutcome() {
+  void writeWithoutIdempotencyKeyHasUnknownOutcomeAfterABrokenStream() {
     client.close();
     client = QuorateClient.open(cluster.config(Duration.ofSeconds(5)).withRetriedWrites(false));
     client.blocking().put(key("a"), key("1"));
     AtomicInteger times = new AtomicInteger();
     cluster.leaderOf("a").fault(request -> {
       times.incrementAndGet();
-      return Fate.BREAK_AFTER;
+      return Outcome.BREAK_AFTER;
     });
     assertThatThrownBy(() -> client.blocking().put(key("a"), key("2")))
         .isInstanceOf(OutcomeUnknownException.class)
@@ -221,8 +221,8 @@ class QuorateClientTest {
   }
 
   @Test
-  void aWriteAnsweredAsIndeterminateIsRepeatedUntilTheDeadline() {
-    cluster.leaderOf("a").fault(request -> Fate.INDETERMINATE);
+  void indeterminateWriteIsRetriedUntilTheDeadline() {
+    cluster.leaderOf("a").fault(request -> Outcome.INDETERMINATE);
     PutOptions options = PutOptions.DEFAULT.withTimeout(SHORT);
     assertThatThrownBy(() -> client.blocking().put(key("a"), key("2"), options))
         .isInstanceOf(OutcomeUnknownException.class);
@@ -233,7 +233,9 @@ class QuorateClientTest {
   void aReadSurvivesABrokenStream() {
     client.blocking().put(key("a"), key("1"));
     AtomicInteger left = new AtomicInteger(3);
-    cluster.leaderOf("a").fault(request -> left.getAndDecrement() > 0 ? Fate.BREAK_BEFORE : null);
+    cluster
+        .leaderOf("a")
+        .fault(request -> left.getAndDecrement() > 0 ? Outcome.BREAK_BEFORE : null);
     assertThat(client.blocking().get(key("a"))).isPresent();
   }
 
@@ -250,7 +252,7 @@ class QuorateClientTest {
 
   @Test
   void theDeadlineOfAReadIsKept() {
-    cluster.leaderOf("a").fault(request -> Fate.SWALLOW);
+    cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
     assertThatThrownBy(() -> client.blocking().get(key("a"), SHORT))
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("did not respond in time");
@@ -258,7 +260,7 @@ class QuorateClientTest {
   }
 
   @Test
-  void aCompactionThatNobodyAnsweredMayHaveHappened() {
+  void compactionWithoutResponseHasUnknownOutcome() {
     try (QuorateClient impatient = QuorateClient.open(cluster.config(SHORT))) {
       assertThatThrownBy(() -> impatient.compact(1).join())
           .hasCauseInstanceOf(OutcomeUnknownException.class);
@@ -267,15 +269,15 @@ class QuorateClientTest {
 
   @Test
   void theDeadlineOfASentWriteLeavesItsOutcomeUnknown() {
-    cluster.leaderOf("a").fault(request -> Fate.SWALLOW);
+    cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
     PutOptions options = PutOptions.DEFAULT.withTimeout(SHORT);
     assertThatThrownBy(() -> client.blocking().put(key("a"), key("1"), options))
         .isInstanceOf(OutcomeUnknownException.class);
   }
 
   @Test
-  void aBusyStoreIsAskedAgainUntilTheDeadline() {
-    cluster.leaderOf("a").fault(request -> Fate.BUSY);
+  void busyStoreIsRetriedUntilTheDeadline() {
+    cluster.leaderOf("a").fault(request -> Outcome.BUSY);
     PutOptions options = PutOptions.DEFAULT.withTimeout(SHORT);
     assertThatThrownBy(() -> client.blocking().put(key("a"), key("1"), options))
         .isInstanceOf(UnavailableException.class)
@@ -284,7 +286,7 @@ class QuorateClientTest {
   }
 
   @Test
-  void withoutAPlacementDriverTheErrorSaysSo() {
+  void missingPlacementDriverIsReported() {
     cluster.placement().stop();
     try (QuorateClient alone = QuorateClient.open(cluster.config(SHORT))) {
       assertThatThrownBy(() -> alone.blocking().get(key("a")))
@@ -351,7 +353,7 @@ class QuorateClientTest {
     StoreLimits limits = StoreLimits.defaults().withMaxInFlight(10);
     try (QuorateClient small = QuorateClient.open(cluster.config().withLimits(limits))) {
       small.blocking().get(key("a"));
-      cluster.leaderOf("a").fault(request -> Fate.SWALLOW);
+      cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
       for (int i = 0; i < 10; i++) {
         var unused = small.put(key("a"), key("1"));
       }
@@ -423,7 +425,7 @@ class QuorateClientTest {
   }
 
   @Test
-  void aFlowBringsWhatWasAskedForAndNoMore() throws InterruptedException {
+  void publisherDeliversOnlyTheRequestedDemand() throws InterruptedException {
     for (int i = 0; i < 30; i++) {
       client.blocking().put(key("" + (char) ('a' + i % 26) + i), key("v"));
     }
@@ -477,8 +479,8 @@ class QuorateClientTest {
   }
 
   @Test
-  void closingFailsWhatWaitsAndLeavesNoThread() {
-    cluster.leaderOf("a").fault(request -> Fate.SWALLOW);
+  void closeFailsPendingRequestsAndLeavesNoThread() {
+    cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
     CompletableFuture<PutResult> sent = client.put(key("a"), key("1"));
     Awaitility.await().until(() -> !cluster.leaderOf("a").seen().isEmpty());
     cluster.loseLeader("z");

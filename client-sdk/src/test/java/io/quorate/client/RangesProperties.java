@@ -54,7 +54,7 @@ class RangesProperties {
   }
 
   @Seeds(200)
-  void manyRegionsAnswerAsOne(long seed) {
+  void manyRegionsBehaveAsOne(long seed) {
     Random random = new Random(seed);
     KeyRange range = randomRange(random);
     RangeOptions options = randomOptions(random);

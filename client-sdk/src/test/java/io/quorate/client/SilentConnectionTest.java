@@ -75,7 +75,7 @@ class SilentConnectionTest {
   }
 
   @Test
-  void thePlacementDriverIsAskedOverANewConnection() throws Exception {
+  void placementDriverIsRetriedOverANewConnection() throws Exception {
     try (ChannelFactory channels = new ChannelFactory(TRANSPORT, "test-io");
         PlacementClient client = PlacementClient.connect(
             PlacementClientConfig.defaults(List.of(Endpoint.parse(toPd.address())), 1), channels)) {
@@ -89,7 +89,7 @@ class SilentConnectionTest {
   }
 
   @Test
-  void anIdleConnectionThatAnswersStaysAndASilentOneIsClosedWithoutARequest() throws Exception {
+  void anIdleConnectionThatResponsesStaysAndASilentOneIsClosedWithoutARequest() throws Exception {
     try (ChannelFactory channels = new ChannelFactory(TRANSPORT, "test-io");
         PlacementClient client = PlacementClient.connect(
             PlacementClientConfig.defaults(List.of(Endpoint.parse(toPd.address())), 1), channels)) {

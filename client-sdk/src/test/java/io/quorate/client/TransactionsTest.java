@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.sim.SimCluster;
-import io.quorate.client.sim.SimStore.Fate;
+import io.quorate.client.sim.SimStore.Outcome;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionStatus;
 import io.quorate.model.Bytes;
@@ -74,10 +74,12 @@ class TransactionsTest {
     for (String each : List.of("a", "k", "m", "z")) {
       kv.put(key(each), key("v"));
     }
-    DeleteResult gone =
+    DeleteResult removed =
         kv.deleteRange(KeyRange.of(key("b"), key("z")), DeleteOptions.DEFAULT.withPrevious());
-    assertThat(gone.deleted()).isEqualTo(2);
-    assertThat(gone.previous()).extracting(each -> each.key().toUtf8()).containsExactly("k", "m");
+    assertThat(removed.deleted()).isEqualTo(2);
+    assertThat(removed.previous())
+        .extracting(each -> each.key().toUtf8())
+        .containsExactly("k", "m");
     assertThat(kv.count(KeyRange.ALL)).isEqualTo(2);
     DeleteResult none = kv.deleteRange(KeyRange.of(key("b"), key("y")), DeleteOptions.DEFAULT);
     assertThat(none.deleted()).isZero();
@@ -85,7 +87,7 @@ class TransactionsTest {
   }
 
   @Test
-  void whatEtcdRefusesIsRefusedWithNothingDone() {
+  void requestsThatEtcdRefusesAreRefusedWithoutEffect() {
     assertRefused(
         RefusalCode.DUPLICATE_KEY,
         TxnOp.put(key("a"), key("1")),
@@ -142,7 +144,7 @@ class TransactionsTest {
   }
 
   @Test
-  void whoComesSecondRunsAgain() {
+  void conflictingTransactionRunsAgain() {
     kv.put(key("a"), key("0"));
     kv.put(key("z"), key("0"));
     AtomicInteger runs = new AtomicInteger();
@@ -212,11 +214,11 @@ class TransactionsTest {
   }
 
   @Test
-  void aCommitWithoutAnswerNamesTheTransactionAndCanBeAskedAbout() {
+  void commitWithoutResponseReturnsATransactionIdForStatusQueries() {
     client.close();
     try (QuorateClient brief = QuorateClient.open(cluster.config(Duration.ofMillis(700)))) {
       for (int id = 1; id <= 3; id++) {
-        cluster.store(id).fault(request -> request.hasCommit() ? Fate.SWALLOW : null);
+        cluster.store(id).fault(request -> request.hasCommit() ? Outcome.SWALLOW : null);
       }
       OutcomeUnknownException[] unknown = new OutcomeUnknownException[1];
       assertThatThrownBy(() -> brief.blocking().transact(tx -> {
@@ -224,7 +226,7 @@ class TransactionsTest {
             tx.put(key("z"), key("1"));
             return true;
           }))
-          .isInstanceOfSatisfying(OutcomeUnknownException.class, met -> unknown[0] = met);
+          .isInstanceOfSatisfying(OutcomeUnknownException.class, conflict -> unknown[0] = conflict);
       for (int id = 1; id <= 3; id++) {
         cluster.store(id).fault(null);
       }
@@ -234,7 +236,7 @@ class TransactionsTest {
   }
 
   @Test
-  void aRegionCutUnderATransactionIsFoundAgain() {
+  void regionSplitDuringATransactionIsLocatedAgain() {
     kv.put(key("a"), key("1"));
     kv.put(key("z"), key("1"));
     cluster.split("d");

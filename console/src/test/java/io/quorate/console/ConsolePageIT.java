@@ -322,7 +322,7 @@ class ConsolePageIT {
 
   @Test
   @Order(9)
-  void usersSeeAndChangeWhatTheyMay() {
+  void usersReadAndWriteOnlyPermittedKeys() {
     addUser("root", "root");
     administer(call -> call.setRoleAdd(AuthRoleAddRequest.newBuilder().setName("app")));
     KeyRange app = KeyRange.prefix(Bytes.utf8("app/"));

@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 final class SimulatedStores implements AutoCloseable {
   private static final int STORES = 5;
   private static final int REPLICAS = 3;
-  private static final long BEAT_SECONDS = 10;
+  private static final long HEARTBEAT_SECONDS = 10;
   private static final long GIB = 1L << 30;
   private static final List<String> PREFIXES =
       List.of("catalog/items/", "metrics/", "orders/2026/", "sessions/", "users/");
@@ -46,7 +46,7 @@ final class SimulatedStores implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("simulated-stores"));
   private final List<Store> stores = new ArrayList<>();
   private List<Located> regions = List.of();
-  private long beats;
+  private long heartbeats;
 
   private record Store(long id, HeartbeatStream stream) {}
 
@@ -60,7 +60,7 @@ final class SimulatedStores implements AutoCloseable {
     for (int i = 1; i <= STORES; i++) {
       stores.add(join(i));
     }
-    var unused = thread.scheduleWithFixedDelay(this::beat, 0, 1, TimeUnit.SECONDS);
+    var unused = thread.scheduleWithFixedDelay(this::heartbeat, 0, 1, TimeUnit.SECONDS);
   }
 
   private static List<Bytes> splitKeys(int regionCount) {
@@ -97,39 +97,40 @@ final class SimulatedStores implements AutoCloseable {
       public void answered(HeartbeatResponse response) {}
 
       @Override
-      public void broken(String why) {}
+      public void broken(String reason) {}
     });
     return new Store(joined.getStoreId(), stream);
   }
 
-  private void beat() {
+  private void heartbeat() {
     PlacementClient placement = opened.get(0).placement();
-    if (beats % BEAT_SECONDS == 0) {
+    if (heartbeats % HEARTBEAT_SECONDS == 0) {
       regions =
           placement.members().join().getBootstrapped() ? placement.listRegions().join() : List.of();
     }
     for (Store store : stores) {
-      HeartbeatRequest.Builder beat = HeartbeatRequest.newBuilder();
+      HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder();
       int leaders = 0;
       for (int i = 0; i < regions.size(); i++) {
         if (regions.get(i).region().peers().get(0).store().value() == store.id) {
           leaders++;
-          if (i % BEAT_SECONDS == beats % BEAT_SECONDS) {
-            beat.addRegions(region(regions.get(i), (double) i / regions.size()));
+          if (i % HEARTBEAT_SECONDS == heartbeats % HEARTBEAT_SECONDS) {
+            heartbeat.addRegions(region(regions.get(i), (double) i / regions.size()));
           }
         }
       }
-      store.stream.send(beat.setStore(StoreStats.newBuilder()
+      store.stream.send(heartbeat.setStore(StoreStats.newBuilder()
           .setCapacityBytes(400 * GIB)
           .setAvailableBytes(250 * GIB - store.id * 9 * GIB)
           .setUsedBytes(130 * GIB + store.id * 9 * GIB)
           .setReserveBytes(GIB)
           .setLeaderCount(leaders)
           .setRegionCount(leaders * REPLICAS)
-          .setProposals(beats * 4_000)
-          .setProposalMicros((long) (beats * 4_000 * (2_300 + 400 * Math.sin(beats / 300.0))))));
+          .setProposals(heartbeats * 4_000)
+          .setProposalMicros(
+              (long) (heartbeats * 4_000 * (2_300 + 400 * Math.sin(heartbeats / 300.0))))));
     }
-    beats++;
+    heartbeats++;
   }
 
   private RegionHeartbeat region(Located region, double place) {
@@ -141,18 +142,18 @@ final class SimulatedStores implements AutoCloseable {
         .setTerm(3)
         .setApproximateBytes((long) (60 + 30 * Math.sin(place * 90)) << 20)
         .setApproximateKeys((long) (200_000 + 90_000 * Math.sin(place * 70)))
-        .setAppliedIndex(100_000 + beats * 3)
-        .setIntervalMs((int) TimeUnit.SECONDS.toMillis(BEAT_SECONDS))
-        .setReadKeys((long) (reads * BEAT_SECONDS))
-        .setReadBytes((long) (reads * BEAT_SECONDS * 700))
-        .setWrittenKeys((long) (writes * BEAT_SECONDS))
-        .setWrittenBytes((long) (writes * BEAT_SECONDS * 400))
+        .setAppliedIndex(100_000 + heartbeats * 3)
+        .setIntervalMs((int) TimeUnit.SECONDS.toMillis(HEARTBEAT_SECONDS))
+        .setReadKeys((long) (reads * HEARTBEAT_SECONDS))
+        .setReadBytes((long) (reads * HEARTBEAT_SECONDS * 700))
+        .setWrittenKeys((long) (writes * HEARTBEAT_SECONDS))
+        .setWrittenBytes((long) (writes * HEARTBEAT_SECONDS * 400))
         .build();
   }
 
   /** Sessions follow the day, the catalog has a few favourites, and a job reads all users again and again. */
   private double reads(double place) {
-    double hours = beats / 3_600.0;
+    double hours = heartbeats / 3_600.0;
     double load = Math.random() < 0.5 ? 1 : 3;
     if (place > 0.6 && place < 0.8) {
       load += 120 * (1 + Math.sin(hours * 9)) * (1 + Math.sin(place * 800));
@@ -166,7 +167,7 @@ final class SimulatedStores implements AutoCloseable {
 
   /** Orders are appended, so the busy keys move on; metrics are written everywhere. */
   private double writes(double place) {
-    double hours = beats / 3_600.0;
+    double hours = heartbeats / 3_600.0;
     double newest = 0.4 + hours * 0.15 % 0.2;
     double load = Math.random() < 0.8 ? 0 : 1;
     if (place > 0.2 && place < 0.4) {

@@ -30,7 +30,7 @@ class ArchiveIT {
   }
 
   @Test
-  void containsWhatTheManualPromises() throws Exception {
+  void containsTheDocumentedFiles() throws Exception {
     assertThat(files())
         .contains(
             Path.of("bin/quorate"),

@@ -37,7 +37,7 @@ class MonitoringIT {
   private static final Pattern ALERT =
       Pattern.compile("(?ms)^      - alert: (\\w+)$(.*?)(?=^ {2,6}- |\\z)");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private UnpackedArchive archive;
   private Path cluster;
@@ -62,7 +62,7 @@ class MonitoringIT {
     assertThat(started.exitCode()).as(started.output()).isZero();
     // The first round of scheduling registers the counters of operators.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> scrape(port + 4).contains("quorate_pd_operators_ended_total"));
     exported = new TreeSet<>(scrape(port + 3));
     exported.addAll(scrape(port + 4));
@@ -112,7 +112,7 @@ class MonitoringIT {
   }
 
   @Test
-  void everyAlertNamesAnExportedMetricAndSaysWhatToDo() throws Exception {
+  void everyAlertUsesAnExportedMetricAndHasARemedy() throws Exception {
     String rules = Files.readString(archive.home().resolve("prometheus/quorate-alerts.yml"));
     List<String> alerts = new ArrayList<>();
     ALERT.matcher(rules).results().forEach(alert -> {

@@ -1,7 +1,9 @@
 package io.quorate.embedded;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.api.Api;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * numbers to the stores, since they join in this order.
  * <p>The methods that start, stop and close processes block. Do not call them concurrently for the same process.
  */
+@Api
 public final class EmbeddedCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 
@@ -43,9 +46,17 @@ public final class EmbeddedCluster implements AutoCloseable {
   private final Path directory;
   private final boolean temporary;
   private final Map<Integer, String> pdAddresses = new TreeMap<>();
+
+  @GuardedBy("this")
   private final Map<Integer, StoreAddresses> storeAddresses = new TreeMap<>();
+
+  @GuardedBy("this")
   private final Map<Integer, PlacementNode> pds = new TreeMap<>();
+
+  @GuardedBy("this")
   private final Map<Integer, StoreNode> stores = new TreeMap<>();
+
+  @GuardedBy("this")
   private @Nullable QuorateClient client;
 
   /** Builds the configuration of a cluster. Not thread-safe. */
@@ -281,9 +292,9 @@ public final class EmbeddedCluster implements AutoCloseable {
   public synchronized QuorateClient client() {
     QuorateClient shared = client;
     if (shared == null || shared.isClosed()) {
-      ClientConfig anybody = ClientConfig.of(pdAddresses());
+      ClientConfig anonymous = ClientConfig.of(pdAddresses());
       shared = QuorateClient.open(
-          plan.key.map(Credentials::system).map(anybody::withCredentials).orElse(anybody));
+          plan.key.map(Credentials::system).map(anonymous::withCredentials).orElse(anonymous));
       client = shared;
     }
     return shared;

@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.api.Internal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -7,7 +8,12 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds unused ports for addresses that must be known before their owner binds them. */
+/**
+ * Finds unused ports for addresses that must be known before their owner binds them.
+ *
+ * @hidden
+ */
+@Internal
 public final class FreePorts {
   private FreePorts() {}
 

@@ -1,10 +1,13 @@
 package io.quorate.embedded;
 
+import io.quorate.api.Api;
+
 /**
  * Assigns the ports of a local cluster. Pure.
  *
  * @param base client port of the first store; 0: any free port for each process
  */
+@Api
 public record PortPlan(int base) {
   private static final int STEP = 10;
   private static final int MAX = 65_535;

@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.api.Internal;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
@@ -17,9 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until every region of a cluster serves a linearizable read. Blocks the caller's thread. */
+/**
+ * Waits until every region of a cluster serves a linearizable read. Blocks the caller's thread.
+ *
+ * @hidden
+ */
+@Internal
 public final class ReadinessLoop {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
 
   private final String pdAddresses;
@@ -64,7 +70,7 @@ public final class ReadinessLoop {
               "the cluster is not ready after " + timeout.toSeconds() + " s: " + missing);
         }
         new CompletableFuture<Void>()
-            .completeOnTimeout(null, LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
             .join();
       }
     }

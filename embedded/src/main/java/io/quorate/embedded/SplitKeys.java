@@ -1,11 +1,17 @@
 package io.quorate.embedded;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Determines the keys at which a new cluster is split into regions. Pure. */
+/**
+ * Determines the keys at which a new cluster is split into regions. Pure.
+ *
+ * @hidden
+ */
+@Internal
 public final class SplitKeys {
   private static final int EVEN_REGIONS_MAX = 500;
 

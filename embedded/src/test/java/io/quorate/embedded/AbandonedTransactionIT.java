@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AbandonedTransactionIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration TTL = Duration.ofMillis(500);
 
   private EmbeddedCluster cluster;
@@ -45,7 +45,7 @@ class AbandonedTransactionIT {
   @BeforeAll
   void start() {
     cluster = EmbeddedCluster.builder().stores(3).splitKeys("m").start();
-    cluster.awaitReady(PATIENCE);
+    cluster.awaitReady(TIMEOUT);
     witness = cluster.client();
   }
 
@@ -54,11 +54,11 @@ class AbandonedTransactionIT {
     cluster.close();
   }
 
-  private QuorateClient open(Duration ttl, Predicate<CommitStep> goesOn) {
+  private QuorateClient open(Duration ttl, Predicate<CommitStep> stepFilter) {
     return QuorateClient.open(ClientConfig.of(witness.config().placement())
-        .withTimeouts(PATIENCE, Duration.ofSeconds(5))
+        .withTimeouts(TIMEOUT, Duration.ofSeconds(5))
         .withTransactions(TransactionLimits.defaults().withLockTtl(ttl))
-        .withCommitSteps(goesOn));
+        .withCommitSteps(stepFilter));
   }
 
   private static Bytes key(String text) {
@@ -67,7 +67,7 @@ class AbandonedTransactionIT {
 
   private void awaitNoLocks() {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(witness.locks(KeyRange.ALL, 100).join()).isEmpty());
   }
 
@@ -84,19 +84,19 @@ class AbandonedTransactionIT {
     "Commit,1,all",
     "Forget,1,all"
   })
-  void whoeverEndsAnywhereLeavesAllOrNothingAndNoLock(String step, int which, String left) {
+  void crashAtAnyStepLeavesAllOrNothingAndNoLock(String step, int which, String left) {
     String name = step + which;
     AtomicInteger met = new AtomicInteger();
     CountDownLatch ended = new CountDownLatch(1);
-    try (QuorateClient mortal = open(TTL, each -> {
-      boolean goesOn =
+    try (QuorateClient crashing = open(TTL, each -> {
+      boolean continues =
           !each.getClass().getSimpleName().equals(step) || met.incrementAndGet() != which;
-      if (!goesOn) {
+      if (!continues) {
         ended.countDown();
       }
-      return goesOn;
+      return continues;
     })) {
-      Runnable commit = () -> mortal
+      Runnable commit = () -> crashing
           .blocking()
           .txn()
           .then(TxnOp.put(key("a/" + name), key("1")), TxnOp.put(key("z/" + name), key("1")))
@@ -107,7 +107,7 @@ class AbandonedTransactionIT {
           assertThatThrownBy(commit::run).isInstanceOf(OutcomeUnknownException.class);
         default -> commit.run();
       }
-      assertThat(ended.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(ended.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       awaitNoLocks();
       // The test reads the keys only after the locks are removed, so the reads cannot have resolved
       // them.
@@ -133,22 +133,22 @@ class AbandonedTransactionIT {
       return true;
     })) {
       CompletableFuture<?> held = CompletableFuture.runAsync(() -> put(holder, "held"));
-      assertThat(standing.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(standing.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       QuorateClient waiter = open(TTL, step -> true);
       CompletableFuture<?> waits = CompletableFuture.runAsync(() -> put(waiter, "waits"));
-      CompletableFuture<?> told = waiter.transact(tx -> tx.get(key("a/x")).thenApply(found -> {
+      CompletableFuture<?> done = waiter.transact(tx -> tx.get(key("a/x")).thenApply(found -> {
         tx.put(key("a/x"), key("told"));
         tx.put(key("z/x"), key("told"));
         return true;
       }));
       Awaitility.await()
           .pollDelay(Duration.ofMillis(300))
-          .atMost(PATIENCE)
-          .until(() -> !waits.isDone() && !told.isDone());
+          .atMost(TIMEOUT)
+          .until(() -> !waits.isDone() && !done.isDone());
       waiter.close();
-      for (CompletableFuture<?> each : List.of(waits, told)) {
+      for (CompletableFuture<?> each : List.of(waits, done)) {
         assertThatThrownBy(
-                () -> each.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join())
+                () -> each.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join())
             .isInstanceOf(CompletionException.class)
             .cause()
             .isInstanceOf(QuorateException.class)
@@ -171,7 +171,7 @@ class AbandonedTransactionIT {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      assertThat(latch.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

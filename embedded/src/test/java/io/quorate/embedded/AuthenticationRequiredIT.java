@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * protocol's request stream and its watches check each message, which {@code EtcdAuthIT} tests.
  */
 class AuthenticationRequiredIT {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private static final RawMessages RAW = new RawMessages();
 
@@ -157,7 +157,7 @@ class AuthenticationRequiredIT {
         .build();
     CompletableFuture<Status> closed = new CompletableFuture<>();
     ClientCall<byte[], byte[]> call = channel.newCall(
-        raw, CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+        raw, CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     // A stream of etcd's watches never ends by itself. A request that is no protobuf message ends
     // it.
     byte[] message =
@@ -179,7 +179,7 @@ class AuthenticationRequiredIT {
     call.request(2);
     call.sendMessage(message);
     call.halfClose();
-    return closed.get(2 * PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return closed.get(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
@@ -241,7 +241,7 @@ class AuthenticationRequiredIT {
       // All nodes started from now on have the key.
       plan.clusterKey(ClusterKey.random());
       keyless.startPd(1);
-      assertThat(keyless.store(1).orElseThrow().failure().get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+      assertThat(keyless.store(1).orElseThrow().failure().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
           .contains("--cluster-key");
     }
   }

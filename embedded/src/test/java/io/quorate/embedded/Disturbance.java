@@ -24,7 +24,7 @@ import org.awaitility.Awaitility;
  * changed.
  */
 final class Disturbance {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final EmbeddedCluster cluster;
 
@@ -42,7 +42,7 @@ final class Disturbance {
 
   RegionHost leaderOf(Bytes key) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> leaders().stream()
                 .filter(region -> region.descriptor().range().contains(key))
@@ -53,7 +53,7 @@ final class Disturbance {
 
   /** Splits the region at the key. Returns when a region starts there. */
   void split(Bytes at) {
-    Awaitility.await("split at " + at).atMost(PATIENCE).until(() -> trySplit(at));
+    Awaitility.await("split at " + at).atMost(TIMEOUT).until(() -> trySplit(at));
   }
 
   /** Returns whether a region starts at the key. A leader rejects the split during a leader transfer. */
@@ -89,7 +89,7 @@ final class Disturbance {
   /** Returns the leader's checksum of the key's region. The other replicas calculate theirs at the same log entry. */
   RegionChecksum.Sum sum(Bytes key) {
     return Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsMatching(failure -> failure.getCause() instanceof LogException)
         .until(() -> leaderOf(key).check(0).get(60, TimeUnit.SECONDS), Objects::nonNull);
   }
@@ -97,7 +97,7 @@ final class Disturbance {
   private static boolean done(CompletableFuture<?> change) {
     return change
         .handle((done, failure) -> failure == null)
-        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .join();
   }
 }

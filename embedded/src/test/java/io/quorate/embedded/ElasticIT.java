@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 class ElasticIT {
   private static final Logger LOG = LoggerFactory.getLogger(ElasticIT.class);
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final int WRITERS = 8;
   private static final int VALUE_BYTES = 4 << 10;
   private static final int KEYS = 5_000;
@@ -77,49 +77,49 @@ class ElasticIT {
         // A load of a few seconds must not trigger the hot region scheduler, which has its own
         // test.
         .with(Setting.MIN_HOT_BYTE_RATE, "1GiB");
-    long begun = System.nanoTime();
+    long startedAt = System.nanoTime();
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(3)
         .configureStores(config -> config.withSplit(eager))
         .configurePds(config -> config.withSchedules(hasty))
         .start()) {
       load(cluster);
-      told("loaded", begun);
+      reported("loaded", startedAt);
       awaitSplit(cluster);
       awaitLeadersSpread(cluster, List.of(1, 2, 3));
-      told("split and leaders spread", begun);
+      reported("split and leaders spread", startedAt);
       everythingIsThere(cluster, 3);
       replicasAreEqual(cluster);
-      told("compared", begun);
+      reported("compared", startedAt);
 
       try (LightLoad light = new LightLoad(cluster.client().blocking())) {
         cluster.startStore(4);
         awaitReplicasEven(cluster, 4);
         awaitLeadersSpread(cluster, List.of(1, 2, 3, 4));
-        told("the fourth store has its share", begun);
+        reported("the fourth store has its share", startedAt);
         light.stop();
         assertThat(light.writes.get()).isPositive();
       }
       assertThat(errors).isEmpty();
       everythingIsThere(cluster, 4);
       replicasAreEqual(cluster);
-      told("compared", begun);
+      reported("compared", startedAt);
 
       try (LightLoad light = new LightLoad(cluster.client().blocking())) {
         drain(cluster, 2);
-        told("the second store is empty and retired", begun);
+        reported("the second store is empty and retired", startedAt);
         light.stop();
         assertThat(light.writes.get()).isPositive();
       }
       assertThat(errors).isEmpty();
       everythingIsThere(cluster, 4);
       replicasAreEqual(cluster);
-      told("compared", begun);
+      reported("compared", startedAt);
     }
   }
 
-  private static void told(String what, long begun) {
-    LOG.info("{} after {} ms", what, (System.nanoTime() - begun) / 1_000_000);
+  private static void reported(String what, long startedAt) {
+    LOG.info("{} after {} ms", what, (System.nanoTime() - startedAt) / 1_000_000);
   }
 
   private void load(EmbeddedCluster cluster) throws Exception {
@@ -134,7 +134,7 @@ class ElasticIT {
       }));
     }
     for (Future<?> loop : running) {
-      loop.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      loop.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
     loops.shutdown();
     assertThat(errors).isEmpty();
@@ -142,9 +142,9 @@ class ElasticIT {
   }
 
   /** Puts one of the keys, which are distributed over the keyspace, and records the result. */
-  private void put(BlockingClient client, int number, String why, int bytes) {
+  private void put(BlockingClient client, int number, String reason, int bytes) {
     Bytes key = Bytes.utf8(String.format("k%05d", (number * 3_571) % KEYS));
-    Bytes value = Bytes.utf8((why + number + "-").repeat(bytes).substring(0, bytes));
+    Bytes value = Bytes.utf8((reason + number + "-").repeat(bytes).substring(0, bytes));
     try {
       client.put(key, value);
       acknowledged.put(key, value);
@@ -154,7 +154,7 @@ class ElasticIT {
   }
 
   private static ConditionFactory patiently() {
-    return Awaitility.await().atMost(PATIENCE).pollInterval(Duration.ofMillis(100));
+    return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(100));
   }
 
   private static List<Located> map(EmbeddedCluster cluster) {

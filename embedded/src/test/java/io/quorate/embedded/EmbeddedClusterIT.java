@@ -152,7 +152,7 @@ class EmbeddedClusterIT {
   }
 
   @Test
-  void deletedKeysAreGoneAndStillReadableInThePast() {
+  void deletedKeysStayReadableAtEarlierRevisions() {
     Bytes key = Bytes.utf8("e/deleted");
     long put = client.put(key, Bytes.utf8("v")).revision();
     assertThat(client
@@ -166,7 +166,7 @@ class EmbeddedClusterIT {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void clusterGoesOnWithoutAKilledStoreAndTakesItBack() {
+  void clusterSurvivesAKilledStoreAndReadmitsIt() {
     STARTS.forEach(start -> client.put(Bytes.utf8(start + "/kept"), Bytes.utf8("before")));
     cluster.killStore(2);
     STARTS.forEach(start -> {

@@ -126,7 +126,7 @@ class EtcdApiIT {
   }
 
   @Test
-  void aLimitCutsAndTheCountDoesNotHeedIt() {
+  void limitTruncatesKeysButNotTheCount() {
     var kv = KVGrpc.newBlockingStub(first);
     for (int i = 0; i < 5; i++) {
       kv.put(put("limit/" + i, "v" + i));
@@ -161,7 +161,7 @@ class EtcdApiIT {
   }
 
   @Test
-  void aStreamedCountIsOneAnswer() {
+  void streamedCountIsOneResponse() {
     RangeRequest all = RangeRequest.newBuilder()
         .setKey(utf8("a"))
         .setRangeEnd(utf8("z"))
@@ -170,15 +170,15 @@ class EtcdApiIT {
     List<RangeStreamResponse> parts = new ArrayList<>();
     KVGrpc.newBlockingStub(first).rangeStream(all).forEachRemaining(parts::add);
     assertThat(parts).hasSize(1);
-    RangeResponse answer = parts.get(0).getRangeResponse();
-    assertThat(answer.getHeader().getRevision()).isPositive();
-    assertThat(answer.getKvsCount()).isZero();
-    assertThat(answer.getCount())
+    RangeResponse response = parts.get(0).getRangeResponse();
+    assertThat(response.getHeader().getRevision()).isPositive();
+    assertThat(response.getKvsCount()).isZero();
+    assertThat(response.getCount())
         .isEqualTo(KVGrpc.newBlockingStub(first).range(all).getCount());
   }
 
   @Test
-  void aTransactionAnswersLikeEtcd() {
+  void transactionRespondsLikeEtcd() {
     var kv = KVGrpc.newBlockingStub(first);
     TxnRequest create = TxnRequest.newBuilder()
         .addCompare(Compare.newBuilder()
@@ -189,10 +189,11 @@ class EtcdApiIT {
         .addFailure(
             RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(utf8("txn/k"))))
         .build();
-    TxnResponse made = kv.txn(create);
-    assertThat(made.getSucceeded()).isTrue();
-    long revision = made.getHeader().getRevision();
-    assertThat(made.getResponses(0).getResponsePut().getHeader().getRevision()).isEqualTo(revision);
+    TxnResponse created = kv.txn(create);
+    assertThat(created.getSucceeded()).isTrue();
+    long revision = created.getHeader().getRevision();
+    assertThat(created.getResponses(0).getResponsePut().getHeader().getRevision())
+        .isEqualTo(revision);
 
     TxnResponse found = kv.txn(create);
     assertThat(found.getSucceeded()).isFalse();
@@ -202,23 +203,23 @@ class EtcdApiIT {
   }
 
   @Test
-  void aDeletionTellsWhatItTook() {
+  void deleteReturnsTheDeletedKeys() {
     var kv = KVGrpc.newBlockingStub(first);
     kv.put(put("del/1", "a"));
     kv.put(put("del/2", "b"));
-    DeleteRangeResponse gone = kv.deleteRange(DeleteRangeRequest.newBuilder()
+    DeleteRangeResponse removed = kv.deleteRange(DeleteRangeRequest.newBuilder()
         .setKey(utf8("del/"))
         .setRangeEnd(utf8("del0"))
         .setPrevKv(true)
         .build());
-    assertThat(gone.getDeleted()).isEqualTo(2);
-    assertThat(gone.getPrevKvsList())
+    assertThat(removed.getDeleted()).isEqualTo(2);
+    assertThat(removed.getPrevKvsList())
         .extracting(kept -> kept.getValue().toStringUtf8())
         .containsExactly("a", "b");
   }
 
   @Test
-  void aTransactionAndADeletionKnowNoRegions() {
+  void transactionsAndDeletesSpanRegions() {
     var kv = KVGrpc.newBlockingStub(second);
     TxnResponse done = kv.txn(TxnRequest.newBuilder()
         .addCompare(Compare.newBuilder()
@@ -236,17 +237,17 @@ class EtcdApiIT {
     assertThat(done.getResponses(1).getResponsePut().getHeader().getRevision()).isEqualTo(revision);
     assertThat(done.getResponses(3).getResponseRange().getKvs(0).getCreateRevision())
         .isEqualTo(revision);
-    DeleteRangeResponse gone = kv.deleteRange(DeleteRangeRequest.newBuilder()
+    DeleteRangeResponse removed = kv.deleteRange(DeleteRangeRequest.newBuilder()
         .setKey(utf8("a/all"))
         .setRangeEnd(utf8("u/alm"))
         .build());
-    assertThat(gone.getDeleted()).isGreaterThanOrEqualTo(3);
-    assertThat(gone.getHeader().getRevision()).isGreaterThan(revision);
+    assertThat(removed.getDeleted()).isGreaterThanOrEqualTo(3);
+    assertThat(removed.getHeader().getRevision()).isGreaterThan(revision);
     assertThat(kv.range(prefix("u/all").build()).getCount()).isZero();
   }
 
   @Test
-  void etcdsErrorsAreToldInItsWords() {
+  void errorsUseEtcdsMessages() {
     var kv = KVGrpc.newBlockingStub(first);
     assertThatThrownBy(() -> kv.range(RangeRequest.getDefaultInstance()))
         .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
@@ -290,16 +291,16 @@ class EtcdApiIT {
 
   /** Regression found by {@code EtcdFuzzIT}. */
   @Test
-  void aRangeOfNoKeysIsEmptyWhoeverMayAnswer() {
+  void emptyRangeReturnsNoKeysAtAnyConsistency() {
     RangeRequest none = RangeRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8("f"))
         .setRangeEnd(ByteString.copyFromUtf8("c"))
         .build();
     for (boolean serializable : List.of(false, true)) {
-      RangeResponse answer = KVGrpc.newBlockingStub(first)
+      RangeResponse response = KVGrpc.newBlockingStub(first)
           .range(none.toBuilder().setSerializable(serializable).build());
-      assertThat(answer.getCount()).isZero();
-      assertThat(answer.getHeader().getRevision()).isPositive();
+      assertThat(response.getCount()).isZero();
+      assertThat(response.getHeader().getRevision()).isPositive();
     }
   }
 
@@ -324,7 +325,7 @@ class EtcdApiIT {
         .isFalse();
   }
 
-  private static HttpResponse<String> ask(String method, String path, String body)
+  private static HttpResponse<String> request(String method, String path, String body)
       throws Exception {
     HttpRequest request = HttpRequest.newBuilder(
             URI.create("http://" + cluster.storeAddress(3) + path))
@@ -338,11 +339,11 @@ class EtcdApiIT {
   void theSamePortSpeaksJson() throws Exception {
     // "json/k" and "v" in base64.
     HttpResponse<String> put =
-        ask("POST", "/v3/kv/put", "{\"key\":\"anNvbi9r\",\"value\":\"dg==\"}");
+        request("POST", "/v3/kv/put", "{\"key\":\"anNvbi9r\",\"value\":\"dg==\"}");
     assertThat(put.statusCode()).isEqualTo(200);
     assertThat(put.body()).contains("\"header\":{\"cluster_id\":\"").contains("\"revision\":\"");
 
-    HttpResponse<String> read = ask("POST", "/v3/kv/range", "{\"key\":\"anNvbi9r\"}");
+    HttpResponse<String> read = request("POST", "/v3/kv/range", "{\"key\":\"anNvbi9r\"}");
     assertThat(read.body())
         .contains("\"kvs\":[{\"key\":\"anNvbi9r\",\"create_revision\":\"")
         .contains("\"value\":\"dg==\"")
@@ -360,26 +361,26 @@ class EtcdApiIT {
         "auth/status",
         "lease/keepalive")) {
       for (String body : List.of("", " \n", "null")) {
-        HttpResponse<String> answer = ask("POST", "/v3/" + path, body);
-        assertThat(answer.statusCode()).as(path + ": " + answer.body()).isEqualTo(200);
+        HttpResponse<String> response = request("POST", "/v3/" + path, body);
+        assertThat(response.statusCode()).as(path + ": " + response.body()).isEqualTo(200);
       }
     }
-    assertThat(ask("POST", "/v3/kv/range", "").body()).contains("key is not provided");
+    assertThat(request("POST", "/v3/kv/range", "").body()).contains("key is not provided");
   }
 
   @Test
   void bytesArePaddedBase64() throws Exception {
     for (String key : List.of("YQ", "YQ=", "_-__", "a")) {
-      HttpResponse<String> answer = ask("POST", "/v3/kv/put", "{\"key\":\"" + key + "\"}");
-      assertThat(answer.statusCode()).as(key).isEqualTo(400);
-      assertThat(answer.body()).contains("illegal base64 data at input byte");
+      HttpResponse<String> response = request("POST", "/v3/kv/put", "{\"key\":\"" + key + "\"}");
+      assertThat(response.statusCode()).as(key).isEqualTo(400);
+      assertThat(response.body()).contains("illegal base64 data at input byte");
     }
   }
 
   @Test
   void pagesOfAnyOriginMayCall() throws Exception {
     for (String path : List.of("/v3/kv/range", "/health", "/nothing")) {
-      HttpResponse<String> preflight = ask("OPTIONS", path, "");
+      HttpResponse<String> preflight = request("OPTIONS", path, "");
       assertThat(preflight.statusCode()).isEqualTo(200);
       assertThat(preflight.body()).isEmpty();
       assertThat(preflight.headers().map())
@@ -388,42 +389,43 @@ class EtcdApiIT {
           .containsEntry(
               "access-control-allow-headers", List.of("accept, content-type, authorization"));
     }
-    for (HttpResponse<String> answer : List.of(
-        ask("POST", "/v3/lease/leases", "{}"),
-        ask("POST", "/v3/lease/keepalive", "{\"ID\":\"1\"}"),
-        ask("GET", "/nothing", ""))) {
-      assertThat(answer.headers().firstValue("access-control-allow-origin")).contains("*");
+    for (HttpResponse<String> response : List.of(
+        request("POST", "/v3/lease/leases", "{}"),
+        request("POST", "/v3/lease/keepalive", "{\"ID\":\"1\"}"),
+        request("GET", "/nothing", ""))) {
+      assertThat(response.headers().firstValue("access-control-allow-origin")).contains("*");
     }
   }
 
   @Test
-  void whatGoesWrongIsToldInJson() throws Exception {
-    HttpResponse<String> keyless = ask("POST", "/v3/kv/range", "{}");
+  void errorsAreReportedInJson() throws Exception {
+    HttpResponse<String> keyless = request("POST", "/v3/kv/range", "{}");
     assertThat(keyless.statusCode()).isEqualTo(400);
     assertThat(keyless.body())
         .isEqualTo("{\"error\":\"etcdserver: key is not provided\",\"code\":3,"
             + "\"message\":\"etcdserver: key is not provided\"}");
-    assertThat(ask("POST", "/v3/kv/range", "{\"key\":").statusCode()).isEqualTo(400);
-    assertThat(ask("POST", "/v3/kv/range", "[1]").statusCode()).isEqualTo(400);
-    assertThat(ask("POST", "/v3/nothing", "{}").statusCode()).isEqualTo(404);
-    assertThat(ask("GET", "/v3/kv/range", "").statusCode()).isEqualTo(405);
+    assertThat(request("POST", "/v3/kv/range", "{\"key\":").statusCode()).isEqualTo(400);
+    assertThat(request("POST", "/v3/kv/range", "[1]").statusCode()).isEqualTo(400);
+    assertThat(request("POST", "/v3/nothing", "{}").statusCode()).isEqualTo(404);
+    assertThat(request("GET", "/v3/kv/range", "").statusCode()).isEqualTo(405);
   }
 
   @Test
   void theSamePortHasPagesForMonitors() throws Exception {
-    assertThat(ask("GET", "/version", "").body())
+    assertThat(request("GET", "/version", "").body())
         .isEqualTo("{\"etcdserver\":\"3.5.24\",\"etcdcluster\":\"3.5.0\"}");
-    assertThat(ask("GET", "/health", "").body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
-    assertThat(ask("GET", "/health?serializable=true", "").body())
+    assertThat(request("GET", "/health", "").body())
         .isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
-    assertThat(ask("GET", "/readyz", "").statusCode()).isEqualTo(200);
-    assertThat(ask("GET", "/livez", "").statusCode()).isEqualTo(200);
-    assertThat(ask("GET", "/elsewhere", "").statusCode()).isEqualTo(404);
+    assertThat(request("GET", "/health?serializable=true", "").body())
+        .isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
+    assertThat(request("GET", "/readyz", "").statusCode()).isEqualTo(200);
+    assertThat(request("GET", "/livez", "").statusCode()).isEqualTo(200);
+    assertThat(request("GET", "/elsewhere", "").statusCode()).isEqualTo(404);
   }
 
   /** The store must keep running, whatever bytes the port receives. */
   @Test
-  void garbageIsAnsweredOrCutOff() throws Exception {
+  void garbageGetsAnErrorOrADisconnect() throws Exception {
     for (byte[] bytes : List.of(
         new byte[] {0, 0, 0, 0, 0, 0, 0, 0},
         "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nnonsense".getBytes(StandardCharsets.US_ASCII),
@@ -438,6 +440,6 @@ class EtcdApiIT {
         socket.getInputStream().readAllBytes();
       }
     }
-    assertThat(ask("GET", "/health", "").statusCode()).isEqualTo(200);
+    assertThat(request("GET", "/health", "").statusCode()).isEqualTo(200);
   }
 }

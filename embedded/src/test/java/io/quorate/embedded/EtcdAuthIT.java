@@ -66,7 +66,7 @@ import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.auth.Permission;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -87,7 +87,7 @@ import org.junit.jupiter.api.Test;
 /** Tests users and roles with three stores and two regions, over etcd's API, its JSON API and the native protocol. */
 class EtcdAuthIT {
   private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
-  private static final String NOBODY = "INVALID_ARGUMENT: etcdserver: user name is empty";
+  private static final String ANONYMOUS = "INVALID_ARGUMENT: etcdserver: user name is empty";
   private static final String NO_TOKEN = "UNAUTHENTICATED: etcdserver: invalid auth token";
   private static final String WRONG =
       "INVALID_ARGUMENT: etcdserver: authentication failed, invalid user ID or password";
@@ -121,7 +121,7 @@ class EtcdAuthIT {
   }
 
   @Test
-  void withoutAKeyNobodyIsAskedAndEnablingIsRefused() {
+  void withoutAKeyAuthenticationIsOffAndCannotBeEnabled() {
     try (EmbeddedCluster keyless = EmbeddedCluster.builder().stores(1).start()) {
       ManagedChannel channel =
           NettyChannelBuilder.forTarget(keyless.storeAddress(1)).usePlaintext().build();
@@ -227,14 +227,14 @@ class EtcdAuthIT {
         .getCount();
   }
 
-  private static void refused(ThrowingCallable call, String why) {
-    assertThatThrownBy(call).hasMessage(why);
+  private static void refused(ThrowingCallable call, String reason) {
+    assertThatThrownBy(call).hasMessage(reason);
   }
 
   @Test
-  void whoShowsNothingOrSomethingWrongGetsNothing() {
-    refused(() -> put(first, "a/w1"), NOBODY);
-    refused(() -> count(second, "a/", "a0"), NOBODY);
+  void missingOrWrongCredentialsAreRefused() {
+    refused(() -> put(first, "a/w1"), ANONYMOUS);
+    refused(() -> count(second, "a/", "a0"), ANONYMOUS);
     refused(() -> put(with(first, "forged.token.x"), "a/w1"), NO_TOKEN);
     String foreign = ClusterKey.random().sign(Principal.SYSTEM, Callers.now() + 600);
     refused(() -> put(with(first, foreign), "a/w1"), NO_TOKEN);
@@ -245,7 +245,7 @@ class EtcdAuthIT {
   }
 
   @Test
-  void whoLogsInGetsWhatHisRolesGiveOnEveryStore() {
+  void loginGrantsTheUsersRolesOnEveryStore() {
     String token = token(first, "alice", "secret");
     for (Channel store : new Channel[] {with(first, token), with(second, token)}) {
       put(store, "a/w1");
@@ -286,18 +286,18 @@ class EtcdAuthIT {
   }
 
   @Test
-  void aWatchIsRefusedOnItsStreamWhichGoesOn() throws Exception {
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
+  void refusedWatchKeepsItsStreamOpen() throws Exception {
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
     StreamObserver<WatchRequest> stream =
-        WatchGrpc.newStub(as(first, "alice", "secret")).watch(heard);
+        WatchGrpc.newStub(as(first, "alice", "secret")).watch(received);
     stream.onNext(create("b"));
-    WatchResponse refused = heard.next();
+    WatchResponse refused = received.next();
     assertThat(refused.getCreated()).isTrue();
     assertThat(refused.getCanceled()).isTrue();
     assertThat(refused.getWatchId()).isEqualTo(-1);
     assertThat(refused.getCancelReason()).isEqualTo("etcdserver: permission denied");
     stream.onNext(create("a/w7"));
-    assertThat(heard.next().getCanceled()).isFalse();
+    assertThat(received.next().getCanceled()).isFalse();
     stream.onCompleted();
   }
 
@@ -336,7 +336,7 @@ class EtcdAuthIT {
   }
 
   @Test
-  void aLeaseIsRevokedByWhoMayWriteItsKeys() {
+  void revokingALeaseRequiresWriteAccessToItsKeys() {
     Channel root = as(first, "root", "r00t");
     Channel alice = as(first, "alice", "secret");
     long lease = LeaseGrpc.newBlockingStub(alice)
@@ -403,8 +403,8 @@ class EtcdAuthIT {
     }
   }
 
-  private static HeardAnswers<LeaseKeepAliveResponse> keepAlive(Channel channel, long lease) {
-    HeardAnswers<LeaseKeepAliveResponse> responses = new HeardAnswers<>();
+  private static ReceivedResponses<LeaseKeepAliveResponse> keepAlive(Channel channel, long lease) {
+    ReceivedResponses<LeaseKeepAliveResponse> responses = new ReceivedResponses<>();
     StreamObserver<LeaseKeepAliveRequest> stream =
         LeaseGrpc.newStub(channel).leaseKeepAlive(responses);
     stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
@@ -434,7 +434,7 @@ class EtcdAuthIT {
     RangeRequest one = RangeRequest.newBuilder().setKey(utf8("b")).build();
     assertThat(kv.txn(nested(RequestOp.newBuilder().setRequestRange(one))).getSucceeded())
         .isTrue();
-    HeardAnswers<WatchResponse> responses = new HeardAnswers<>();
+    ReceivedResponses<WatchResponse> responses = new ReceivedResponses<>();
     StreamObserver<WatchRequest> stream = WatchGrpc.newStub(alice).watch(responses);
     for (String end : List.of("\0", "b\0\0", "c")) {
       RangeRequest more = one.toBuilder().setRangeEnd(utf8(end)).build();
@@ -523,11 +523,11 @@ class EtcdAuthIT {
   }
 
   @Test
-  void theNativeProtocolIsNoWayAround() {
+  void nativeProtocolDoesNotBypassPermissions() {
     try (QuorateClient alice = nativeClient("alice", "secret")) {
-      Bytes mine = Bytes.utf8("a/w9");
-      alice.put(mine, Bytes.utf8("1")).join();
-      assertThat(alice.get(mine).join()).isPresent();
+      Bytes own = Bytes.utf8("a/w9");
+      alice.put(own, Bytes.utf8("1")).join();
+      assertThat(alice.get(own).join()).isPresent();
       assertThat(alice.range(KeyRange.prefix(Bytes.utf8("a/"))).join().kvs()).isNotEmpty();
       denied(() -> alice.put(Bytes.utf8("b"), Bytes.EMPTY).join());
       denied(() -> alice.get(Bytes.utf8("zz")).join());
@@ -536,17 +536,16 @@ class EtcdAuthIT {
           .deleteRange(KeyRange.prefix(Bytes.utf8("a/")), DeleteOptions.DEFAULT)
           .join());
       denied(() -> alice.txn().then(TxnOp.get(Bytes.utf8("b"))).commit().join());
-      denied(
-          () -> alice.restore(alice.range(KeyRange.prefix(mine)).join().kvs()).join());
+      denied(() -> alice.restore(alice.range(KeyRange.prefix(own)).join().kvs()).join());
       denied(() -> alice.watch(Bytes.utf8("b"), update -> {}).done().join());
       assertThatThrownBy(() -> alice.placement().admin().listSchedulers().join())
           .hasRootCauseMessage("etcdserver: permission denied");
       assertThatThrownBy(() -> alice.placement().auth().rules().join())
           .hasStackTraceContaining("only cluster processes");
     }
-    try (QuorateClient nobody = QuorateClient.open(
+    try (QuorateClient anonymous = QuorateClient.open(
         ClientConfig.of(cluster.pdAddresses()).withTimeouts(BRIEF, Duration.ofSeconds(1)))) {
-      assertThatThrownBy(() -> nobody.get(Bytes.utf8("a/w9")).join())
+      assertThatThrownBy(() -> anonymous.get(Bytes.utf8("a/w9")).join())
           .hasMessageContaining("user name is empty");
     }
     // The client must fail immediately, although its timeout is one hour.
@@ -574,11 +573,11 @@ class EtcdAuthIT {
   void aClientThatWasThereBeforeLogsInByItself() {
     auth(as(first, "root", "r00t")).authDisable(AuthDisableRequest.getDefaultInstance());
     try (QuorateClient alice = nativeClient("alice", "secret")) {
-      Bytes mine = Bytes.utf8("a/w9");
-      alice.put(mine, Bytes.utf8("1")).join();
+      Bytes own = Bytes.utf8("a/w9");
+      alice.put(own, Bytes.utf8("1")).join();
       auth(first).authEnable(AuthEnableRequest.getDefaultInstance());
       Awaitility.await().ignoreExceptions().until(() -> {
-        alice.put(mine, Bytes.utf8("2")).join();
+        alice.put(own, Bytes.utf8("2")).join();
         return true;
       });
       denied(() -> alice.put(Bytes.utf8("b"), Bytes.EMPTY).join());
@@ -605,7 +604,7 @@ class EtcdAuthIT {
             .roleGet(AuthRoleGetRequest.newBuilder().setRole("some").build())
             .getPermCount())
         .isEqualTo(2);
-    refused(() -> auth(first).userList(AuthUserListRequest.getDefaultInstance()), NOBODY);
+    refused(() -> auth(first).userList(AuthUserListRequest.getDefaultInstance()), ANONYMOUS);
   }
 
   @Test
@@ -657,10 +656,10 @@ class EtcdAuthIT {
   }
 
   @Test
-  void jsonIsAskedTheSame() throws Exception {
-    HttpResponse<String> nobody = post("/v3/kv/range", "{\"key\":\"YQ==\"}", "");
-    assertThat(nobody.statusCode()).isEqualTo(400);
-    assertThat(nobody.body()).contains("etcdserver: user name is empty");
+  void jsonRequestsAreCheckedAlike() throws Exception {
+    HttpResponse<String> anonymous = post("/v3/kv/range", "{\"key\":\"YQ==\"}", "");
+    assertThat(anonymous.statusCode()).isEqualTo(400);
+    assertThat(anonymous.body()).contains("etcdserver: user name is empty");
     String token = token(first, "alice", "secret");
     HttpResponse<String> denied = post("/v3/kv/range", "{\"key\":\"Yg==\"}", token);
     assertThat(denied.statusCode()).isEqualTo(403);

@@ -161,8 +161,8 @@ class EtcdDifferenceIT {
     }
   }
 
-  private static long revision(Object answer) {
-    if (!(answer instanceof Message message)) {
+  private static long revision(Object response) {
+    if (!(response instanceof Message message)) {
       return 0;
     }
     Message header =
@@ -229,7 +229,7 @@ class EtcdDifferenceIT {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void bothAnswerAlike(long seed) throws Exception {
+  void bothRespondAlike(long seed) throws Exception {
     clean(etcd.channel());
     clean(ours);
     EtcdSequence sequence = new EtcdSequence(seed);
@@ -297,7 +297,7 @@ class EtcdDifferenceIT {
   }
 
   private static void same(String where, Object their, Object our, Writes writes) {
-    if (!(their instanceof Message theirs) || !(our instanceof Message mine)) {
+    if (!(their instanceof Message theirs) || !(our instanceof Message own)) {
       assertThat(our).as(where).isEqualTo(their);
       return;
     }
@@ -308,27 +308,27 @@ class EtcdDifferenceIT {
       String here = where + " → " + field.getName();
       if (field.isRepeated()) {
         List<?> left = listed(field, (List<?>) theirs.getField(field));
-        List<?> right = listed(field, (List<?>) mine.getField(field));
+        List<?> right = listed(field, (List<?>) own.getField(field));
         assertThat(right).as("%s: etcd %s, here %s", here, left, right).hasSameSizeAs(left);
         for (int i = 0; i < left.size(); i++) {
           same(here + "[" + i + "]", left.get(i), right.get(i), writes);
         }
       } else if (field.getName().equals("revision")) {
         // The header revision must belong to the same write or to a gap after it.
-        assertThat(writes.newestOfOurs((Long) mine.getField(field)))
+        assertThat(writes.newestOfOurs((Long) own.getField(field)))
             .as(here)
             .isEqualTo(theirs.getField(field));
       } else if (REVISIONS.contains(field.getName())) {
         Long known = (Long) theirs.getField(field);
-        Long seen = (Long) mine.getField(field);
+        Long seen = (Long) own.getField(field);
         assertThat(writes.alike(known, seen))
             .as("%s: etcd %s, here %s", here, known, seen)
             .isTrue();
       } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-        assertThat(mine.hasField(field)).as(here).isEqualTo(theirs.hasField(field));
-        same(here, theirs.getField(field), mine.getField(field), writes);
+        assertThat(own.hasField(field)).as(here).isEqualTo(theirs.hasField(field));
+        same(here, theirs.getField(field), own.getField(field), writes);
       } else {
-        assertThat(mine.getField(field)).as(here).isEqualTo(theirs.getField(field));
+        assertThat(own.getField(field)).as(here).isEqualTo(theirs.getField(field));
       }
     }
   }

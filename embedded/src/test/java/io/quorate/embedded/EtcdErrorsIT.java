@@ -70,7 +70,7 @@ import io.quorate.proto.etcd.election.ResignRequest;
 import io.quorate.proto.etcd.lock.LockGrpc;
 import io.quorate.proto.etcd.lock.LockRequest;
 import io.quorate.proto.etcd.mvcc.KeyValue;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -99,7 +99,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EtcdErrorsIT {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final long FUTURE = 1L << 50;
   private static final int UNKNOWN_ENUM = 77;
 
@@ -136,8 +136,8 @@ class EtcdErrorsIT {
 
     Table row(Status.Code code, String words, Call request) {
       try {
-        Object answer = request.make();
-        all.fail("%s: %s was answered with %s", code, words, answer);
+        Object response = request.make();
+        all.fail("%s: %s was answered with %s", code, words, response);
       } catch (StatusRuntimeException refused) {
         all.assertThat(refused.getStatus().getCode()).as(words).isEqualTo(code);
         all.assertThat(refused.getStatus().getDescription()).isEqualTo(words);
@@ -148,7 +148,7 @@ class EtcdErrorsIT {
       return this;
     }
 
-    void judge() {
+    void evaluate() {
       all.assertAll();
     }
   }
@@ -158,7 +158,7 @@ class EtcdErrorsIT {
   }
 
   private static KVGrpc.KVBlockingStub kv() {
-    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static PutRequest.Builder put(String key) {
@@ -251,7 +251,7 @@ class EtcdErrorsIT {
             "etcdserver: request is too large",
             () -> kv().put(
                     put("k").setValue(ByteString.copyFrom(new byte[1_600_000])).build()))
-        .judge();
+        .evaluate();
   }
 
   private static RequestOp nested(TxnRequest.Builder inner) {
@@ -273,7 +273,7 @@ class EtcdErrorsIT {
   /** Nested operations and other request types must return the same texts. */
   @Test
   @Order(2)
-  void ofWhatIsInsideTransactionsAndStreams() {
+  void ofNestedOperationsAndStreams() {
     kv().put(put("k").build());
     String noKey = "etcdserver: key is not provided";
     String twice = "etcdserver: duplicate key given in txn request";
@@ -349,7 +349,7 @@ class EtcdErrorsIT {
             Status.Code.INVALID_ARGUMENT,
             "etcdserver: key not found",
             () -> kv().put(put("none").setIgnoreLease(true).build()))
-        .judge();
+        .evaluate();
   }
 
   /** The JSON gateway maps codes to its own HTTP codes, and returns code and text in the body. */
@@ -359,30 +359,31 @@ class EtcdErrorsIT {
     String noLease = "etcdserver: requested lease not found";
     String unknown = "{\"ID\":\"4711\"}";
     assertThat(json("/v3/kv/range", "{}"))
-        .isEqualTo("400 " + told("etcdserver: key is not provided", 3));
-    assertThat(json("/v3/lease/revoke", unknown)).isEqualTo("404 " + told(noLease, 5));
-    assertThat(json("/v3/kv/lease/revoke", unknown)).isEqualTo("404 " + told(noLease, 5));
+        .isEqualTo("400 " + describe("etcdserver: key is not provided", 3));
+    assertThat(json("/v3/lease/revoke", unknown)).isEqualTo("404 " + describe(noLease, 5));
+    assertThat(json("/v3/kv/lease/revoke", unknown)).isEqualTo("404 " + describe(noLease, 5));
     assertThat(json("/v3/kv/compaction", "{\"revision\":\"" + FUTURE + "\"}"))
-        .isEqualTo("400 " + told("etcdserver: mvcc: required revision is a future revision", 11));
+        .isEqualTo(
+            "400 " + describe("etcdserver: mvcc: required revision is a future revision", 11));
     assertThat(json("/v3/maintenance/transfer-leadership", "{}"))
-        .isEqualTo("400 " + told("etcdserver: not leader", 9));
+        .isEqualTo("400 " + describe("etcdserver: not leader", 9));
     assertThat(json("/v3/auth/authenticate", "{\"name\":\"x\",\"password\":\"y\"}"))
-        .isEqualTo("400 " + told("etcdserver: authentication is not enabled", 9));
+        .isEqualTo("400 " + describe("etcdserver: authentication is not enabled", 9));
     assertThat(json("/v3/nothing", "{}")).startsWith("404 ");
   }
 
-  private static String told(String words, int code) {
+  private static String describe(String words, int code) {
     return "{\"error\":\"" + words + "\",\"code\":" + code + ",\"message\":\"" + words + "\"}";
   }
 
   private static String json(String path, String body) throws Exception {
-    HttpResponse<String> answer = HttpClient.newHttpClient()
+    HttpResponse<String> response = HttpClient.newHttpClient()
         .send(
             HttpRequest.newBuilder(URI.create("http://" + cluster.storeAddress(1) + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
-    return answer.statusCode() + " " + answer.body().strip();
+    return response.statusCode() + " " + response.body().strip();
   }
 
   @Test
@@ -447,7 +448,7 @@ class EtcdErrorsIT {
             Status.Code.UNKNOWN,
             noLeader,
             () -> election.resign(ResignRequest.getDefaultInstance()))
-        .judge();
+        .evaluate();
   }
 
   /** A client waits for a lock, and its key is deleted before its turn. */
@@ -459,7 +460,7 @@ class EtcdErrorsIT {
     ByteString first = LockGrpc.newBlockingStub(channel).lock(name).getKey();
     var second = LockGrpc.newFutureStub(channel).lock(name);
     Awaitility.await()
-        .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .until(() -> kv().range(places).getCount() == 2);
     for (KeyValue place : kv().range(places).getKvsList()) {
       if (!place.getKey().equals(first)) {
@@ -467,7 +468,7 @@ class EtcdErrorsIT {
       }
     }
     delete(first);
-    assertThatThrownBy(() -> second.get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> second.get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
         .hasRootCauseMessage("UNKNOWN: mutex: session is expired");
   }
 
@@ -506,7 +507,7 @@ class EtcdErrorsIT {
             "etcdserver: invalid downgrade target version",
             () -> MaintenanceGrpc.newBlockingStub(channel)
                 .downgrade(DowngradeRequest.newBuilder().setVersion("3.5").build()))
-        .judge();
+        .evaluate();
     tooManyScans();
   }
 
@@ -539,7 +540,7 @@ class EtcdErrorsIT {
                     .build(),
                 CallOptions.DEFAULT,
                 range("k").build()))
-        .judge();
+        .evaluate();
   }
 
   /** Opens snapshots without reading them, so they stay open. The limit is two. */
@@ -565,7 +566,7 @@ class EtcdErrorsIT {
       call.sendMessage(SnapshotRequest.getDefaultInstance());
       call.halfClose();
       call.request(1);
-      begun.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      begun.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       untaken.add(call);
     }
     new Table()
@@ -575,10 +576,10 @@ class EtcdErrorsIT {
             () -> MaintenanceGrpc.newBlockingStub(channel)
                 .snapshot(SnapshotRequest.getDefaultInstance())
                 .next())
-        .judge();
+        .evaluate();
     untaken.forEach(call -> call.cancel("enough", null));
     Awaitility.await()
-        .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .ignoreExceptions()
         .until(() -> MaintenanceGrpc.newBlockingStub(channel)
             .snapshot(SnapshotRequest.getDefaultInstance())
@@ -594,25 +595,25 @@ class EtcdErrorsIT {
     assertThat(refusalToWatch(
             channel, WatchCreateRequest.newBuilder().setKey(utf8("b")).setStartRevision(-1)))
         .isEqualTo("etcdserver: mvcc: required revision has been compacted");
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(heard);
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(received);
     for (int i = 0; i < 2; i++) {
       stream.onNext(WatchRequest.newBuilder()
           .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8("b")).setWatchId(9))
           .build());
     }
-    assertThat(heard.next().getCanceled()).isFalse();
-    assertThat(heard.next().getCancelReason())
+    assertThat(received.next().getCanceled()).isFalse();
+    assertThat(received.next().getCancelReason())
         .isEqualTo("mvcc: duplicate watch ID provided on the WatchStream");
     stream.onCompleted();
   }
 
   private static String refusalToWatch(Channel by, WatchCreateRequest.Builder create)
       throws InterruptedException {
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(by).watch(heard);
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(by).watch(received);
     stream.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
-    WatchResponse refused = heard.next();
+    WatchResponse refused = received.next();
     assertThat(refused.getCreated() && refused.getCanceled()).isTrue();
     assertThat(refused.getWatchId()).isEqualTo(-1);
     stream.onCompleted();
@@ -655,29 +656,29 @@ class EtcdErrorsIT {
   @Test
   @Order(5)
   void ofUsersAndRoles() throws Exception {
-    AuthGrpc.AuthBlockingStub anybody = auth(channel);
+    AuthGrpc.AuthBlockingStub anonymous = auth(channel);
     AuthEnableRequest enable = AuthEnableRequest.getDefaultInstance();
     new Table()
         .row(
             Status.Code.FAILED_PRECONDITION,
             "etcdserver: authentication is not enabled",
-            () -> anybody.authenticate(login("root", "secret")))
+            () -> anonymous.authenticate(login("root", "secret")))
         .row(
             Status.Code.FAILED_PRECONDITION,
             "etcdserver: root user does not exist",
-            () -> anybody.authEnable(enable))
-        .judge();
-    anybody.userAdd(user("root"));
+            () -> anonymous.authEnable(enable))
+        .evaluate();
+    anonymous.userAdd(user("root"));
     new Table()
         .row(
             Status.Code.FAILED_PRECONDITION,
             "etcdserver: root user does not have root role",
-            () -> anybody.authEnable(enable))
-        .judge();
-    anybody.userGrantRole(grant("root", "root"));
-    anybody.userAdd(user("alice"));
-    anybody.roleAdd(role("some"));
-    anybody.authEnable(enable);
+            () -> anonymous.authEnable(enable))
+        .evaluate();
+    anonymous.userGrantRole(grant("root", "root"));
+    anonymous.userAdd(user("alice"));
+    anonymous.roleAdd(role("some"));
+    anonymous.authEnable(enable);
     Channel root = as("root", "secret");
     try {
       namesAndRoles(auth(root));
@@ -775,7 +776,7 @@ class EtcdErrorsIT {
             management,
             () -> root.userDelete(
                 AuthUserDeleteRequest.newBuilder().setName("root").build()))
-        .judge();
+        .evaluate();
   }
 
   private static void doors(Channel root) throws InterruptedException {
@@ -812,7 +813,7 @@ class EtcdErrorsIT {
             Status.Code.INVALID_ARGUMENT,
             "etcdserver: authentication failed, invalid user ID or password",
             () -> auth(channel).authenticate(login("alice", "wrong")))
-        .judge();
+        .evaluate();
     WatchCreateRequest.Builder forbidden = WatchCreateRequest.newBuilder().setKey(utf8("b"));
     assertThat(refusalToWatch(alice, forbidden)).isEqualTo(denied);
     assertThat(refusalToWatch(with("none"), forbidden)).isEqualTo(noToken);
@@ -826,20 +827,20 @@ class EtcdErrorsIT {
    */
   @Test
   @Order(6)
-  void ofWhatDoesNotAnswer() throws Exception {
+  void ofUnresponsiveServers() throws Exception {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     Channel strict =
         ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(strict).watch(heard);
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(strict).watch(received);
     stream.onNext(WatchRequest.newBuilder()
         .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8("b")))
         .build());
-    assertThat(heard.next().getCreated()).isTrue();
+    assertThat(received.next().getCreated()).isTrue();
     cluster.stopPd(1);
     String noLeader = "etcdserver: no leader";
-    assertThat(heard.failure()).hasMessage("UNAVAILABLE: " + noLeader);
+    assertThat(received.failure()).hasMessage("UNAVAILABLE: " + noLeader);
     new Table()
         .row(
             Status.Code.UNAVAILABLE,
@@ -849,7 +850,7 @@ class EtcdErrorsIT {
             Status.Code.UNAVAILABLE,
             "etcdserver: request timed out",
             () -> kv().put(put("a").build()))
-        .judge();
+        .evaluate();
   }
 
   /** Clients that wait when the store stops must receive an error. */
@@ -857,20 +858,20 @@ class EtcdErrorsIT {
   @Order(7)
   void ofAStoreThatStops() throws Exception {
     cluster.startPd(1);
-    cluster.awaitReady(Duration.ofSeconds(PATIENCE_SECONDS));
+    cluster.awaitReady(Duration.ofSeconds(TIMEOUT_SECONDS));
     ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel);
     CampaignRequest campaign = CampaignRequest.newBuilder().setName(utf8("end")).build();
     CampaignResponse first = election.campaign(campaign);
     assertThat(first.hasLeader()).isTrue();
-    HeardAnswers<CampaignResponse> second = new HeardAnswers<>();
+    ReceivedResponses<CampaignResponse> second = new ReceivedResponses<>();
     ElectionGrpc.newStub(channel).campaign(campaign, second);
     Awaitility.await()
-        .atMost(PATIENCE_SECONDS, TimeUnit.SECONDS)
+        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .until(() -> kv().range(
                     range("end/").setRangeEnd(utf8("end0")).setCountOnly(true).build())
                 .getCount()
             == 2);
-    HeardAnswers<WatchResponse> watch = new HeardAnswers<>();
+    ReceivedResponses<WatchResponse> watch = new ReceivedResponses<>();
     WatchGrpc.newStub(channel)
         .watch(watch)
         .onNext(WatchRequest.newBuilder()

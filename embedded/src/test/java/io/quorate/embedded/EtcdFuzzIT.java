@@ -72,7 +72,7 @@ class EtcdFuzzIT {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdFuzzIT.class);
   private static final int INPUTS = 300;
   private static final int PER_ROUND = 100;
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
   /** Methods that may wait forever. The test cancels their calls. */
   private static final Set<String> ENDLESS = Set.of("Lock", "Campaign", "Observe", "Watch");
 
@@ -85,7 +85,7 @@ class EtcdFuzzIT {
    */
   private static final int HEAP_SLACK_MIB = 64;
 
-  private static final long TELL_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long REPORT_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final RawMessages RAW = new RawMessages();
 
@@ -109,7 +109,7 @@ class EtcdFuzzIT {
   }
 
   @Test
-  void whateverComesTheStoreGoesOn() throws Exception {
+  void storeSurvivesArbitraryInput() throws Exception {
     long seed = Long.getLong("fuzz.seed", 1);
     long minutes = Long.getLong("fuzz.minutes", 0);
     int threads = Integer.getInteger("fuzz.threads", 1);
@@ -135,7 +135,7 @@ class EtcdFuzzIT {
         inputs += one.get();
       }
       drivers.shutdown();
-      Awaitility.await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).untilAsserted(() -> {
+      Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).untilAsserted(() -> {
         assertThat(gauge("quorate.gateway.streams")).as("streams open").isZero();
         assertThat(gauge("quorate.watch.watchers")).as("watches open").isZero();
         Held.now().requireNotAbove(before);
@@ -150,13 +150,13 @@ class EtcdFuzzIT {
   private int rounds(EmbeddedCluster cluster, ManagedChannel healthy, FuzzInputs draw, long end)
       throws Exception {
     int inputs = 0;
-    long told = System.nanoTime();
+    long reported = System.nanoTime();
     while (inputs < INPUTS - PER_ROUND || System.nanoTime() < end) {
       round(cluster, draw);
       serves(healthy);
       inputs += PER_ROUND;
-      if (System.nanoTime() - told > TELL_EVERY_NANOS) {
-        told = System.nanoTime();
+      if (System.nanoTime() - reported > REPORT_EVERY_NANOS) {
+        reported = System.nanoTime();
         LOG.info(
             "{} inputs of one thread, {} wrong, {} streams and {} watches open, {}, process CPU {} s",
             inputs,
@@ -204,15 +204,15 @@ class EtcdFuzzIT {
 
   private static void serves(ManagedChannel healthy) {
     ByteString key = ByteString.copyFromUtf8("canary");
-    var answer = KVGrpc.newBlockingStub(healthy)
-        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+    var response = KVGrpc.newBlockingStub(healthy)
+        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .txn(TxnRequest.newBuilder()
             .addSuccess(
                 RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key)))
             .addSuccess(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
             .build());
-    assertThat(answer.getResponses(1).getResponseRange().getCount()).isEqualTo(1);
+    assertThat(response.getResponses(1).getResponseRange().getCount()).isEqualTo(1);
   }
 
   private void round(EmbeddedCluster cluster, FuzzInputs draw) throws Exception {
@@ -227,7 +227,7 @@ class EtcdFuzzIT {
       Message message = draw.message(prototype);
       if (draw.oneIn(2)) {
         byte[] bytes = message.toByteArray();
-        call(channel, method, prototype, draw.oneIn(2) ? draw.damaged(bytes) : bytes);
+        call(channel, method, prototype, draw.oneIn(2) ? draw.corrupt(bytes) : bytes);
       } else if (draw.oneIn(2)) {
         raw(cluster, "json", draw.json(path(method), message));
       } else if (draw.oneIn(4)) {
@@ -237,7 +237,7 @@ class EtcdFuzzIT {
       }
     }
     channel.shutdownNow();
-    assertThat(channel.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(channel.awaitTermination(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   private static String path(MethodDescriptor<?, ?> method) {
@@ -270,7 +270,7 @@ class EtcdFuzzIT {
     call.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onMessage(byte[] answer) {
+          public void onMessage(byte[] response) {
             call.request(1);
           }
 
@@ -288,7 +288,7 @@ class EtcdFuzzIT {
     try {
       Status status = endless
           ? closed.get(ENDLESS_MILLIS, TimeUnit.MILLISECONDS)
-          : closed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+          : closed.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       count("grpc " + status.getCode());
       boolean ours = status.getCode() == Status.Code.INTERNAL
           && String.valueOf(status.getDescription()).startsWith("quorate: ");
@@ -300,12 +300,12 @@ class EtcdFuzzIT {
           && !"etcdserver: unknown method".equals(status.getDescription())
           && isMessage(prototype, request);
       if (ours || unhandled) {
-        tell(method.getFullMethodName() + " " + status + " for " + hex(request));
+        publish(method.getFullMethodName() + " " + status + " for " + hex(request));
       }
     } catch (TimeoutException e) {
       count(endless ? "grpc given up" : "grpc STUCK");
       if (!endless) {
-        tell(method.getFullMethodName() + " hangs for " + hex(request));
+        publish(method.getFullMethodName() + " hangs for " + hex(request));
       }
       call.cancel("enough", null);
     } catch (ExecutionException e) {
@@ -332,32 +332,32 @@ class EtcdFuzzIT {
     int colon = address.lastIndexOf(':');
     try (Socket socket =
         new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))) {
-      socket.setSoTimeout(PATIENCE_SECONDS * 1_000);
-      Optional<byte[]> answer = Optional.empty();
+      socket.setSoTimeout(TIMEOUT_SECONDS * 1_000);
+      Optional<byte[]> response = Optional.empty();
       try {
         socket.getOutputStream().write(bytes);
         socket.shutdownOutput();
-        answer = Optional.of(socket.getInputStream().readAllBytes());
+        response = Optional.of(socket.getInputStream().readAllBytes());
       } catch (SocketTimeoutException stuck) {
         count(kind + " STUCK");
-        tell(kind + " hangs for " + hex(bytes));
+        publish(kind + " hangs for " + hex(bytes));
         return;
-      } catch (SocketException cutOff) {
+      } catch (SocketException disconnected) {
         // A disconnect is a valid response.
       }
-      count(kind + " " + answer.map(EtcdFuzzIT::summary).orElse("cut off"));
+      count(kind + " " + response.map(EtcdFuzzIT::summary).orElse("cut off"));
     }
   }
 
   /** Returns the status code of an HTTP/1.1 response, or a description of other responses. */
-  private static String summary(byte[] answer) {
-    String text = new String(answer, StandardCharsets.ISO_8859_1);
+  private static String summary(byte[] response) {
+    String text = new String(response, StandardCharsets.ISO_8859_1);
     return text.startsWith("HTTP/1.1 ") && text.length() >= 12
         ? text.substring(9, 12)
         : text.isEmpty() ? "closed" : "frames";
   }
 
-  private void tell(String what) {
+  private void publish(String what) {
     LOG.warn("wrong: {}", what);
     wrong.add(what);
   }

@@ -35,7 +35,7 @@ import io.quorate.proto.etcd.lock.UnlockRequest;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.health.HealthGrpc;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -57,9 +57,9 @@ import org.junit.jupiter.api.Test;
  * regions.
  */
 class EtcdLinesIT {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   /** Split key between the keys of the leases below, so that one wait queue covers two regions. */
-  private static final String CUT = "line/7";
+  private static final String SPLIT_KEY = "line/7";
 
   private static EmbeddedCluster cluster;
   private static ManagedChannel first;
@@ -67,7 +67,7 @@ class EtcdLinesIT {
 
   @BeforeAll
   static void start() {
-    cluster = EmbeddedCluster.builder().splitKeys("f", CUT, "t").start();
+    cluster = EmbeddedCluster.builder().splitKeys("f", SPLIT_KEY, "t").start();
     first = channel(cluster.storeAddress(1));
     second = channel(cluster.storeAddress(2));
   }
@@ -99,23 +99,23 @@ class EtcdLinesIT {
 
   /** Observer for a single response. */
   private static final class Later<T> implements StreamObserver<T> {
-    private final CompletableFuture<T> answer = new CompletableFuture<>();
+    private final CompletableFuture<T> response = new CompletableFuture<>();
 
     @Override
     public void onNext(T message) {
-      answer.complete(message);
+      response.complete(message);
     }
 
     @Override
     public void onError(Throwable failure) {
-      answer.completeExceptionally(failure);
+      response.completeExceptionally(failure);
     }
 
     @Override
     public void onCompleted() {}
 
     T get() throws Exception {
-      return answer.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return response.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -134,7 +134,7 @@ class EtcdLinesIT {
   }
 
   @Test
-  void aLockGoesFromOneToTheNextInTheOrderTheyCame() throws Exception {
+  void lockIsGrantedInArrivalOrder() throws Exception {
     long one = lease(0x9a);
     long two = lease(0x1b);
     long three = lease(0x9c);
@@ -150,7 +150,7 @@ class EtcdLinesIT {
     Later<LockResponse> last = new Later<>();
     LockGrpc.newStub(first).lock(lockOf("line", three), last);
     awaitKeys("line/", 3);
-    assertThat(next.answer).isNotDone();
+    assertThat(next.response).isNotDone();
 
     var unlocked = LockGrpc.newBlockingStub(second)
         .unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
@@ -158,7 +158,7 @@ class EtcdLinesIT {
     assertThat(got.getKey()).isEqualTo(utf8("line/1b"));
     assertThat(got.getHeader().getRevision())
         .isGreaterThanOrEqualTo(unlocked.getHeader().getRevision());
-    assertThat(last.answer).isNotDone();
+    assertThat(last.response).isNotDone();
     // A client that loses its lease loses the lock.
     LeaseGrpc.newBlockingStub(first)
         .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(two).build());
@@ -169,7 +169,7 @@ class EtcdLinesIT {
   }
 
   @Test
-  void whoWaitsNoLongerLeavesTheLine() {
+  void timedOutWaiterLeavesTheQueue() {
     LockResponse held = LockGrpc.newBlockingStub(first).lock(lockOf("given-up", 0));
     assertThatThrownBy(() -> LockGrpc.newBlockingStub(second)
             .withDeadlineAfter(300, TimeUnit.MILLISECONDS)
@@ -199,7 +199,7 @@ class EtcdLinesIT {
     var elections = ElectionGrpc.newBlockingStub(first);
     assertThatThrownBy(() -> elections.leader(leaderOf("vote")))
         .hasMessage("UNKNOWN: election: no leader");
-    HeardAnswers<LeaderResponse> seen = new HeardAnswers<>();
+    ReceivedResponses<LeaderResponse> seen = new ReceivedResponses<>();
     ElectionGrpc.newStub(second).observe(leaderOf("vote"), seen);
     CampaignResponse won = elections.campaign(CampaignRequest.newBuilder()
         .setName(utf8("vote"))
@@ -226,7 +226,7 @@ class EtcdLinesIT {
         .build());
     assertThat(valueOf(seen.next())).isEqualTo("still me");
     assertThat(elections.leader(leaderOf("vote")).getKv().getValue()).isEqualTo(utf8("still me"));
-    assertThat(waits.answer).isNotDone();
+    assertThat(waits.response).isNotDone();
 
     elections.resign(ResignRequest.newBuilder().setLeader(won.getLeader()).build());
     CampaignResponse next = waits.get();
@@ -271,7 +271,7 @@ class EtcdLinesIT {
   }
 
   @Test
-  void allStoresComeToTheSameHashOfARevision() {
+  void allStoresComputeTheSameHashOfARevision() {
     put("hash/a", "1");
     long before = put("u/b", "2");
     int there = hash(first, before).getHash();
@@ -310,7 +310,7 @@ class EtcdLinesIT {
   }
 
   @Test
-  void healthIsAskedByGrpcToo() {
+  void healthIsServedOverGrpc() {
     assertThat(HealthGrpc.newBlockingStub(first)
             .check(HealthCheckRequest.getDefaultInstance())
             .getStatus())
@@ -323,7 +323,7 @@ class EtcdLinesIT {
   }
 
   @Test
-  void whatIsDeletedIsInNoHash() {
+  void deletedKeysAreNotHashed() {
     long before = put("gone", "1");
     KVGrpc.newBlockingStub(first)
         .deleteRange(DeleteRangeRequest.newBuilder().setKey(utf8("gone")).build());

@@ -28,7 +28,7 @@ import io.quorate.proto.etcd.WatchProgressRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.mvcc.Event;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -95,12 +95,12 @@ class EtcdStreamsIT {
   }
 
   @Test
-  void aWatchOverAllRegionsTellsInOrder() throws Exception {
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(heard);
+  void watchOverAllRegionsDeliversInOrder() throws Exception {
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(received);
     stream.onNext(create(
         WatchCreateRequest.newBuilder().setKey(utf8("w")).setRangeEnd(utf8("x")).setPrevKv(true)));
-    WatchResponse created = heard.next();
+    WatchResponse created = received.next();
     assertThat(created.getCreated()).isTrue();
     assertThat(created.getWatchId()).isZero();
 
@@ -110,7 +110,7 @@ class EtcdStreamsIT {
     assertThat(one).isGreaterThan(created.getHeader().getRevision());
     long last = 0;
     for (int i = 0; i < 3; ) {
-      WatchResponse response = heard.next();
+      WatchResponse response = received.next();
       for (Event event : response.getEventsList()) {
         assertThat(event.getKv().getModRevision()).isGreaterThan(last);
         last = event.getKv().getModRevision();
@@ -135,26 +135,26 @@ class EtcdStreamsIT {
 
     // Old events can be watched again, across all regions.
     stream.onNext(create(all().setStartRevision(one).setWatchId(7)));
-    assertThat(heard.next().getWatchId()).isEqualTo(7);
-    WatchResponse again = heard.next();
+    assertThat(received.next().getWatchId()).isEqualTo(7);
+    WatchResponse again = received.next();
     assertThat(again.getWatchId()).isEqualTo(7);
     assertThat(again.getEvents(0).getKv().getModRevision()).isEqualTo(one);
     stream.onCompleted();
   }
 
   @Test
-  void progressIsAPromiseForTheWholeStream() throws Exception {
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(heard);
+  void progressCoversTheWholeStream() throws Exception {
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(received);
     stream.onNext(create(all().addFilters(WatchCreateRequest.FilterType.NOPUT)));
     stream.onNext(create(all().addFilters(WatchCreateRequest.FilterType.NOPUT)));
-    assertThat(heard.next().getCreated()).isTrue();
-    assertThat(heard.next().getCreated()).isTrue();
+    assertThat(received.next().getCreated()).isTrue();
+    assertThat(received.next().getCreated()).isTrue();
     long written = put("progress", "1", 0);
     stream.onNext(WatchRequest.newBuilder()
         .setProgressRequest(WatchProgressRequest.getDefaultInstance())
         .build());
-    WatchResponse progress = heard.next();
+    WatchResponse progress = received.next();
     assertThat(progress.getWatchId()).isEqualTo(-1);
     assertThat(progress.getEventsCount()).isZero();
     assertThat(progress.getHeader().getRevision()).isGreaterThanOrEqualTo(written);
@@ -165,7 +165,7 @@ class EtcdStreamsIT {
   @ValueSource(ints = {1, 4})
   void progressLiesBetweenTheEventsBeforeAndAfterIt(int watches) throws Exception {
     List<String> prefixes = List.of("a/p", "g/p", "n/p", "u/p").subList(0, watches);
-    HeardAnswers<WatchResponse> responses = new HeardAnswers<>();
+    ReceivedResponses<WatchResponse> responses = new ReceivedResponses<>();
     StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(responses);
     for (String prefix : prefixes) {
       stream.onNext(create(
@@ -206,24 +206,24 @@ class EtcdStreamsIT {
   }
 
   @Test
-  void whatCannotBeWatchedIsToldAsEtcdTellsIt() throws Exception {
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(heard);
+  void invalidWatchIsReportedLikeEtcd() throws Exception {
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(received);
     stream.onNext(create(WatchCreateRequest.newBuilder().setKey(utf8("b")).setRangeEnd(utf8("a"))));
-    WatchResponse empty = heard.next();
+    WatchResponse empty = received.next();
     assertThat(empty.getCreated() && empty.getCanceled()).isTrue();
     assertThat(empty.getWatchId()).isEqualTo(-1);
     assertThat(empty.getCancelReason()).isEqualTo("mvcc: watcher range is empty");
 
     stream.onNext(create(all().setWatchId(9)));
-    assertThat(heard.next().getWatchId()).isEqualTo(9);
+    assertThat(received.next().getWatchId()).isEqualTo(9);
     stream.onNext(create(all().setWatchId(9)));
-    assertThat(heard.next().getCancelReason())
+    assertThat(received.next().getCancelReason())
         .isEqualTo("mvcc: duplicate watch ID provided on the WatchStream");
     stream.onNext(WatchRequest.newBuilder()
         .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(9))
         .build());
-    WatchResponse cancelled = heard.next();
+    WatchResponse cancelled = received.next();
     assertThat(cancelled.getWatchId()).isEqualTo(9);
     assertThat(cancelled.getCanceled()).isTrue();
     assertThat(cancelled.getCompactRevision()).isZero();
@@ -239,8 +239,8 @@ class EtcdStreamsIT {
                 .build()))
         .hasMessage("OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted");
     stream.onNext(create(all().setStartRevision(old)));
-    assertThat(heard.next().getCreated()).isTrue();
-    WatchResponse compacted = heard.next();
+    assertThat(received.next().getCreated()).isTrue();
+    WatchResponse compacted = received.next();
     assertThat(compacted.getCanceled()).isTrue();
     assertThat(compacted.getCompactRevision()).isGreaterThanOrEqualTo(now);
     stream.onCompleted();
@@ -249,8 +249,8 @@ class EtcdStreamsIT {
   /** A store must not serve events that another store has just compacted, whichever store leads the region. */
   @Test
   void aWatchFromBelowAnAcknowledgedCompactionIsAlwaysCancelled() throws Exception {
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(heard);
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(first).watch(received);
     for (int round = 0; round < 30; round++) {
       String key = (char) ('a' + round % 26) + "/race";
       long old = put(key, "1", 0);
@@ -259,11 +259,11 @@ class EtcdStreamsIT {
           .compact(CompactionRequest.newBuilder().setRevision(now).build());
       stream.onNext(
           create(WatchCreateRequest.newBuilder().setKey(utf8(key)).setStartRevision(old)));
-      assertThat(heard.next().getCreated()).isTrue();
-      WatchResponse answer = heard.next();
-      assertThat(answer.getEventsList()).as("round %s", round).isEmpty();
-      assertThat(answer.getCanceled()).isTrue();
-      assertThat(answer.getCompactRevision()).isEqualTo(now);
+      assertThat(received.next().getCreated()).isTrue();
+      WatchResponse response = received.next();
+      assertThat(response.getEventsList()).as("round %s", round).isEmpty();
+      assertThat(response.getCanceled()).isTrue();
+      assertThat(response.getCompactRevision()).isEqualTo(now);
     }
     stream.onCompleted();
   }
@@ -283,12 +283,13 @@ class EtcdStreamsIT {
     assertThat(left.getGrantedTTL()).isEqualTo(60);
     assertThat(left.getKeysList()).containsExactly(utf8("lease/a"), utf8("u/lease"));
 
-    HeardAnswers<LeaseKeepAliveResponse> heard = new HeardAnswers<>();
-    StreamObserver<LeaseKeepAliveRequest> stream = LeaseGrpc.newStub(second).leaseKeepAlive(heard);
+    ReceivedResponses<LeaseKeepAliveResponse> received = new ReceivedResponses<>();
+    StreamObserver<LeaseKeepAliveRequest> stream =
+        LeaseGrpc.newStub(second).leaseKeepAlive(received);
     stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease.getID()).build());
-    assertThat(heard.next().getTTL()).isEqualTo(60);
+    assertThat(received.next().getTTL()).isEqualTo(60);
     stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(4711).build());
-    assertThat(heard.next().getTTL()).isZero();
+    assertThat(received.next().getTTL()).isZero();
     stream.onCompleted();
 
     LeaseGrpc.newBlockingStub(second)
@@ -305,7 +306,7 @@ class EtcdStreamsIT {
   }
 
   @Test
-  void leasesAreRefusedInEtcdsWords() {
+  void leasesAreRefusedWithEtcdsMessages() {
     var leases = LeaseGrpc.newBlockingStub(first);
     leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).setID(815).build());
     assertThatThrownBy(() -> leases.leaseGrant(

@@ -15,7 +15,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.store.StoreConfig.RaftTimings;
 import io.quorate.store.StoreNode;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -26,7 +26,7 @@ import org.rocksdb.WriteBatch;
 /** A store whose database has failed does not wait for what cannot succeed any more. */
 class FailedDiskIT {
   /** Far longer than the test waits: no leader changes because of a timeout. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final Bytes KEY = Bytes.utf8("key");
 
@@ -35,8 +35,8 @@ class FailedDiskIT {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(3)
         .configureStores(config -> config
-            .withTimeouts(PATIENCE, PATIENCE.multipliedBy(4))
-            .withRaft(new RaftTimings(PATIENCE, Duration.ofMillis(500))))
+            .withTimeouts(TIMEOUT, TIMEOUT.multipliedBy(4))
+            .withRaft(new RaftTimings(TIMEOUT, Duration.ofMillis(500))))
         .start()) {
       cluster.client().blocking().put(KEY, Bytes.utf8("before"));
       int leading = IntStream.rangeClosed(1, 3)
@@ -46,7 +46,7 @@ class FailedDiskIT {
       StoreNode failed = cluster.store(leading).orElseThrow();
       ManagedChannel channel =
           NettyChannelBuilder.forTarget(failed.clientAddress()).usePlaintext().build();
-      HeardAnswers<WatchResponse> watch = new HeardAnswers<>();
+      ReceivedResponses<WatchResponse> watch = new ReceivedResponses<>();
       WatchGrpc.newStub(channel)
           .watch(watch)
           .onNext(WatchRequest.newBuilder()
@@ -57,12 +57,12 @@ class FailedDiskIT {
       assertThat(failed.failure()).isCompleted();
 
       CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> cluster.stopStore(leading));
-      assertThat(closed).succeedsWithin(PATIENCE.dividedBy(2));
+      assertThat(closed).succeedsWithin(TIMEOUT.dividedBy(2));
       // etcd's clients resume their watches after this status, and give up after CANCELLED.
       assertThat(watch.failure()).hasMessage("UNAVAILABLE: etcdserver: server stopped");
       channel.shutdownNow();
       Awaitility.await()
-          .atMost(PATIENCE.dividedBy(2))
+          .atMost(TIMEOUT.dividedBy(2))
           .until(() -> !leader(cluster).equals(failed.identity().store()));
       cluster.client().blocking().put(KEY, Bytes.utf8("after"));
     }

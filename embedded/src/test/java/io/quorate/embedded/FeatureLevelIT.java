@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Feature level of a cluster whose processes all run this build. */
 class FeatureLevelIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static JoinStoreRequest join(long clusterId, int supported) {
     return JoinStoreRequest.newBuilder()
@@ -46,7 +46,7 @@ class FeatureLevelIT {
         try {
           PlacementServiceBlockingStub pd = PlacementServiceGrpc.newBlockingStub(channel);
           await()
-              .atMost(PATIENCE)
+              .atMost(TIMEOUT)
               .until(() -> pd.members(MembersRequest.getDefaultInstance()).getFeatureLevel()
                   == Protocol.FEATURE_LEVEL_MAX);
           MembersResponse known = pd.members(MembersRequest.getDefaultInstance());
@@ -63,10 +63,10 @@ class FeatureLevelIT {
       }
       // No other placement driver may be stopped while one is missing.
       PlacementClient placement = cluster.client().placement();
-      await().atMost(PATIENCE).until(() -> placement.unavailableMembers().join().isEmpty());
+      await().atMost(TIMEOUT).until(() -> placement.unavailableMembers().join().isEmpty());
       cluster.stopPd(2);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() -> placement.unavailableMembers().join().equals(List.of(2L)));
     }

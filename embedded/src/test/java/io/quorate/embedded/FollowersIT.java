@@ -37,7 +37,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FollowersIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private EmbeddedCluster cluster;
   private QuorateClient client;
@@ -58,20 +58,20 @@ class FollowersIT {
   }
 
   @Test
-  void watchesServedByAnyReplicaTellAllInOrderAlthoughAStoreDies() {
+  void watchesOnAnyReplicaDeliverAllInOrderDespiteAStoreFailure() {
     List<Watch> watches = new ArrayList<>();
-    List<List<Long>> told = new ArrayList<>();
+    List<List<Long>> reported = new ArrayList<>();
     KeyRange range = KeyRange.prefix(Bytes.utf8("k"));
     for (int i = 0; i < 12; i++) {
-      List<Long> mine = Collections.synchronizedList(new ArrayList<>());
-      told.add(mine);
+      List<Long> own = Collections.synchronizedList(new ArrayList<>());
+      reported.add(own);
       watches.add(client.watch(
           range,
           WatchOptions.DEFAULT.withAnyReplica(),
-          update -> update.events().stream().map(WatchEvent::revision).forEach(mine::add)));
+          update -> update.events().stream().map(WatchEvent::revision).forEach(own::add)));
     }
     watches.forEach(watch ->
-        watch.started().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join());
+        watch.started().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join());
     List<Long> written = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       written.add(client.put(key(i), Bytes.utf8("v" + i)).join().revision());
@@ -81,11 +81,11 @@ class FollowersIT {
         cluster.startStore(3);
       }
     }
-    for (List<Long> mine : told) {
-      Awaitility.await().atMost(PATIENCE).until(() -> mine.size() >= written.size());
+    for (List<Long> own : reported) {
+      Awaitility.await().atMost(TIMEOUT).until(() -> own.size() >= written.size());
       // Each event must arrive once, in revision order. The test has no puts with unknown outcome,
       // which could add events.
-      assertThat(mine).containsExactlyElementsOf(written);
+      assertThat(own).containsExactlyElementsOf(written);
     }
     watches.forEach(Watch::close);
   }
@@ -103,7 +103,7 @@ class FollowersIT {
     long last = client.put(key(0), Bytes.utf8("last")).join().revision();
     // Each request uses the next replica, so only the content of the same response can be checked.
     RangeResult caughtUp = Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> client.range(range, RangeOptions.DEFAULT.withStale()).join(),
             stale -> stale.revision() >= last);
@@ -112,7 +112,7 @@ class FollowersIT {
 
   /** An etcd member also answers such a range locally. */
   @Test
-  void etcdsSerializableRangesAreAnsweredByTheStoreThatIsAskedThoughNoRegionHasALeader() {
+  void serializableRangesAreServedLocallyWithoutALeader() {
     for (int i = 0; i < 40; i++) {
       client.put(key(i), Bytes.utf8("alone" + i)).join();
     }
@@ -128,12 +128,12 @@ class FollowersIT {
     try {
       KVGrpc.KVBlockingStub store = KVGrpc.newBlockingStub(channel);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> store.range(range).getHeader().getRevision() >= last);
       cluster.killStore(2);
       cluster.killStore(3);
       RangeResponse alone =
-          store.withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS).range(range);
+          store.withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS).range(range);
       assertThat(alone.getHeader().getRevision()).isGreaterThanOrEqualTo(last);
       assertThat(alone.getKvsList().stream().map(kv -> Bytes.of(kv.getValue())))
           .containsExactlyElementsOf(all.stream().map(KeyValue::value).toList());
@@ -145,7 +145,7 @@ class FollowersIT {
       channel.shutdownNow();
       cluster.startStore(2);
       cluster.startStore(3);
-      cluster.awaitReady(PATIENCE);
+      cluster.awaitReady(TIMEOUT);
     }
     // Writes acknowledged by an endpoint are visible there from then on.
     ManagedChannel other =

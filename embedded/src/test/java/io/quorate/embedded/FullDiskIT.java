@@ -82,7 +82,7 @@ class FullDiskIT {
   }
 
   @AfterEach
-  void makeRoom() {
+  void freeSpace() {
     AVAILABLE.clear();
     Awaitility.await().atMost(Duration.ofSeconds(20)).ignoreExceptions().until(() -> {
       client.put(key("a/room"), key("v"));
@@ -127,13 +127,13 @@ class FullDiskIT {
     });
   }
 
-  private static HttpResponse<String> ask(int store, String method, String path, String body)
+  private static HttpResponse<String> request(int store, String method, String path, String body)
       throws Exception {
-    return ask(cluster.storeAddress(store), method, path, body);
+    return request(cluster.storeAddress(store), method, path, body);
   }
 
-  private static HttpResponse<String> ask(String address, String method, String path, String body)
-      throws Exception {
+  private static HttpResponse<String> request(
+      String address, String method, String path, String body) throws Exception {
     HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + path))
         .version(HttpClient.Version.HTTP_1_1)
         .method(method, HttpRequest.BodyPublishers.ofString(body))
@@ -142,7 +142,7 @@ class FullDiskIT {
   }
 
   @Test
-  void aFullStoreRefusesOnlyWhatTakesSpace() throws Exception {
+  void fullStoreRefusesOnlyWritesThatNeedSpace() throws Exception {
     var kv = KVGrpc.newBlockingStub(first);
     var leases = LeaseGrpc.newBlockingStub(first);
     kv.put(put("a/old"));
@@ -169,7 +169,7 @@ class FullDiskIT {
         .hasMessageContaining(NO_SPACE);
     // "a" and "v" in base64.
     HttpResponse<String> json =
-        ask(1, "POST", "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"dg==\"}");
+        request(1, "POST", "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"dg==\"}");
     assertThat(json.statusCode()).isEqualTo(429);
     assertThat(json.body()).contains(NO_SPACE).contains("\"code\":8");
 
@@ -190,7 +190,7 @@ class FullDiskIT {
   }
 
   @Test
-  void alarmsHealthAndStatusTellOfIt() throws Exception {
+  void alarmsHealthAndStatusReportIt() throws Exception {
     var maintenance = MaintenanceGrpc.newBlockingStub(first);
     assertThat(maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList())
         .isEmpty();
@@ -204,25 +204,27 @@ class FullDiskIT {
         .containsExactly(raised);
     assertThat(maintenance.status(StatusRequest.getDefaultInstance()).getErrorsList())
         .containsExactly("memberID:" + raised.getMemberID() + " alarm:NOSPACE ");
-    HttpResponse<String> health = ask(3, "GET", "/health", "");
+    HttpResponse<String> health = request(3, "GET", "/health", "");
     assertThat(health.statusCode()).isEqualTo(503);
     assertThat(health.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
-    assertThat(ask(3, "GET", "/readyz", "").statusCode()).as("reads are served").isEqualTo(200);
-    assertThat(ask(3, "GET", "/health?exclude=NOSPACE", "").statusCode()).isEqualTo(200);
-    assertThat(ask(3, "GET", "/health?exclude=CORRUPT", "").statusCode()).isEqualTo(503);
-    aGatewayTellsOfEveryFullStore();
+    assertThat(request(3, "GET", "/readyz", "").statusCode())
+        .as("reads are served")
+        .isEqualTo(200);
+    assertThat(request(3, "GET", "/health?exclude=NOSPACE", "").statusCode()).isEqualTo(200);
+    assertThat(request(3, "GET", "/health?exclude=CORRUPT", "").statusCode()).isEqualTo(503);
+    gatewayReportsEveryFullStore();
     assertThat(regions()).allMatch(Located::isReadOnly).allMatch(Located::isLed);
 
-    makeRoom();
+    freeSpace();
     Awaitility.await().untilAsserted(() -> {
       assertThat(maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList())
           .isEmpty();
-      assertThat(ask(3, "GET", "/health", "").statusCode()).isEqualTo(200);
+      assertThat(request(3, "GET", "/health", "").statusCode()).isEqualTo(200);
       assertThat(regions()).noneMatch(Located::isReadOnly);
     });
   }
 
-  private static void aGatewayTellsOfEveryFullStore() throws Exception {
+  private static void gatewayReportsEveryFullStore() throws Exception {
     GatewayNode.Setup setup = new GatewayNode.Setup(
         HostPort.parse("127.0.0.1:0"),
         Optional.empty(),
@@ -232,12 +234,12 @@ class FullDiskIT {
         Duration.ofMinutes(10),
         Optional.empty());
     try (GatewayNode gateway = GatewayNode.start(setup, new SimpleMeterRegistry())) {
-      HttpResponse<String> health = ask(gateway.address(), "GET", "/health", "");
+      HttpResponse<String> health = request(gateway.address(), "GET", "/health", "");
       assertThat(health.statusCode()).isEqualTo(503);
       assertThat(health.body()).contains("ALARM NOSPACE");
       for (String well :
           List.of("/health?exclude=NOSPACE", "/health?serializable=true", "/readyz")) {
-        assertThat(ask(gateway.address(), "GET", well, "").statusCode())
+        assertThat(request(gateway.address(), "GET", well, "").statusCode())
             .as(well)
             .isEqualTo(200);
       }

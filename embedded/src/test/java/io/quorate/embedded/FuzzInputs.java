@@ -108,15 +108,15 @@ final class FuzzInputs {
   // ------------------------------------------------------------------ damage
 
   /** Returns a copy with some bytes changed, removed or added. */
-  byte[] damaged(byte[] whole) {
+  byte[] corrupt(byte[] whole) {
     byte[] bytes = whole;
     for (int i = 1 + random.nextInt(3); i > 0; i--) {
-      bytes = damagedOnce(bytes);
+      bytes = corruptedOnce(bytes);
     }
     return bytes;
   }
 
-  private byte[] damagedOnce(byte[] bytes) {
+  private byte[] corruptedOnce(byte[] bytes) {
     int at = bytes.length == 0 ? 0 : random.nextInt(bytes.length);
     switch (random.nextInt(5)) {
       case 0 -> {
@@ -172,7 +172,7 @@ final class FuzzInputs {
     }
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     if (oneIn(3)) {
-      body = damaged(body);
+      body = corrupt(body);
     } else if (oneIn(50)) {
       body = "[".repeat(200_000).getBytes(StandardCharsets.US_ASCII);
     }
@@ -182,7 +182,7 @@ final class FuzzInputs {
             + body.length + "\r\n\r\n")
         .getBytes(StandardCharsets.US_ASCII);
     byte[] whole = join(head, body);
-    return oneIn(2) ? damaged(whole) : whole;
+    return oneIn(2) ? corrupt(whole) : whole;
   }
 
   /** Returns a damaged gRPC call in HTTP/2 frames. */
@@ -197,7 +197,7 @@ final class FuzzInputs {
       call =
           join(call, frame(random.nextInt(12), random.nextInt(64), random.nextInt(5), garbage(64)));
     }
-    return damaged(call);
+    return corrupt(call);
   }
 
   private static byte[] headers(String path) {

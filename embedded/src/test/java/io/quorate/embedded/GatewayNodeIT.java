@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests etcd's API in a gateway process without data, with three stores and four regions. */
 class GatewayNodeIT {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private static EmbeddedCluster cluster;
   private static GatewayNode gateway;
@@ -93,11 +93,11 @@ class GatewayNodeIT {
 
   @Test
   void itWatches() throws InterruptedException {
-    BlockingQueue<WatchResponse> told = new LinkedBlockingQueue<>();
+    BlockingQueue<WatchResponse> reported = new LinkedBlockingQueue<>();
     StreamObserver<WatchRequest> watch = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {
       @Override
       public void onNext(WatchResponse response) {
-        told.add(response);
+        reported.add(response);
       }
 
       @Override
@@ -109,9 +109,9 @@ class GatewayNodeIT {
     watch.onNext(WatchRequest.newBuilder()
         .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("w/own")))
         .build());
-    assertThat(told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS).getCreated()).isTrue();
+    assertThat(reported.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS).getCreated()).isTrue();
     long revision = put("w/own").getHeader().getRevision();
-    WatchResponse event = told.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    WatchResponse event = reported.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(event.getEvents(0).getKv().getModRevision()).isEqualTo(revision);
     watch.onCompleted();
   }
@@ -128,7 +128,7 @@ class GatewayNodeIT {
   }
 
   @Test
-  void aPortThatIsTakenIsNamed() {
+  void portInUseIsReported() {
     assertThatThrownBy(() -> GatewayNode.start(setup(gateway.address()), new SimpleMeterRegistry()))
         .isInstanceOf(StoreStartException.class)
         .hasMessageContaining("cannot listen on " + gateway.address());

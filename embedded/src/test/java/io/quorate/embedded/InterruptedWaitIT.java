@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InterruptedWaitIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration SHORT = Duration.ofMillis(50);
   private static final int TTL = 60;
 
@@ -72,21 +72,21 @@ class InterruptedWaitIT {
     Thread waiter = new Thread(() -> {
       try {
         end.complete(new AssertionError("got " + waiting.run()));
-      } catch (Exception why) {
-        end.complete(why);
+      } catch (Exception cause) {
+        end.complete(cause);
       }
     });
     waiter.start();
-    Awaitility.await().atMost(PATIENCE).until(() -> keys(name) > before);
+    Awaitility.await().atMost(TIMEOUT).until(() -> keys(name) > before);
     waiter.interrupt();
-    Throwable why = end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    Throwable cause = end.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     // The key is deleted a little later. The next waiter is counted from there.
-    Awaitility.await().atMost(PATIENCE).until(() -> keys(name) == before);
-    return why;
+    Awaitility.await().atMost(TIMEOUT).until(() -> keys(name) == before);
+    return cause;
   }
 
   private static Held within(CompletableFuture<Held> future) throws Exception {
-    return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -95,7 +95,7 @@ class InterruptedWaitIT {
     Held held = lock.acquire(first).join();
     assertThat(interrupted("lock", () -> lock.acquire(second).get()))
         .isInstanceOf(InterruptedException.class);
-    assertThat(interrupted("lock", () -> lock.acquire(second, PATIENCE)))
+    assertThat(interrupted("lock", () -> lock.acquire(second, TIMEOUT)))
         .isInstanceOf(InterruptedException.class);
     assertThat(lock.acquire(second, SHORT)).isEmpty();
     assertThatThrownBy(() -> lock.acquire(second).get(50, TimeUnit.MILLISECONDS))
@@ -104,7 +104,7 @@ class InterruptedWaitIT {
     try (Held next = within(lock.acquire(third))) {
       assertThat(next.isHeld()).isTrue();
     }
-    try (Held free = lock.acquire(second, PATIENCE).orElseThrow()) {
+    try (Held free = lock.acquire(second, TIMEOUT).orElseThrow()) {
       assertThat(free.isHeld()).isTrue();
     }
   }
@@ -112,36 +112,36 @@ class InterruptedWaitIT {
   @Test
   void anInterruptedWaiterLeavesEveryOtherLine() throws Exception {
     FairReadWriteLock shared = new FairReadWriteLock(client, Bytes.utf8("shared"));
-    Held reader = shared.read(first, PATIENCE).orElseThrow();
-    assertThat(interrupted("shared", () -> shared.write(second, PATIENCE)))
+    Held reader = shared.read(first, TIMEOUT).orElseThrow();
+    assertThat(interrupted("shared", () -> shared.write(second, TIMEOUT)))
         .isInstanceOf(InterruptedException.class);
-    try (Held other = shared.read(third, PATIENCE).orElseThrow()) {
+    try (Held other = shared.read(third, TIMEOUT).orElseThrow()) {
       assertThat(other.isHeld()).as("no writer waits any more").isTrue();
     }
     reader.release().join();
 
     Semaphore permits = new Semaphore(client, Bytes.utf8("permits"), 1);
-    Held permit = permits.acquire(first, PATIENCE).orElseThrow();
+    Held permit = permits.acquire(first, TIMEOUT).orElseThrow();
     assertThat(interrupted("permits", () -> permits.acquire(second).get()))
         .isInstanceOf(InterruptedException.class);
     permit.release().join();
-    permits.acquire(third, PATIENCE).orElseThrow().release().join();
+    permits.acquire(third, TIMEOUT).orElseThrow().release().join();
 
     Election election = new Election(client, Bytes.utf8("office"));
-    Held leader = election.campaign(first, Bytes.utf8("1"), PATIENCE).orElseThrow();
+    Held leader = election.campaign(first, Bytes.utf8("1"), TIMEOUT).orElseThrow();
     assertThat(interrupted(
             "office", () -> election.campaign(second, Bytes.utf8("2")).get()))
         .isInstanceOf(InterruptedException.class);
     leader.release().join();
-    election.campaign(third, Bytes.utf8("3"), PATIENCE).orElseThrow().release().join();
+    election.campaign(third, Bytes.utf8("3"), TIMEOUT).orElseThrow().release().join();
   }
 
   @Test
-  void whoStoppedWaitingForWorkIsNotGivenAny() throws Exception {
+  void cancelledWorkerReceivesNoItem() throws Exception {
     WorkQueue queue = new WorkQueue(client, Bytes.utf8("work"));
     assertThat(queue.take(first, SHORT)).isEmpty();
     queue.put(Bytes.utf8("item")).join();
-    Optional<WorkQueue.Item> item = queue.take(second, PATIENCE);
+    Optional<WorkQueue.Item> item = queue.take(second, TIMEOUT);
     assertThat(item.orElseThrow().value()).isEqualTo(Bytes.utf8("item"));
     item.get().done().join();
 
@@ -149,18 +149,18 @@ class InterruptedWaitIT {
     barrier.shut().join();
     assertThat(barrier.pass(SHORT)).isEmpty();
     barrier.open().join();
-    assertThat(barrier.pass(PATIENCE)).isPresent();
+    assertThat(barrier.pass(TIMEOUT)).isPresent();
   }
 
   @Test
-  void waitersOfAClosedClientAreToldSo() throws Exception {
+  void waitersOfAClosedClientFail() throws Exception {
     FairLock lock = new FairLock(client, Bytes.utf8("closing"));
     Held held = lock.acquire(first).join();
     QuorateClient closing = QuorateClient.connect(cluster.pdAddresses());
     Session session = closing.leases().session(TTL).join();
     FairLock same = new FairLock(closing, Bytes.utf8("closing"));
     CompletableFuture<Held> waiting = same.acquire(session);
-    Awaitility.await().atMost(PATIENCE).until(() -> keys("closing") == 2);
+    Awaitility.await().atMost(TIMEOUT).until(() -> keys("closing") == 2);
     closing.close();
     assertThatThrownBy(() -> within(waiting)).hasCauseInstanceOf(ClientClosedException.class);
     assertThatThrownBy(() -> within(same.acquire(session)))

@@ -30,7 +30,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.quorate.auth.ClusterKey;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -56,13 +56,13 @@ import org.junit.jupiter.api.Test;
  * leaders move continuously and regions are split.
  */
 class JetcdIT {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final int THREADS = 4;
 
   private static EmbeddedCluster cluster;
-  private static Unrest unrest;
+  private static RegionChurn churn;
   private static Client jetcd;
-  private static final AtomicInteger answers = new AtomicInteger();
+  private static final AtomicInteger responses = new AtomicInteger();
 
   @BeforeAll
   static void start() {
@@ -71,15 +71,15 @@ class JetcdIT {
         .splitKeys("c", "e", "h", "k", "l/5", "p", "t/1", "w/4")
         .start();
     jetcd = Client.builder().endpoints(endpoints()).build();
-    unrest = Unrest.begin(cluster, answers::get, "kv/50", "w/2", "t/2", "l/9", "w/6");
+    churn = RegionChurn.begin(cluster, responses::get, "kv/50", "w/2", "t/2", "l/9", "w/6");
   }
 
   @AfterAll
   static void stop() throws Exception {
     jetcd.close();
     try {
-      unrest.close();
-      assertThat(unrest.cuts()).as("regions that were cut").isPositive();
+      churn.close();
+      assertThat(churn.cuts()).as("regions that were cut").isPositive();
     } finally {
       cluster.close();
     }
@@ -96,15 +96,15 @@ class JetcdIT {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    T answer = future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    answers.incrementAndGet();
-    return answer;
+    T response = future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    responses.incrementAndGet();
+    return response;
   }
 
   private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-    T heard = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThat(heard).as("nothing came").isNotNull();
-    return heard;
+    T received = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(received).as("nothing came").isNotNull();
+    return received;
   }
 
   @Test
@@ -141,10 +141,10 @@ class JetcdIT {
         utf8("kv/10"),
         GetOption.builder().withRevision(all.getHeader().getRevision()).build()));
     assertThat(before.getKvs().get(0).getValue()).isEqualTo(utf8("v10"));
-    var gone = get(kv.delete(
+    var removed = get(kv.delete(
         utf8("kv/"), DeleteOption.builder().isPrefix(true).withPrevKV(true).build()));
-    assertThat(gone.getDeleted()).isEqualTo(89);
-    assertThat(gone.getPrevKvs()).hasSize(89);
+    assertThat(removed.getDeleted()).isEqualTo(89);
+    assertThat(removed.getPrevKvs()).hasSize(89);
     assertThat(get(kv.get(utf8("kv/"), prefix)).getCount()).isZero();
   }
 
@@ -217,7 +217,7 @@ class JetcdIT {
       }));
     }
     for (Future<?> one : running) {
-      one.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      one.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
     threads.shutdown();
   }
@@ -225,7 +225,7 @@ class JetcdIT {
   /** A watch over several regions must return all acknowledged writes once, in revision order. */
   @Test
   void watches() throws Exception {
-    List<WatchEvent> heard = Collections.synchronizedList(new ArrayList<>());
+    List<WatchEvent> received = Collections.synchronizedList(new ArrayList<>());
     BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
     BlockingQueue<Long> progress = new LinkedBlockingQueue<>();
     WatchOption option = WatchOption.builder()
@@ -236,7 +236,7 @@ class JetcdIT {
         .build();
     Watch.Listener listener = Watch.listener(
         response -> {
-          heard.addAll(response.getEvents());
+          received.addAll(response.getEvents());
           if (response.isProgressNotify()) {
             progress.add(response.getHeader().getRevision());
           }
@@ -257,23 +257,23 @@ class JetcdIT {
         }
       });
       long last = Collections.max(revisions);
-      Awaitility.await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).until(() -> {
+      Awaitility.await().atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS).until(() -> {
         watcher.requestProgress();
-        Long told = progress.poll(1, TimeUnit.SECONDS);
-        return told != null && told >= last;
+        Long reported = progress.poll(1, TimeUnit.SECONDS);
+        return reported != null && reported >= last;
       });
     }
     assertThat(failures).isEmpty();
     List<Long> order =
-        heard.stream().map(event -> event.getKeyValue().getModRevision()).toList();
+        received.stream().map(event -> event.getKeyValue().getModRevision()).toList();
     assertThat(order).doesNotHaveDuplicates().isSorted();
-    List<Long> puts = heard.stream()
+    List<Long> puts = received.stream()
         .filter(event -> event.getEventType() == WatchEvent.EventType.PUT)
         .map(event -> event.getKeyValue().getModRevision())
         .toList();
     assertThat(puts).hasSize(THREADS * 32);
     assertThat(revisions).containsAll(puts);
-    for (WatchEvent event : heard) {
+    for (WatchEvent event : received) {
       boolean isNew =
           event.getKeyValue().getCreateRevision() == event.getKeyValue().getModRevision();
       if (!isNew) {
@@ -294,7 +294,7 @@ class JetcdIT {
     for (ByteSequence key : keys) {
       get(kv.put(key, utf8("1"), under));
     }
-    HeardAnswers<LeaseKeepAliveResponse> renewed = new HeardAnswers<>();
+    ReceivedResponses<LeaseKeepAliveResponse> renewed = new ReceivedResponses<>();
     CloseableClient keeper = leases.keepAlive(lease, renewed);
     assertThat(renewed.next().getTTL()).isEqualTo(30);
     keeper.close();
@@ -354,7 +354,7 @@ class JetcdIT {
     assertThat(get(election.leader(name)).getKv().getValue()).isEqualTo(utf8("one"));
     get(election.proclaim(leader.getLeader(), utf8("one more")));
     assertThat(get(election.leader(name)).getKv().getValue()).isEqualTo(utf8("one more"));
-    for (int before = unrest.moves(); unrest.moves() < before + 2; ) {
+    for (int before = churn.moves(); churn.moves() < before + 2; ) {
       get(election.leader(name));
     }
     assertThat(waiting).isNotDone();
@@ -387,14 +387,14 @@ class JetcdIT {
         assertThat(get(alice.getKVClient().get(utf8("d/auth"))).getCount()).isEqualTo(1);
         assertThatThrownBy(() -> get(alice.getKVClient().get(utf8("e/auth"))))
             .hasMessageContaining("etcdserver: permission denied");
-        BlockingQueue<WatchEvent> heard = new LinkedBlockingQueue<>();
+        BlockingQueue<WatchEvent> received = new LinkedBlockingQueue<>();
         Watch.Watcher watcher = alice
             .getWatchClient()
             .watch(
                 utf8("d/"),
                 WatchOption.builder().isPrefix(true).withRevision(1).build(),
-                response -> heard.addAll(response.getEvents()));
-        assertThat(next(heard).getKeyValue().getKey()).isEqualTo(utf8("d/auth"));
+                response -> received.addAll(response.getEvents()));
+        assertThat(next(received).getKeyValue().getKey()).isEqualTo(utf8("d/auth"));
         watcher.close();
         assertThat(get(root.getAuthClient().userList()).getUsers()).contains("alice", "root");
       } finally {

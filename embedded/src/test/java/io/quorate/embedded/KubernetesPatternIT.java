@@ -29,7 +29,7 @@ import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.mvcc.Event;
 import io.quorate.proto.etcd.mvcc.KeyValue;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  */
 class KubernetesPatternIT {
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesPatternIT.class);
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final String PODS = "/registry/pods/";
   private static final ByteString COMPACT_KEY = utf8("compact_rev_key");
   private static final int WRITERS = 3;
@@ -102,7 +102,7 @@ class KubernetesPatternIT {
 
   private static KVGrpc.KVBlockingStub kv(int server) {
     return KVGrpc.newBlockingStub(channels.get(server % channels.size()))
-        .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   // ------------------------------------------------------------------ the storage's requests
@@ -216,15 +216,16 @@ class KubernetesPatternIT {
   // ------------------------------------------------------------------ the watch cache
 
   /** Watch with the options of the watch cache: it requires a leader, and requests previous values and progress. */
-  private record Watched(HeardAnswers<WatchResponse> heard, StreamObserver<WatchRequest> requests) {
+  private record Watched(
+      ReceivedResponses<WatchResponse> received, StreamObserver<WatchRequest> requests) {
     static Watched open(int server, String prefix, long from) throws InterruptedException {
       Metadata headers = new Metadata();
       headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-      HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
+      ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
       StreamObserver<WatchRequest> requests = WatchGrpc.newStub(
               channels.get(server % channels.size()))
           .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-          .watch(heard);
+          .watch(received);
       requests.onNext(WatchRequest.newBuilder()
           .setCreateRequest(WatchCreateRequest.newBuilder()
               .setKey(utf8(prefix))
@@ -233,8 +234,8 @@ class KubernetesPatternIT {
               .setPrevKv(true)
               .setProgressNotify(true))
           .build());
-      assertThat(heard.next().getCreated()).isTrue();
-      return new Watched(heard, requests);
+      assertThat(received.next().getCreated()).isTrue();
+      return new Watched(received, requests);
     }
 
     void requestProgress() {
@@ -280,7 +281,7 @@ class KubernetesPatternIT {
     List<Event> events = new ArrayList<>();
     long revision = after;
     while (events.size() < enough && !(over.get() && revision > after)) {
-      WatchResponse response = watch.heard().poll(20);
+      WatchResponse response = watch.received().poll(20);
       if (response == null) {
         watch.requestProgress();
         continue;
@@ -329,7 +330,7 @@ class KubernetesPatternIT {
   void listAndWatchMissNothingAndRepeatNothing() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     List<Future<Seen>> informers = new ArrayList<>();
-    try (Unrest unrest = Unrest.begin(
+    try (RegionChurn churn = RegionChurn.begin(
         cluster,
         () -> acknowledged.size() + conflicts.get(),
         "/registry/pods/ns0/pod-3",
@@ -345,20 +346,20 @@ class KubernetesPatternIT {
         writers.add(threads.submit(() -> write(number)));
       }
       for (Future<?> writer : writers) {
-        writer.get(2 * PATIENCE_SECONDS, TimeUnit.SECONDS);
+        writer.get(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
       over.set(true);
       TreeMap<Long, Change> history = new TreeMap<>(acknowledged);
       for (Future<Seen> informer : informers) {
-        judge(informer.get(2 * PATIENCE_SECONDS, TimeUnit.SECONDS), history);
+        evaluate(informer.get(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS), history);
       }
-      assertThat(unrest.cuts()).isPositive();
+      assertThat(churn.cuts()).isPositive();
       LOG.info(
           "{} changes, {} conflicts, {} moves of leaders, {} cuts",
           history.size(),
           conflicts.get(),
-          unrest.moves(),
-          unrest.cuts());
+          churn.moves(),
+          churn.cuts());
       assertThat(list(0, PODS, 7).objects()).isEqualTo(stateAt(history, Long.MAX_VALUE));
     }
     threads.shutdown();
@@ -376,7 +377,7 @@ class KubernetesPatternIT {
     return state;
   }
 
-  private static void judge(Seen seen, NavigableMap<Long, Change> history) {
+  private static void evaluate(Seen seen, NavigableMap<Long, Change> history) {
     assertThat(seen.stretches()).isNotEmpty();
     for (Listed listed : seen.lists()) {
       assertThat(listed.objects())
@@ -397,8 +398,8 @@ class KubernetesPatternIT {
                 kv.getKey().toStringUtf8(),
                 deleted ? Optional.empty() : Optional.of(kv.getValue().toStringUtf8())))
             .isEqualTo(change);
-        boolean made = !deleted && kv.getCreateRevision() == kv.getModRevision();
-        assertThat(event.hasPrevKv()).as("%s", event).isEqualTo(!made);
+        boolean created = !deleted && kv.getCreateRevision() == kv.getModRevision();
+        assertThat(event.hasPrevKv()).as("%s", event).isEqualTo(!created);
       }
     }
   }
@@ -408,12 +409,12 @@ class KubernetesPatternIT {
    * it.
    */
   @Test
-  void idleRegionsTellOfProgressWhenAsked() throws Exception {
+  void idleRegionsReportProgressOnRequest() throws Exception {
     Watched watch = Watched.open(1, "/registry/services/", 0);
     List<Long> micros = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       kv(2).put(PutRequest.newBuilder().setKey(utf8("a/elsewhere")).build());
-      long asked = System.nanoTime();
+      long requested = System.nanoTime();
       long newest = kv(0)
           .range(RangeRequest.newBuilder()
               .setKey(utf8("/registry/services/"))
@@ -422,13 +423,13 @@ class KubernetesPatternIT {
           .getHeader()
           .getRevision();
       watch.requestProgress();
-      WatchResponse progress = watch.heard().next();
+      WatchResponse progress = watch.received().next();
       while (progress.getHeader().getRevision() < newest) {
         watch.requestProgress();
-        progress = watch.heard().next();
+        progress = watch.received().next();
       }
       assertThat(progress.getEventsCount()).isZero();
-      micros.add((System.nanoTime() - asked) / 1_000);
+      micros.add((System.nanoTime() - requested) / 1_000);
     }
     Collections.sort(micros);
     LOG.info(
@@ -472,18 +473,18 @@ class KubernetesPatternIT {
       assertThat(other).isEmpty();
       assertThat(update(2, maps + version, "2", old.revisionOf(maps + version))).isPresent();
     }
-    long floor = list(0, maps, 100).revision();
+    long gcSafePoint = list(0, maps, 100).revision();
     assertThat(create(0, maps + "later", "1")).isPresent();
-    kv(2).compact(CompactionRequest.newBuilder().setRevision(floor).build());
+    kv(2).compact(CompactionRequest.newBuilder().setRevision(gcSafePoint).build());
 
-    assertThat(kv(0).range(at(maps, floor)).getCount()).isEqualTo(10);
+    assertThat(kv(0).range(at(maps, gcSafePoint)).getCount()).isEqualTo(10);
     // The API server converts this error to "410 Gone".
     assertThatThrownBy(() -> kv(1).range(at(maps, old.revision())))
         .hasMessageContaining("mvcc: required revision has been compacted");
     Watched late = Watched.open(1, maps, first);
-    WatchResponse cancelled = late.heard().next();
+    WatchResponse cancelled = late.received().next();
     assertThat(cancelled.getCanceled()).isTrue();
-    assertThat(cancelled.getCompactRevision()).isGreaterThanOrEqualTo(floor);
+    assertThat(cancelled.getCompactRevision()).isGreaterThanOrEqualTo(gcSafePoint);
     late.requests().onCompleted();
   }
 

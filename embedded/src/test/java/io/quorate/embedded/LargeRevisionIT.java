@@ -28,7 +28,7 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -168,7 +168,7 @@ class LargeRevisionIT {
 
   @Test
   void etcdClientsReceiveOneResponseOrContiguousFragments() throws Exception {
-    HeardAnswers<WatchResponse> responses = new HeardAnswers<>();
+    ReceivedResponses<WatchResponse> responses = new ReceivedResponses<>();
     StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(responses);
     stream.onNext(create(1, /* fragment= */ false));
     stream.onNext(create(2, /* fragment= */ true));

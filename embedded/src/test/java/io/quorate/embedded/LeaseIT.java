@@ -106,8 +106,8 @@ class LeaseIT {
     return alive;
   }
 
-  private static void assertRefused(RefusalCode code, String words, CompletableFuture<?> asked) {
-    assertThatThrownBy(asked::join)
+  private static void assertRefused(RefusalCode code, String words, CompletableFuture<?> pending) {
+    assertThatThrownBy(pending::join)
         .isInstanceOf(CompletionException.class)
         .cause()
         .isInstanceOfSatisfying(RefusedException.class, refused -> {
@@ -140,7 +140,7 @@ class LeaseIT {
   }
 
   @Test
-  void idsMayBeGrantedAnewAndTheOldLeaseTakesNothingOfTheNew() {
+  void regrantedIdIsUnaffectedByTheOldLease() {
     long id = 0x0102030405060708L;
     for (int round = 0; round < 5; round++) {
       assertThat(client.leases().grant(60, id).join().id()).isEqualTo(id);
@@ -221,9 +221,9 @@ class LeaseIT {
   @Test
   void leasesEndAndNotBeforeTheirTime() {
     List<Lease> leases = new ArrayList<>();
-    List<Long> asked = new ArrayList<>();
+    List<Long> requested = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      asked.add(System.nanoTime());
+      requested.add(System.nanoTime());
       leases.add(client.leases().grant(3).join());
       client
           .put(key("time", i), VALUE, PutOptions.DEFAULT.withLease(leases.get(i).id()))
@@ -231,19 +231,19 @@ class LeaseIT {
     }
     boolean[] gone = new boolean[leases.size()];
     long worst = 0;
-    long patience = System.nanoTime() + 60 * SECOND;
+    long timeout = System.nanoTime() + 60 * SECOND;
     for (int left = gone.length; left > 0; ) {
       // The command soak-lease checks the delay on a separate machine. This test only checks that
       // all leases expire.
-      assertThat(System.nanoTime()).as("%s leases are left", left).isLessThan(patience);
+      assertThat(System.nanoTime()).as("%s leases are left", left).isLessThan(timeout);
       for (int i = 0; i < gone.length; i++) {
         long before = System.nanoTime();
         if (!gone[i] && client.get(key("time", i)).join().isEmpty()) {
           gone[i] = true;
           left--;
-          long lived = System.nanoTime() - asked.get(i);
+          long lived = System.nanoTime() - requested.get(i);
           assertThat(lived).as("NeverEarly").isGreaterThanOrEqualTo(3 * SECOND);
-          worst = Math.max(worst, before - asked.get(i));
+          worst = Math.max(worst, before - requested.get(i));
         }
       }
     }
@@ -251,21 +251,21 @@ class LeaseIT {
   }
 
   @Test
-  void aSessionLivesThroughSplitTransferAndTheDeathOfItsHomesStore() throws Exception {
+  void sessionSurvivesSplitTransferAndFailureOfItsOwnerStore() throws Exception {
     Session session = session();
     fill("session", session.id());
     List<Session> others = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       others.add(session());
     }
-    int home = homeStore(session.id());
-    cluster.killStore(home);
+    int owner = ownerStore(session.id());
+    cluster.killStore(owner);
     TimeUnit.SECONDS.sleep(SESSION_TTL + 1);
-    cluster.startStore(home);
+    cluster.startStore(owner);
     cluster.awaitReady(Duration.ofSeconds(60));
-    RegionHost now = home(session.id());
+    RegionHost now = ownerRegion(session.id());
     now.transferLeadership(now.descriptor().peers().stream()
-            .filter(peer -> peer.store().value() != homeStore(session.id()))
+            .filter(peer -> peer.store().value() != ownerStore(session.id()))
             .findFirst()
             .orElseThrow())
         .get(60, TimeUnit.SECONDS);
@@ -288,23 +288,23 @@ class LeaseIT {
   }
 
   @Test
-  void aRevocationIsFinishedByTheNextHomeWhenItsStoreIsKilledInTheMiddle() throws Exception {
+  void nextLeaseOwnerFinishesARevocationInterruptedByAKill() throws Exception {
     for (int round = 0; round < 4; round++) {
       String name = "killed" + round;
       Lease lease = client.leases().grant(600).join();
       fill(name, lease.id());
-      int home = homeStore(lease.id());
+      int owner = ownerStore(lease.id());
       CompletableFuture<Void> revoked = client.leases().revoke(lease.id());
       // The delay grows with each round. The kill therefore happens before the lease is marked as
       // revoked, between the regions, or after the end.
       TimeUnit.MILLISECONDS.sleep(3L + 12L * round);
-      cluster.killStore(home);
+      cluster.killStore(owner);
       LOG.info("round {}: {} keys left at the kill", round, alive(name));
-      cluster.startStore(home);
-      Throwable failure = revoked.handle((done, why) -> why).get(60, TimeUnit.SECONDS);
+      cluster.startStore(owner);
+      Throwable failure = revoked.handle((done, cause) -> cause).get(60, TimeUnit.SECONDS);
       LOG.info("round {}: the revoker was told {}", round, String.valueOf(failure));
       if (failure != null) {
-        client.leases().revoke(lease.id()).exceptionally(why -> null).join();
+        client.leases().revoke(lease.id()).exceptionally(cause -> null).join();
       }
       assertThat(alive(name)).as("round %s", round).isZero();
       assertThat(client.leases().timeToLive(lease.id(), false).join().exists()).isFalse();
@@ -319,7 +319,7 @@ class LeaseIT {
         .findFirst();
   }
 
-  private int homeStore(long lease) {
+  private int ownerStore(long lease) {
     return Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(
@@ -334,7 +334,7 @@ class LeaseIT {
             store -> store != 0);
   }
 
-  private RegionHost home(long lease) {
-    return led(homeStore(lease), lease).orElseThrow();
+  private RegionHost ownerRegion(long lease) {
+    return led(ownerStore(lease), lease).orElseThrow();
   }
 }

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecipesIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   /** TTL in seconds. It is long enough for a leader election on a busy machine. */
   private static final int LONG_TTL = 60;
 
@@ -88,12 +88,12 @@ class RecipesIT {
   }
 
   private static <T> T within(CompletableFuture<T> future) {
-    return future.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   private static void all(List<Future<?>> running) throws Exception {
     for (Future<?> each : running) {
-      each.get(PATIENCE.toSeconds() * 2, TimeUnit.SECONDS);
+      each.get(TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
     }
   }
 
@@ -137,7 +137,7 @@ class RecipesIT {
   }
 
   @Test
-  void aLockIsHadByOneAtATimeWhileItsRegionIsCutAndAStoreDies() throws Exception {
+  void lockStaysExclusiveAcrossSplitAndStoreFailure() throws Exception {
     FairLock lock = new FairLock(client, name("lock"));
     AtomicInteger inside = new AtomicInteger();
     AtomicLong lastToken = new AtomicLong();
@@ -148,11 +148,11 @@ class RecipesIT {
     try (QuorateClient other = QuorateClient.connect(cluster.pdAddresses())) {
       for (int i = 0; i < 8; i++) {
         QuorateClient own = i % 2 == 0 ? client : other;
-        FairLock mine = own == client ? lock : new FairLock(other, name("lock"));
+        FairLock ownLock = own == client ? lock : new FairLock(other, name("lock"));
         running.add(threads.submit(() -> {
           Session session = within(own.leases().session(LONG_TTL));
           while (!over.get()) {
-            Held held = within(mine.acquire(session));
+            Held held = within(ownLock.acquire(session));
             assertThat(inside.incrementAndGet()).isEqualTo(1);
             // Tokens must increase with each lock holder.
             assertThat(held.fencingToken()).isGreaterThan(lastToken.getAndSet(held.fencingToken()));
@@ -163,11 +163,11 @@ class RecipesIT {
           within(session.end());
         }));
       }
-      Awaitility.await().atMost(PATIENCE).until(() -> turns.get() > 40);
+      Awaitility.await().atMost(TIMEOUT).until(() -> turns.get() > 40);
       // Session ids have sixteen hexadecimal digits. The first one is 0 to 7.
       disturb("lock/2", "lock/4", "lock/6");
       int before = turns.get();
-      Awaitility.await().atMost(PATIENCE).until(() -> turns.get() > before + 40);
+      Awaitility.await().atMost(TIMEOUT).until(() -> turns.get() > before + 40);
       over.set(true);
       all(running);
     } finally {
@@ -177,10 +177,10 @@ class RecipesIT {
   }
 
   @Test
-  void whoDiesLosesTheLockAndWhatHeStillWritesIsRefused() {
+  void failedHolderLosesTheLockAndItsWritesAreRefused() {
     QuorateClient dying = QuorateClient.connect(cluster.pdAddresses());
-    Session doomed = within(dying.leases().session(SHORT_TTL));
-    Held lost = within(new FairLock(dying, name("fenced")).acquire(doomed));
+    Session expiring = within(dying.leases().session(SHORT_TTL));
+    Held lost = within(new FairLock(dying, name("fenced")).acquire(expiring));
     Session session = within(client.leases().session(LONG_TTL));
     FairLock lock = new FairLock(client, name("fenced"));
     CompletableFuture<Held> waiting = lock.acquire(session);
@@ -203,7 +203,7 @@ class RecipesIT {
   }
 
   @Test
-  void whoLosesHisSessionWhileHeWaitsOrHoldsIsTold() {
+  void waiterOrHolderIsNotifiedOfSessionLoss() {
     Session holder = within(client.leases().session(LONG_TTL));
     Session waiter = within(client.leases().session(LONG_TTL));
     FairLock lock = new FairLock(client, name("told"));
@@ -228,7 +228,7 @@ class RecipesIT {
   }
 
   @Test
-  void whoGivesUpLeavesTheLine() {
+  void cancelledWaiterLeavesTheQueue() {
     Session session = within(client.leases().session(LONG_TTL));
     FairLock lock = new FairLock(client, name("line"));
     Held held = within(lock.acquire(session));
@@ -236,11 +236,11 @@ class RecipesIT {
     CompletableFuture<Held> impatient = lock.acquire(session);
     CompletableFuture<Held> last = lock.acquire(session);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> client.blocking().count(KeyRange.prefix(name("line/"))) == 4);
     impatient.cancel(true);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> client.blocking().count(KeyRange.prefix(name("line/"))) == 3);
     within(held.release());
     // The order of the two requests is not defined.
@@ -288,7 +288,7 @@ class RecipesIT {
     Held other = within(lock.tryRead(session)).orElseThrow();
     CompletableFuture<Held> writer = lock.write(session);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> client.blocking().count(KeyRange.prefix(name("rw/w/"))) == 1);
     // A writer is waiting, so new readers must wait after it.
     assertThat(within(lock.tryRead(session))).isEmpty();
@@ -338,19 +338,19 @@ class RecipesIT {
   }
 
   @Test
-  void theNextLeadsWhenTheLeaderDiesAndObserversHearOfEach() {
-    List<String> heard = new ArrayList<>();
+  void nextCandidateLeadsAfterAFailureAndObserversSeeEachLeader() {
+    List<String> received = new ArrayList<>();
     Election election = new Election(client, name("election"));
     CachedPrefix observed = within(election.observe(
         leader -> {
-          synchronized (heard) {
-            heard.add(leader.map(kv -> kv.value().toUtf8()).orElse("nobody"));
+          synchronized (received) {
+            received.add(leader.map(kv -> kv.value().toUtf8()).orElse("nobody"));
           }
         },
-        why -> heard.add(why.toString())));
+        cause -> received.add(cause.toString())));
     QuorateClient dying = QuorateClient.connect(cluster.pdAddresses());
-    Session doomed = within(dying.leases().session(SHORT_TTL));
-    Held first = within(new Election(dying, name("election")).campaign(doomed, name("a")));
+    Session expiring = within(dying.leases().session(SHORT_TTL));
+    Held first = within(new Election(dying, name("election")).campaign(expiring, name("a")));
     Session session = within(client.leases().session(LONG_TTL));
     CompletableFuture<Held> candidate = election.campaign(session, name("b"));
     assertThat(within(election.leader()).orElseThrow().createRevision())
@@ -364,21 +364,21 @@ class RecipesIT {
         .cause()
         .isInstanceOf(LostException.class);
     within(second.release());
-    Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
-      synchronized (heard) {
-        assertThat(heard).last().isEqualTo("nobody");
+    Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
+      synchronized (received) {
+        assertThat(received).last().isEqualTo("nobody");
       }
     });
-    synchronized (heard) {
+    synchronized (received) {
       // Several changes may be reported as one, but never out of order.
-      assertThat(List.of("nobody", "a", "b", "c", "nobody")).containsSubsequence(heard);
+      assertThat(List.of("nobody", "a", "b", "c", "nobody")).containsSubsequence(received);
     }
     observed.close();
     within(session.end());
   }
 
   @Test
-  void aBarrierLetsNobodyPassUntilItIsOpenedOrItsSessionDies() {
+  void barrierBlocksUntilOpenedOrItsSessionExpires() {
     Barrier barrier = new Barrier(client, name("gate"));
     assertThat(within(barrier.pass())).isPositive();
     assertThat(within(barrier.shut())).isTrue();
@@ -405,7 +405,7 @@ class RecipesIT {
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(5);
     List<Future<?>> running = new ArrayList<>();
-    CountDownLatch begun = new CountDownLatch(1);
+    CountDownLatch started = new CountDownLatch(1);
     for (int worker = 0; worker < 4; worker++) {
       boolean dies = worker == 0;
       running.add(threads.submit(() -> {
@@ -419,7 +419,7 @@ class RecipesIT {
             } catch (java.util.concurrent.CompletionException e) {
               continue;
             }
-            begun.countDown();
+            started.countDown();
             if (dies && i == 2) {
               // The worker fails while it holds the item. Its lease then deletes the claim.
               break;
@@ -435,11 +435,11 @@ class RecipesIT {
     for (int i = 0; i < items; i++) {
       within(queue.put(name("item-" + i)));
       if (i == items / 2) {
-        begun.await();
+        started.await();
         disturb("work/00000000000000");
       }
     }
-    Awaitility.await().atMost(PATIENCE).until(() -> done.size() == items);
+    Awaitility.await().atMost(TIMEOUT).until(() -> done.size() == items);
     over.set(true);
     all(running);
     threads.shutdownNow();
@@ -470,13 +470,13 @@ class RecipesIT {
   }
 
   @Test
-  void aRegistryListsWhoLives() {
+  void registryListsLiveInstances() {
     ServiceRegistry registry = new ServiceRegistry(client, name("registry"));
     CachedPrefix instances = within(registry.instances("api", view -> {}));
     QuorateClient dying = QuorateClient.connect(cluster.pdAddresses());
-    Session doomed = within(dying.leases().session(SHORT_TTL));
+    Session expiring = within(dying.leases().session(SHORT_TTL));
     within(new ServiceRegistry(dying, name("registry"))
-        .register(doomed, "api", "a", name("10.0.0.1")));
+        .register(expiring, "api", "a", name("10.0.0.1")));
     Session session = within(client.leases().session(LONG_TTL));
     Held own = within(registry.register(session, "api", "b", name("10.0.0.2")));
     within(instances.sync());
@@ -496,7 +496,7 @@ class RecipesIT {
 
     dying.close();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(values(instances.view())).containsExactly("10.0.0.5"));
     within(restarted.release());
     within(instances.sync());
@@ -534,10 +534,10 @@ class RecipesIT {
         }
       }));
     }
-    Awaitility.await().atMost(PATIENCE).until(() -> written.get() > 100);
+    Awaitility.await().atMost(TIMEOUT).until(() -> written.get() > 100);
     disturb("copy/1", "copy/2", "copy/3");
     int before = written.get();
-    Awaitility.await().atMost(PATIENCE).until(() -> written.get() > before + 200);
+    Awaitility.await().atMost(TIMEOUT).until(() -> written.get() > before + 200);
     over.set(true);
     all(running);
     threads.shutdownNow();
@@ -562,8 +562,8 @@ class RecipesIT {
   }
 
   @Test
-  void aCopyThatWouldGrowTooLargeSaysSo() {
-    CompletableFuture<Throwable> told = new CompletableFuture<>();
+  void oversizedCopyIsReported() {
+    CompletableFuture<Throwable> reported = new CompletableFuture<>();
     CachedPrefix copy = within(CachedPrefix.open(
         client,
         KeyRange.prefix(name("large/")),
@@ -573,14 +573,14 @@ class RecipesIT {
           public void onChange(CachedPrefix.View view) {}
 
           @Override
-          public void onEnd(Throwable why) {
-            told.complete(why);
+          public void onEnd(Throwable cause) {
+            reported.complete(cause);
           }
         }));
     for (int i = 0; i < 12; i++) {
       within(client.put(name("large/" + i), name("v")));
     }
-    assertThat(within(told)).hasMessageContaining("more than the 2000 bytes");
+    assertThat(within(reported)).hasMessageContaining("more than the 2000 bytes");
     assertThat(Optional.of(
             copy.view().keys().keySet().stream().map(Bytes::toUtf8).collect(Collectors.toSet())))
         .isPresent();

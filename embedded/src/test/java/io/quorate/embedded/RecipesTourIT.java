@@ -78,9 +78,9 @@ class RecipesTourIT {
   void election(QuorateClient client) throws Exception {
     // tag::election[]
     Election election = new Election(client, Bytes.utf8("elections/primary"));
-    BlockingQueue<Optional<KeyValue>> heard = new LinkedBlockingQueue<>();
+    BlockingQueue<Optional<KeyValue>> received = new LinkedBlockingQueue<>();
     CachedPrefix observed =
-        election.observe(heard::add, Throwable::printStackTrace).join();
+        election.observe(received::add, Throwable::printStackTrace).join();
 
     Session session = client.leases().session(10).join();
     Held leadership = election.campaign(session, Bytes.utf8("10.0.0.1")).join();
@@ -91,13 +91,13 @@ class RecipesTourIT {
     assertThat(lost.join()).isEqualTo(Loss.RELEASED);
     observed.close();
     // end::election[]
-    List<String> told = new ArrayList<>();
-    for (Optional<KeyValue> each = heard.poll(10, TimeUnit.SECONDS);
+    List<String> reported = new ArrayList<>();
+    for (Optional<KeyValue> each = received.poll(10, TimeUnit.SECONDS);
         each != null;
-        each = heard.poll()) {
-      told.add(each.map(kv -> kv.value().toUtf8()).orElse("nobody"));
+        each = received.poll()) {
+      reported.add(each.map(kv -> kv.value().toUtf8()).orElse("nobody"));
     }
-    assertThat(told).first().isEqualTo("nobody");
+    assertThat(reported).first().isEqualTo("nobody");
     session.end().join();
   }
 
@@ -180,7 +180,7 @@ class RecipesTourIT {
   }
 
   @Test
-  void theDocumentShowsWhatRunsHere() throws IOException {
+  void documentMatchesTheseExamples() throws IOException {
     Path module = Path.of("").toAbsolutePath();
     String source =
         Files.readString(module.resolve("src/test/java/io/quorate/embedded/RecipesTourIT.java"));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves replicas between stores while clients write. No client may see an error, and no write may be lost. */
 class ReplicaMovesIT {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   @TempDir
   private Path directory;
@@ -71,7 +71,7 @@ class ReplicaMovesIT {
   void wipedStoreIsReplacedByANewOneWhichGetsItsReplicasBySnapshot() throws IOException {
     try (EmbeddedCluster cluster = cluster();
         Writer writer = new Writer(cluster)) {
-      Awaitility.await().atMost(PATIENCE).until(() -> writer.written.get() > 50);
+      Awaitility.await().atMost(TIMEOUT).until(() -> writer.written.get() > 50);
       cluster.killStore(2);
       delete(directory.resolve("store-2"));
       // Use another store number: PD reserves the address of the lost store until that is retired.
@@ -86,7 +86,7 @@ class ReplicaMovesIT {
   /** Waits until every region has three voters on exactly these stores, and the stores have no other replicas. */
   private static void awaitOn(EmbeddedCluster cluster, Set<Long> stores) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(QuorateException.class)
         .untilAsserted(() -> {
           List<Located> regions =

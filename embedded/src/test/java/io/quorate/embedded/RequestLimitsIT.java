@@ -141,11 +141,11 @@ class RequestLimitsIT {
         .setRangeEnd(Bytes.utf8(prefix).prefixEnd().toByteString());
   }
 
-  private static void isWhole(RangeResponse answer, int keys) {
-    assertThat(answer.getCount()).isEqualTo(keys);
-    assertThat(answer.getMore()).isFalse();
-    assertThat(answer.getHeader().getRevision()).isPositive();
-    assertThat(answer.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()))
+  private static void isWhole(RangeResponse response, int keys) {
+    assertThat(response.getCount()).isEqualTo(keys);
+    assertThat(response.getMore()).isFalse();
+    assertThat(response.getHeader().getRevision()).isPositive();
+    assertThat(response.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()))
         .hasSize(keys)
         .isSorted()
         .doesNotHaveDuplicates();
@@ -166,29 +166,29 @@ class RequestLimitsIT {
   }
 
   @Test
-  void aLargeAnswerThatFitsIsServedWhole() throws Exception {
+  void aLargeResponseThatFitsIsServedWhole() throws Exception {
     for (Map.Entry<String, Integer> each :
         Map.of("long/", LONG_VALUES, "short/", SHORT_VALUES).entrySet()) {
       RangeRequest request = prefix(each.getKey()).build();
-      RangeResponse answer = KVGrpc.newBlockingStub(channel).range(request);
-      isWhole(answer, each.getValue());
+      RangeResponse response = KVGrpc.newBlockingStub(channel).range(request);
+      isWhole(response, each.getValue());
 
       HttpResponse<String> text = json(request);
       assertThat(text.statusCode()).isEqualTo(200);
       RangeResponse.Builder parsed = RangeResponse.newBuilder();
       JsonFormat.parser().merge(text.body(), parsed);
-      assertThat(parsed.getKvsList()).isEqualTo(answer.getKvsList());
-      assertThat(parsed.getCount()).isEqualTo(answer.getCount());
+      assertThat(parsed.getKvsList()).isEqualTo(response.getKvsList());
+      assertThat(parsed.getCount()).isEqualTo(response.getCount());
     }
   }
 
   @Test
-  void aLimitHoldsForLargeAnswersToo() {
-    RangeResponse answer = KVGrpc.newBlockingStub(channel)
+  void limitAppliesToLargeResponses() {
+    RangeResponse response = KVGrpc.newBlockingStub(channel)
         .range(prefix("long/").setLimit(LONG_VALUES - 1).build());
-    assertThat(answer.getKvsCount()).isEqualTo(LONG_VALUES - 1);
-    assertThat(answer.getCount()).isEqualTo(LONG_VALUES);
-    assertThat(answer.getMore()).isTrue();
+    assertThat(response.getKvsCount()).isEqualTo(LONG_VALUES - 1);
+    assertThat(response.getCount()).isEqualTo(LONG_VALUES);
+    assertThat(response.getMore()).isTrue();
     RangeResponse whole = KVGrpc.newBlockingStub(channel)
         .range(prefix("long/").setLimit(LONG_VALUES).build());
     isWhole(whole, LONG_VALUES);
@@ -201,9 +201,9 @@ class RequestLimitsIT {
     kv.rangeStream(prefix("many/").build())
         .forEachRemaining(part -> all.addAll(part.getRangeResponse().getKvsList()));
     assertThat(all).hasSize(TOO_MANY);
-    RangeResponse answer = kv.range(prefix("many/").build());
-    isWhole(answer, TOO_MANY);
-    assertSame(answer.getKvsList(), all);
+    RangeResponse response = kv.range(prefix("many/").build());
+    isWhole(response, TOO_MANY);
+    assertSame(response.getKvsList(), all);
 
     RangeResponse descending = kv.range(prefix("many/")
         .setSortOrder(RangeRequest.SortOrder.DESCEND)
@@ -311,9 +311,9 @@ class RequestLimitsIT {
   @Test
   void aJsonBodyMayHaveAHundredThousandValues() throws Exception {
     String most = "{\"compare\":[" + "{},".repeat(99_998) + "{}]}";
-    HttpResponse<String> judged = post("/v3/kv/txn", most);
-    assertThat(judged.statusCode()).isEqualTo(400);
-    assertThat(judged.body()).contains("etcdserver: too many operations in txn request");
+    HttpResponse<String> evaluated = post("/v3/kv/txn", most);
+    assertThat(evaluated.statusCode()).isEqualTo(400);
+    assertThat(evaluated.body()).contains("etcdserver: too many operations in txn request");
     HttpResponse<String> refused = post("/v3/kv/txn", most.replace("]", ",{}]"));
     assertThat(refused.statusCode()).isEqualTo(400);
     assertThat(refused.body()).contains("more than 100000 values in the body");
@@ -322,7 +322,7 @@ class RequestLimitsIT {
   /** Takes one page, and the next one only when it is told to. */
   private static final class PageByPage
       implements ClientResponseObserver<RangeRequest, RangeStreamResponse> {
-    private final BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
     private @Nullable ClientCallStreamObserver<RangeRequest> call;
 
     @Override
@@ -333,27 +333,27 @@ class RequestLimitsIT {
 
     @Override
     public void onNext(RangeStreamResponse page) {
-      answers.add(page);
+      responses.add(page);
     }
 
     @Override
-    public void onError(Throwable why) {
-      answers.add(why);
+    public void onError(Throwable cause) {
+      responses.add(cause);
     }
 
     @Override
     public void onCompleted() {
-      answers.add("completed");
+      responses.add("completed");
     }
 
     private Object next() throws InterruptedException {
-      return Objects.requireNonNull(answers.poll(60, TimeUnit.SECONDS), "no answer");
+      return Objects.requireNonNull(responses.poll(60, TimeUnit.SECONDS), "no answer");
     }
   }
 
   /** What the stream reads is removed while its client takes the first page. */
   @Test
-  void aStreamThatCannotGoOnSaysWhyAndGivesItsMemoryBack() throws Exception {
+  void failedStreamReportsTheCauseAndReleasesItsMemory() throws Exception {
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
     fill("removed/", TOO_MANY, 50_000);
     PageByPage reader = new PageByPage();
@@ -465,8 +465,8 @@ class RequestLimitsIT {
     }
 
     @Override
-    public void onError(Throwable why) {
-      failure = why;
+    public void onError(Throwable cause) {
+      failure = cause;
     }
 
     @Override

@@ -104,7 +104,7 @@ class SilentNetworkIT {
   }
 
   @Test
-  void aWatchHearsAllEventsOnceWhenItsConnectionFallsSilent() throws Exception {
+  void watchReceivesAllEventsOnceAfterASilentConnection() throws Exception {
     Bytes watched = Bytes.utf8("watched");
     ConcurrentLinkedQueue<Bytes> values = new ConcurrentLinkedQueue<>();
     try (QuorateClient other = QuorateClient.open(ClientConfig.of(cluster.pdAddresses()));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A snapshot whose connection falls silent is fetched again, long before the leader's timeout of 5 minutes. */
 class SilentSnapshotIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long NEW_STORE = 4;
 
   private final List<SilentProxy> betweenStores = new CopyOnWriteArrayList<>();
@@ -55,10 +55,10 @@ class SilentSnapshotIT {
           .admin()
           .changeStore(new StoreId(1), ChangeStoreRequest.Change.DRAIN)
           .join();
-      Awaitility.await().atMost(PATIENCE).until(() -> isHeld(cluster) && accepted() > before);
+      Awaitility.await().atMost(TIMEOUT).until(() -> isHeld(cluster) && accepted() > before);
       sources.forEach(SilentProxy::heal);
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptionsInstanceOf(QuorateException.class)
           .until(() ->
               cluster.client().placement().lookup(KeyRange.ALL, 0).join().regions().stream()

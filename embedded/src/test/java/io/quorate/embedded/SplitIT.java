@@ -34,7 +34,7 @@ class SplitIT {
   private static final Logger LOG = LoggerFactory.getLogger(SplitIT.class);
   private static final int WRITERS = 4;
   private static final int SPLITS = 20;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
   private final AtomicBoolean over = new AtomicBoolean();
@@ -52,14 +52,14 @@ class SplitIT {
         running.add(loops.submit(() -> write(client, number)));
       }
       running.add(loops.submit(() -> readAll(client)));
-      Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() > 400);
+      Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() > 400);
 
       List<Long> leaderMillis = new ArrayList<>();
       for (int i = 0; i < SPLITS; i++) {
         leaderMillis.add(splitLargest(cluster));
       }
       long before = writes.get();
-      Awaitility.await().atMost(PATIENCE).until(() -> writes.get() > before + 400);
+      Awaitility.await().atMost(TIMEOUT).until(() -> writes.get() > before + 400);
       over.set(true);
       for (Future<?> loop : running) {
         loop.get(60, TimeUnit.SECONDS);
@@ -85,9 +85,9 @@ class SplitIT {
     for (int i = 0; !over.get(); i++) {
       // Distributes the writes over the keyspace, and overwrites some keys.
       String key = String.format("k%03d/%d", (i * 37) % 500, writer);
-      long begun = System.nanoTime();
+      long startedAt = System.nanoTime();
       client.put(Bytes.utf8(key), Bytes.utf8("v" + i));
-      slowestNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
+      slowestNanos.accumulateAndGet(System.nanoTime() - startedAt, Math::max);
       acknowledged.put(key, "v" + i);
       writes.incrementAndGet();
     }
@@ -125,15 +125,15 @@ class SplitIT {
         .filter(largest::contains)
         .toList();
     Bytes middle = keys.get(keys.size() / 2);
-    long begun = System.nanoTime();
+    long startedAt = System.nanoTime();
     new Disturbance(cluster).split(middle);
     Awaitility.await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(1))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> leaders(cluster).stream()
             .anyMatch(region -> region.descriptor().range().end().equals(middle)));
-    return (System.nanoTime() - begun) / 1_000_000;
+    return (System.nanoTime() - startedAt) / 1_000_000;
   }
 
   private long keysIn(RegionDescriptor region) {
@@ -144,7 +144,7 @@ class SplitIT {
 
   private static void rangesTile(EmbeddedCluster cluster) {
     for (StoreEngine engine : engines(cluster)) {
-      Awaitility.await().atMost(PATIENCE).until(() -> engine.regions().size() == SPLITS + 1);
+      Awaitility.await().atMost(TIMEOUT).until(() -> engine.regions().size() == SPLITS + 1);
       Bytes at = Bytes.EMPTY;
       List<RegionDescriptor> regions = engine.regions().stream()
           .map(RegionHost::descriptor)
@@ -168,7 +168,7 @@ class SplitIT {
       for (StoreEngine engine : engines(cluster)) {
         RegionHost replica = engine.region(id).orElseThrow();
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> replica.lastCheck().filter(check -> check.agrees(sum)).isPresent());
         assertThat(replica.failure()).isEmpty();
       }

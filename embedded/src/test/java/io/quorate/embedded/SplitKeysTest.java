@@ -19,7 +19,7 @@ class SplitKeysTest {
   }
 
   @Test
-  void oneRegionNeedsNoCut() {
+  void oneRegionNeedsNoSplitKey() {
     assertThat(SplitKeys.evenly(1, "user")).isEmpty();
   }
 

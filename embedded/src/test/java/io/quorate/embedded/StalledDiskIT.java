@@ -13,21 +13,21 @@ import org.junit.jupiter.api.Test;
 
 /** A store whose writes hang gives up its regions, reports it, and recovers by itself. */
 class StalledDiskIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Bytes KEY = Bytes.utf8("key");
 
   @Test
   void otherStoresServeUntilTheDiskRespondsAgain() throws Exception {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(3).start()) {
       put(cluster, "before");
-      int number = await().atMost(PATIENCE).until(() -> leader(cluster), leader -> leader > 0);
+      int number = await().atMost(TIMEOUT).until(() -> leader(cluster), leader -> leader > 0);
       StoreNode stalled = cluster.store(number).orElseThrow();
 
       StalledWrites hang = new StalledWrites(stalled.engine().database());
       try (hang) {
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> put(cluster, "during"));
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> put(cluster, "during"));
 
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
           assertThat(stalled.trouble()).contains("disk", "stalled");
           assertThat(stalled.ledRegions()).isZero();
           assertThat(reportedAsStalled(cluster))
@@ -44,11 +44,11 @@ class StalledDiskIT {
       }
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> stalled.trouble().isEmpty() && reportedAsStalled(cluster).isEmpty());
       // From now on each write needs the recovered store.
       cluster.stopStore(number % 3 + 1);
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> put(cluster, "after"));
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> put(cluster, "after"));
     }
   }
 

@@ -57,7 +57,7 @@ class TransactionIT {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionIT.class);
   private static final int ACCOUNTS = 16;
   private static final int START = 100;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private EmbeddedCluster cluster;
   private QuorateClient client;
@@ -129,18 +129,18 @@ class TransactionIT {
     Queue<WatchUpdate> updates = new ConcurrentLinkedQueue<>();
     try (Watch watch = client.watch(KeyRange.ALL, WatchOptions.DEFAULT, updates::add)) {
       watch.started().join();
-      DeleteResult gone =
+      DeleteResult removed =
           kv.deleteRange(KeyRange.of(key("a/d"), key("h/e")), DeleteOptions.DEFAULT.withPrevious());
-      assertThat(gone.previous()).extracting(KeyValue::key).containsAll(keys).isSorted();
+      assertThat(removed.previous()).extracting(KeyValue::key).containsAll(keys).isSorted();
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(updates.stream()
                   .filter(update -> update.events().stream()
-                      .anyMatch(event -> event.revision() == gone.revision())))
+                      .anyMatch(event -> event.revision() == removed.revision())))
               .singleElement()
-              .satisfies(update -> assertThat(
-                      update.events().stream().filter(event -> event.revision() == gone.revision()))
-                  .hasSize((int) gone.deleted())));
+              .satisfies(update -> assertThat(update.events().stream()
+                      .filter(event -> event.revision() == removed.revision()))
+                  .hasSize((int) removed.deleted())));
     }
   }
 
@@ -157,7 +157,7 @@ class TransactionIT {
       watch.started().join();
       client.leases().revoke(lease.id()).join();
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> updates.stream()
                   .flatMap(update -> update.events().stream())
                   .filter(event -> keys.contains(event.key()))
@@ -173,7 +173,7 @@ class TransactionIT {
   }
 
   @Test
-  void whatEtcdRefusesIsRefusedWithNothingDone() {
+  void requestsThatEtcdRefusesAreRefusedWithoutEffect() {
     assertThatThrownBy(() -> kv.txn()
             .then(
                 TxnOp.put(key("a/none"), key("1")),
@@ -228,35 +228,35 @@ class TransactionIT {
    * the same sum.
    */
   @Test
-  void noMoneyIsMadeOrLostWhileRegionsAreCutAndLeadersChange() throws Exception {
+  void balancesAreConservedAcrossSplitsAndLeaderChanges() throws Exception {
     for (int i = 0; i < ACCOUNTS; i++) {
       kv.put(account(i), key(Integer.toString(START)));
     }
     AtomicBoolean over = new AtomicBoolean();
     AtomicInteger transfers = new AtomicInteger();
     AtomicInteger unknown = new AtomicInteger();
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger checks = new AtomicInteger();
     ExecutorService threads = Executors.newFixedThreadPool(5);
     List<Future<?>> loops = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       Random random = new Random(i);
       loops.add(threads.submit(() -> transfer(random, over, transfers, unknown)));
     }
-    loops.add(threads.submit(() -> look(over, looks)));
+    loops.add(threads.submit(() -> check(over, checks)));
     for (int round = 0; round < 6; round++) {
       int before = transfers.get();
-      Awaitility.await().atMost(PATIENCE).until(() -> transfers.get() > before + 30);
+      Awaitility.await().atMost(TIMEOUT).until(() -> transfers.get() > before + 30);
       disturb(round);
     }
     int before = transfers.get();
-    Awaitility.await().atMost(PATIENCE).until(() -> transfers.get() > before + 30);
+    Awaitility.await().atMost(TIMEOUT).until(() -> transfers.get() > before + 30);
     over.set(true);
     for (Future<?> loop : loops) {
       loop.get(60, TimeUnit.SECONDS);
     }
     threads.shutdown();
-    LOG.info("{} transfers, {} unknown, {} looks", transfers, unknown, looks);
-    assertThat(looks.get()).isPositive();
+    LOG.info("{} transfers, {} unknown, {} looks", transfers, unknown, checks);
+    assertThat(checks.get()).isPositive();
     assertThat(sum()).isEqualTo((long) START * ACCOUNTS);
   }
 
@@ -278,18 +278,18 @@ class TransactionIT {
           return true;
         });
         transfers.incrementAndGet();
-      } catch (OutcomeUnknownException met) {
+      } catch (OutcomeUnknownException conflict) {
         unknown.incrementAndGet();
-      } catch (UnavailableException met) {
-        LOG.info("not done: {}", met.getMessage());
+      } catch (UnavailableException conflict) {
+        LOG.info("not done: {}", conflict.getMessage());
       }
     }
   }
 
-  private void look(AtomicBoolean over, AtomicInteger looks) {
+  private void check(AtomicBoolean over, AtomicInteger checks) {
     while (!over.get()) {
       assertThat(sum()).isEqualTo((long) START * ACCOUNTS);
-      looks.incrementAndGet();
+      checks.incrementAndGet();
     }
   }
 
@@ -319,9 +319,9 @@ class TransactionIT {
   void readersThatGoPastLocksDoNotKeepCommitsAway() throws Exception {
     AtomicBoolean over = new AtomicBoolean();
     ExecutorService readers = Executors.newFixedThreadPool(4);
-    List<Future<Integer>> looks = new ArrayList<>();
+    List<Future<Integer>> checks = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      looks.add(readers.submit(() -> {
+      checks.add(readers.submit(() -> {
         int count = 0;
         while (!over.get()) {
           List<KeyValue> found =
@@ -345,8 +345,8 @@ class TransactionIT {
       });
     }
     over.set(true);
-    for (Future<Integer> look : looks) {
-      assertThat(look.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isPositive();
+    for (Future<Integer> check : checks) {
+      assertThat(check.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isPositive();
     }
     readers.shutdown();
     assertThat(kv.get(key("h/pushed")).orElseThrow().version()).isEqualTo(20);
@@ -367,7 +367,7 @@ class TransactionIT {
                   tx.put(key("f/count"), key(Long.toString(count)));
                   return true;
                 },
-                PATIENCE);
+                TIMEOUT);
           }
         }))
         .toList();

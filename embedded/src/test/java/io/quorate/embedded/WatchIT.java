@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 class WatchIT {
   private static final Logger LOG = LoggerFactory.getLogger(WatchIT.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int KEYS = 80;
   private static final int WRITERS = 4;
 
@@ -59,13 +59,13 @@ class WatchIT {
   private record Acked(long revision, Bytes key, Optional<Bytes> value) {}
 
   /** Events of a watcher. */
-  private static final class Heard {
+  private static final class Received {
     final String name;
     final KeyRange range;
     final List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
     volatile long revision;
 
-    Heard(String name, KeyRange range) {
+    Received(String name, KeyRange range) {
       this.name = name;
       this.range = range;
     }
@@ -92,24 +92,24 @@ class WatchIT {
   }
 
   @Test
-  void everyWatcherHearsTheHistory() throws Exception {
+  void everyWatcherReceivesTheHistory() throws Exception {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(3)
         .splitKeys("k10", "k20", "k30", "k40", "k50", "k60", "k70")
         .start()) {
       QuorateClient client = cluster.client();
-      List<Heard> watchers = new ArrayList<>();
+      List<Received> watchers = new ArrayList<>();
       List<Watch> watches = new ArrayList<>();
       WatchOptions fromStart = WatchOptions.DEFAULT.from(1).withPrevious();
-      Heard all = watch(client, "all", KeyRange.ALL, fromStart, watchers, watches);
+      Received all = watch(client, "all", KeyRange.ALL, fromStart, watchers, watches);
       watch(client, "key", KeyRange.single(key(17)), fromStart, watchers, watches);
       watch(client, "prefix", KeyRange.prefix(Bytes.utf8("k3")), fromStart, watchers, watches);
-      Heard immediate = new Heard("immediate", KeyRange.ALL);
+      Received immediate = new Received("immediate", KeyRange.ALL);
       watches.add(client.watch(KeyRange.ALL, fromStart.withImmediate(), update -> {
         immediate.events.addAll(update.events());
         immediate.revision = update.revision();
       }));
-      Slow slow = new Slow(new Heard("slow", KeyRange.ALL));
+      Slow slow = new Slow(new Received("slow", KeyRange.ALL));
       client.watch(KeyRange.ALL, fromStart).subscribe(slow);
 
       ExecutorService loops = Executors.newFixedThreadPool(WRITERS + 1);
@@ -118,7 +118,7 @@ class WatchIT {
         int number = writer;
         running.add(loops.submit(() -> write(client.blocking(), number)));
       }
-      Heard resumed = new Heard("resumed", KeyRange.ALL);
+      Received resumed = new Received("resumed", KeyRange.ALL);
       AtomicInteger resumes = new AtomicInteger();
       AtomicBoolean resuming = new AtomicBoolean(true);
       Future<?> resumer = loops.submit(() -> resume(client, resumed, resumes, resuming));
@@ -131,19 +131,19 @@ class WatchIT {
       }
       long last = client.snapshot().get(60, TimeUnit.SECONDS).revision();
       slow.hurry();
-      watchers.add(slow.heard);
+      watchers.add(slow.received);
       watchers.add(resumed);
-      for (Heard one : watchers) {
-        Awaitility.await(one.name).atMost(PATIENCE).until(() -> {
+      for (Received one : watchers) {
+        Awaitility.await(one.name).atMost(TIMEOUT).until(() -> {
           watches.forEach(Watch::requestProgress);
-          boolean hasAll = one == slow.heard && one.events.size() >= all.events.size();
+          boolean hasAll = one == slow.received && one.events.size() >= all.events.size();
           return one.revision >= last || hasAll;
         });
       }
       resuming.set(false);
       resumer.get(60, TimeUnit.SECONDS);
       loops.shutdown();
-      Awaitility.await("immediate").atMost(PATIENCE).until(() -> {
+      Awaitility.await("immediate").atMost(TIMEOUT).until(() -> {
         watches.forEach(Watch::requestProgress);
         return immediate.revision >= last;
       });
@@ -155,7 +155,7 @@ class WatchIT {
 
       List<WatchEvent> history = all.upTo(last);
       checkHistory(client.blocking(), history, last);
-      for (Heard one : watchers) {
+      for (Received one : watchers) {
         assertThat(withoutPrevious(one.upTo(last)))
             .as(one.name)
             .isEqualTo(withoutPrevious(history.stream()
@@ -171,26 +171,26 @@ class WatchIT {
     }
   }
 
-  private static Heard watch(
+  private static Received watch(
       QuorateClient client,
       String name,
       KeyRange range,
       WatchOptions options,
-      List<Heard> heard,
+      List<Received> received,
       List<Watch> watches) {
-    Heard one = new Heard(name, range);
-    heard.add(one);
+    Received one = new Received(name, range);
+    received.add(one);
     watches.add(client.watch(range, options, one::take));
     return one;
   }
 
   /** Requests updates one at a time, and only when the test allows it. */
   private static final class Slow implements Flow.Subscriber<WatchUpdate> {
-    final Heard heard;
+    final Received received;
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
 
-    Slow(Heard heard) {
-      this.heard = heard;
+    Slow(Received received) {
+      this.received = received;
     }
 
     void hurry() {
@@ -205,7 +205,7 @@ class WatchIT {
 
     @Override
     public void onNext(WatchUpdate update) {
-      heard.take(update);
+      received.take(update);
     }
 
     @Override
@@ -219,18 +219,18 @@ class WatchIT {
 
   /** Receives some updates, closes the watch, and resumes it at the stored revision. */
   private void resume(
-      QuorateClient client, Heard heard, AtomicInteger resumes, AtomicBoolean goOn) {
+      QuorateClient client, Received received, AtomicInteger resumes, AtomicBoolean goOn) {
     while (goOn.get()) {
       CompletableFuture<Void> enough = new CompletableFuture<>();
-      int before = heard.events.size();
+      int before = received.events.size();
       WatchOptions options = WatchOptions.DEFAULT
-          .from(heard.revision + 1)
+          .from(received.revision + 1)
           .withPrevious()
           .withProgressEvery(Duration.ofMillis(200));
       try (Watch watch = client.watch(KeyRange.ALL, options, update -> {
         if (!enough.isDone()) {
-          heard.take(update);
-          if (heard.events.size() > before + 100 || update.isProgress()) {
+          received.take(update);
+          if (received.events.size() > before + 100 || update.isProgress()) {
             enough.complete(null);
           }
         }
@@ -272,7 +272,7 @@ class WatchIT {
 
   private void afterWrites(int more) {
     int wanted = ackedCount.get() + more;
-    Awaitility.await().atMost(PATIENCE).until(() -> ackedCount.get() >= wanted);
+    Awaitility.await().atMost(TIMEOUT).until(() -> ackedCount.get() >= wanted);
   }
 
   // ------------------------------------------------------------------ disasters

@@ -80,7 +80,7 @@ class LayersTest {
           "..placement.node..");
 
   @ArchTest
-  static final ArchRule whatIsHeardKnowsNothingOfPlanning = noClasses()
+  static final ArchRule whatIsReceivedKnowsNothingOfPlanning = noClasses()
       .that()
       .resideInAPackage("..placement.registry..")
       .should()

@@ -16,7 +16,7 @@ import java.util.function.Function;
 public final class ScriptRunner {
   private ScriptRunner() {}
 
-  public static void run(String script, Function<String, String> answer) throws IOException {
+  public static void run(String script, Function<String, String> response) throws IOException {
     Path file = Path.of("src/test/resources/scripts", script);
     List<String> lines = Files.readAllLines(file);
     StringBuilder expected = new StringBuilder();
@@ -26,7 +26,7 @@ public final class ScriptRunner {
       String line = lines.get(i);
       actual.append(line).append('\n');
       if (i + 1 < lines.size() && lines.get(i + 1).equals("----")) {
-        actual.append("----\n").append(answer.apply(line).stripTrailing()).append('\n');
+        actual.append("----\n").append(response.apply(line).stripTrailing()).append('\n');
         do {
           i++;
         } while (i + 1 < lines.size() && !lines.get(i + 1).isEmpty());

@@ -1,6 +1,7 @@
 package io.quorate.auth;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.Internal;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.etcd.AuthRoleGrantPermissionRequest;
 import io.quorate.proto.etcd.AuthRoleRevokePermissionRequest;
@@ -15,7 +16,10 @@ import java.util.TreeSet;
 /**
  * Applies the calls of etcd's Auth service to users and roles, by etcd's rules (etcd server/auth/store.go). Stateless
  * and deterministic: every PD member computes the same result. Passwords are already hashed.
+ *
+ * @hidden
  */
+@Internal
 public final class AuthChange {
   /** Maximum number of users, and of roles. */
   public static final int NAMES_MAX = 10_000;

@@ -1,9 +1,15 @@
 package io.quorate.auth;
 
 import io.grpc.Status;
+import io.quorate.api.Internal;
 import java.util.Optional;
 
-/** Errors of etcd's Auth service, with etcd's exact texts (etcd api/v3rpc/rpctypes/error.go). Clients compare them. */
+/**
+ * Errors of etcd's Auth service, with etcd's exact texts (etcd api/v3rpc/rpctypes/error.go). Clients compare them.
+ *
+ * @hidden
+ */
+@Internal
 public enum AuthError {
   ROOT_USER_NOT_EXIST(Status.FAILED_PRECONDITION, "root user does not exist"),
   ROOT_ROLE_NOT_EXIST(Status.FAILED_PRECONDITION, "root user does not have root role"),

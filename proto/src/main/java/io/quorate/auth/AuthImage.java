@@ -1,5 +1,6 @@
 package io.quorate.auth;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.AuthRole;
 import io.quorate.proto.AuthRules;
 import io.quorate.proto.AuthUser;
@@ -16,7 +17,10 @@ import java.util.TreeSet;
  * @param users by name
  * @param roles by name
  * @param nonce nonce of the last change, which identifies its retries
+ *
+ * @hidden
  */
+@Internal
 public record AuthImage(
     long revision,
     boolean enabled,
@@ -62,8 +66,8 @@ public record AuthImage(
     return new AuthImage(revision + 1, on, users, roles, nonce);
   }
 
-  AuthImage changedBy(long asker) {
-    return new AuthImage(revision, enabled, users, roles, asker);
+  AuthImage changedBy(long caller) {
+    return new AuthImage(revision, enabled, users, roles, caller);
   }
 
   /**

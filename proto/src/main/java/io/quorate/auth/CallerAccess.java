@@ -1,5 +1,6 @@
 package io.quorate.auth;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
@@ -10,7 +11,10 @@ import java.util.stream.Stream;
 /**
  * Checks the permissions of one caller for the parts of a request, for every API. Each method returns the reason to
  * reject the request, or empty if it is allowed. Immutable.
+ *
+ * @hidden
  */
+@Internal
 public final class CallerAccess {
   private final PermissionChecker permissions;
   private final Principal caller;

@@ -16,6 +16,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.quorate.api.Internal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -28,7 +29,10 @@ import javax.net.ssl.SSLSession;
 /**
  * Identifies the caller of a gRPC call by the token in the header {@code token}, which etcd's clients also use.
  * Stateless: {@link ClusterKey#tokens()} keeps the state of the tokens.
+ *
+ * @hidden
  */
+@Internal
 public final class Callers {
   /** Header that contains the token. */
   public static final Metadata.Key<String> TOKEN =
@@ -38,7 +42,7 @@ public final class Callers {
   public static final Metadata.Key<String> SERVER_TIME =
       Metadata.Key.of("quorate-server-time", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final Context.Key<Principal> WHO = Context.key("quorate-caller");
+  private static final Context.Key<Principal> PRINCIPAL = Context.key("quorate-caller");
 
   /** The token of a process is created for each call or stream. It only has to be valid until it arrives. */
   private static final Duration SYSTEM_TOKEN_TTL = Duration.ofMinutes(5);
@@ -49,8 +53,8 @@ public final class Callers {
 
   /** Returns the caller of the current call. Must be called on the thread on which gRPC delivered the call. */
   public static Principal current() {
-    Principal who = WHO.get();
-    return who == null ? Principal.ANONYMOUS : who;
+    Principal principal = PRINCIPAL.get();
+    return principal == null ? Principal.ANONYMOUS : principal;
   }
 
   /** Returns the wall clock in seconds since 1970. */
@@ -123,16 +127,16 @@ public final class Callers {
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String token = headers.get(TOKEN);
         if (token == null) {
-          Context context = Context.current().withValue(WHO, certified(call, certificates));
+          Context context = Context.current().withValue(PRINCIPAL, certified(call, certificates));
           return Contexts.interceptCall(context, call, headers, next);
         }
         TokenAuthority.Verdict verdict = key.tokens().verify(token);
-        Context context = Context.current().withValue(WHO, verdict.caller());
-        ServerCall<Q, A> answered = verdict
+        Context context = Context.current().withValue(PRINCIPAL, verdict.caller());
+        ServerCall<Q, A> observedCall = verdict
             .statement()
             .<ServerCall<Q, A>>map(statement -> new TimedCall<>(call, statement))
             .orElse(call);
-        return Contexts.interceptCall(context, answered, headers, next);
+        return Contexts.interceptCall(context, observedCall, headers, next);
       }
     };
   }

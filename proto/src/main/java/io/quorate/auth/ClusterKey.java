@@ -3,6 +3,7 @@ package io.quorate.auth;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.quorate.api.Api;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -22,6 +23,7 @@ import javax.crypto.spec.SecretKeySpec;
  * tokens. A token is a JSON Web Token (RFC 7519) signed with HMAC-SHA-256. Thread-safe. Only {@link #tokens()} has
  * mutable state.
  */
+@Api
 public final class ClusterKey {
   /** A shorter secret could be guessed. */
   public static final int MIN_BYTES = 32;

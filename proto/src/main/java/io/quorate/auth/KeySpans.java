@@ -64,9 +64,11 @@ final class KeySpans {
   }
 
   /** Returns whether the set contains every key of the range. */
-  boolean covers(KeyRange asked) {
+  boolean covers(KeyRange requestedRange) {
     // Keys are never empty: the smallest possible key is a single zero byte.
-    KeyRange range = asked.start().isEmpty() ? KeyRange.of(FIRST, asked.end()) : asked;
+    KeyRange range = requestedRange.start().isEmpty()
+        ? KeyRange.of(FIRST, requestedRange.end())
+        : requestedRange;
     return Optional.ofNullable(byStart.floorEntry(range.start()))
         .map(Map.Entry::getValue)
         .filter(span -> span.contains(range))

@@ -1,5 +1,6 @@
 package io.quorate.auth;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
@@ -11,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Checks the permissions of one caller for the keys of leases, for every API. It searches only the ranges that the
  * caller must not use, so the cost of an allowed request does not depend on the number of keys. Internal. Immutable.
+ *
+ * @hidden
  */
+@Internal
 public final class LeaseAccess {
   /** Number of leases whose keys are searched at the same time. */
   private static final int PARALLEL_LEASES = 32;

@@ -1,6 +1,7 @@
 package io.quorate.auth;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.auth.Permission;
@@ -13,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Checks the permissions of principals against one {@link AuthImage} (etcd server/auth/store.go, isOpPermitted;
  * range_perm_cache.go). Thread-safe. Caches the permitted ranges of each user.
+ *
+ * @hidden
  */
+@Internal
 public final class PermissionChecker {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
 
@@ -35,66 +39,72 @@ public final class PermissionChecker {
    * Returns why the principal is rejected for every request; empty if it is authenticated or authentication is
    * disabled.
    */
-  public Optional<AuthError> refusal(Principal who) {
-    if (!image.enabled() || who.isSystem()) {
+  public Optional<AuthError> refusal(Principal principal) {
+    if (!image.enabled() || principal.isSystem()) {
       return Optional.empty();
     }
-    if (who.kind() == Principal.Kind.ANONYMOUS) {
+    if (principal.kind() == Principal.Kind.ANONYMOUS) {
       return Optional.of(AuthError.USER_EMPTY);
     }
-    if (who.kind() == Principal.Kind.UNPROVEN) {
+    if (principal.kind() == Principal.Kind.UNPROVEN) {
       return Optional.of(AuthError.INVALID_TOKEN);
     }
-    User user = image.users().get(who.name());
+    User user = image.users().get(principal.name());
     if (user == null) {
       return Optional.of(
-          who.since() == Long.MAX_VALUE ? AuthError.PERMISSION_DENIED : AuthError.INVALID_TOKEN);
+          principal.since() == Long.MAX_VALUE
+              ? AuthError.PERMISSION_DENIED
+              : AuthError.INVALID_TOKEN);
     }
-    return who.since() < user.since() ? Optional.of(AuthError.INVALID_TOKEN) : Optional.empty();
+    return principal.since() < user.since()
+        ? Optional.of(AuthError.INVALID_TOKEN)
+        : Optional.empty();
   }
 
   /** Returns why the principal may not read the keys; empty if it may. */
-  public Optional<AuthError> refusalToRead(Principal who, KeyRange range) {
-    return of(who, range, /* writes= */ false);
+  public Optional<AuthError> refusalToRead(Principal principal, KeyRange range) {
+    return of(principal, range, /* writes= */ false);
   }
 
   /** Returns why the principal may not write the keys; empty if it may. */
-  public Optional<AuthError> refusalToWrite(Principal who, KeyRange range) {
-    return of(who, range, /* writes= */ true);
+  public Optional<AuthError> refusalToWrite(Principal principal, KeyRange range) {
+    return of(principal, range, /* writes= */ true);
   }
 
-  private Optional<AuthError> of(Principal who, KeyRange range, boolean writes) {
-    Optional<AuthError> refusal = refusal(who);
-    if (refusal.isPresent() || isRoot(who) || range.isEmpty()) {
+  private Optional<AuthError> of(Principal principal, KeyRange range, boolean writes) {
+    Optional<AuthError> refusal = refusal(principal);
+    if (refusal.isPresent() || isRoot(principal) || range.isEmpty()) {
       return refusal;
     }
-    Reach reach = reaches.computeIfAbsent(who.name(), this::reach);
+    Reach reach = reaches.computeIfAbsent(principal.name(), this::reach);
     return (writes ? reach.write() : reach.read()).covers(range)
         ? Optional.empty()
         : Optional.of(AuthError.PERMISSION_DENIED);
   }
 
   /** Returns the ranges that a principal may not read, or not write. Only for principals that {@link #refusal} accepts. */
-  List<KeyRange> forbidden(Principal who, boolean writes) {
-    if (isRoot(who)) {
+  List<KeyRange> forbidden(Principal principal, boolean writes) {
+    if (isRoot(principal)) {
       return List.of();
     }
-    Reach reach = reaches.computeIfAbsent(who.name(), this::reach);
+    Reach reach = reaches.computeIfAbsent(principal.name(), this::reach);
     return (writes ? reach.write() : reach.read()).complement();
   }
 
   /** Returns why the principal may not send requests that require root; empty if it may. */
-  public Optional<AuthError> refusalToAdminister(Principal who) {
-    Optional<AuthError> refusal = refusal(who);
-    return refusal.isPresent() || isRoot(who) ? refusal : Optional.of(AuthError.PERMISSION_DENIED);
+  public Optional<AuthError> refusalToAdminister(Principal principal) {
+    Optional<AuthError> refusal = refusal(principal);
+    return refusal.isPresent() || isRoot(principal)
+        ? refusal
+        : Optional.of(AuthError.PERMISSION_DENIED);
   }
 
   /** Returns whether the principal has all permissions. Only for principals that {@link #refusal} does not reject. */
-  private boolean isRoot(Principal who) {
-    if (!image.enabled() || who.isSystem()) {
+  private boolean isRoot(Principal principal) {
+    if (!image.enabled() || principal.isSystem()) {
       return true;
     }
-    User user = image.users().get(who.name());
+    User user = image.users().get(principal.name());
     return user != null && user.isRoot();
   }
 

@@ -1,12 +1,17 @@
 package io.quorate.auth;
 
+import io.quorate.api.Internal;
+
 /**
  * The authenticated caller, determined when the call or stream began.
  *
  * @param kind the type of caller
  * @param name user name; empty for other kinds
  * @param since auth revision at which the user was authenticated; a password that is set later invalidates it
+ *
+ * @hidden
  */
+@Internal
 public record Principal(Kind kind, String name, long since) {
   /** The types of caller. */
   public enum Kind {

@@ -1,6 +1,7 @@
 package io.quorate.auth;
 
 import com.google.protobuf.ByteString;
+import io.quorate.api.Internal;
 import io.quorate.proto.etcd.auth.Permission;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,10 @@ import java.util.List;
  *
  * @param name unique
  * @param permissions ordered by key and range end, at most one per range
+ *
+ * @hidden
  */
+@Internal
 public record Role(String name, List<Permission> permissions) {
   public Role {
     permissions = List.copyOf(permissions);

@@ -1,6 +1,7 @@
 package io.quorate.auth;
 
 import com.google.gson.JsonObject;
+import io.quorate.api.Internal;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -19,7 +20,10 @@ import java.util.function.LongSupplier;
  * a recorded token is useless after five minutes and at any other server.
  *
  * <p>A user's token stays valid while it is in use at this process, like etcd's simple tokens at each member.
+ *
+ * @hidden
  */
+@Internal
 public final class TokenAuthority {
   /** The token of a process is created for each call or stream. It only has to be valid until it arrives. */
   private static final long SYSTEM_TTL_SECONDS = 300;
@@ -44,7 +48,7 @@ public final class TokenAuthority {
   private volatile long clockOffsetSeconds;
 
   /** A server's id and running time, and the local time at which they were received. */
-  private record Server(String id, long runningSeconds, long heardNanos) {}
+  private record Server(String id, long runningSeconds, long lastReceivedNanos) {}
 
   /**
    * The result of a check.
@@ -101,7 +105,7 @@ public final class TokenAuthority {
       known = servers.get(server);
     }
     if (known != null) {
-      long since = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - known.heardNanos());
+      long since = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - known.lastReceivedNanos());
       claims.addProperty("server", known.id());
       claims.addProperty("until", known.runningSeconds() + since + SYSTEM_TTL_SECONDS);
     }
@@ -118,10 +122,10 @@ public final class TokenAuthority {
     Optional<JsonObject> claims =
         key.open(statement).filter(found -> STATEMENT.equals(text(found, "kind")));
     claims.ifPresent(found -> {
-      Server heard =
+      Server received =
           new Server(text(found, "server"), number(found, "running"), nanoTime.getAsLong());
       synchronized (servers) {
-        servers.put(server, heard);
+        servers.put(server, received);
       }
     });
     return claims.map(

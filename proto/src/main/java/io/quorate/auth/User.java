@@ -1,5 +1,6 @@
 package io.quorate.auth;
 
+import io.quorate.api.Internal;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -12,7 +13,10 @@ import java.util.TreeSet;
  * @param noPassword whether the user authenticates only with a client certificate
  * @param roles names of the user's roles
  * @param since auth revision that set the password; older tokens are invalid
+ *
+ * @hidden
  */
+@Internal
 public record User(
     String name, String passwordHash, boolean noPassword, SortedSet<String> roles, long since) {
   /** The role with all permissions. */

@@ -1,5 +1,6 @@
 package io.quorate.concurrent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -20,10 +21,19 @@ public final class RepeatedFailureLog {
   private final BiConsumer<String, @Nullable Throwable> log;
   private final LongSupplier nanoTime;
 
+  @GuardedBy("this")
   private String last = "";
+
+  @GuardedBy("this")
   private long failedAt;
+
+  @GuardedBy("this")
   private long loggedAt;
+
+  @GuardedBy("this")
   private long pause;
+
+  @GuardedBy("this")
   private long unlogged;
 
   /**

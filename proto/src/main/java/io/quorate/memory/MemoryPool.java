@@ -1,5 +1,6 @@
 package io.quorate.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,13 +23,22 @@ public final class MemoryPool {
 
   private final String name;
   private final long limit;
-  private final Duration patience;
+  private final Duration timeout;
 
   // Guarded by this.
+  @GuardedBy("this")
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long used;
+
+  @GuardedBy("this")
   private long refusals;
+
+  @GuardedBy("this")
   private boolean everContended;
+
+  @GuardedBy("this")
   private long contendedNanos;
 
   /**
@@ -36,15 +46,15 @@ public final class MemoryPool {
    *
    * @param name for metrics and error messages
    * @param limit in bytes
-   * @param patience how long a reservation may wait
+   * @param timeout how long a reservation may wait
    */
-  public MemoryPool(String name, long limit, Duration patience) {
+  public MemoryPool(String name, long limit, Duration timeout) {
     if (limit < 1) {
       throw new IllegalArgumentException("the memory pool " + name + " needs a limit above 0");
     }
     this.name = name;
     this.limit = limit;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /** Creates a pool without a limit, for processes that have no budget. */
@@ -80,7 +90,8 @@ public final class MemoryPool {
         || (everContended && System.nanoTime() - contendedNanos < CONTENDED_NANOS);
   }
 
-  private void noteContention() {
+  @GuardedBy("this")
+  private void recordContention() {
     everContended = true;
     contendedNanos = System.nanoTime();
   }
@@ -94,7 +105,7 @@ public final class MemoryPool {
   public synchronized boolean tryReserve(long bytes) {
     if (!waiting.isEmpty() || bytes > limit - used) {
       refusals++;
-      noteContention();
+      recordContention();
       return false;
     }
     used += bytes;
@@ -108,7 +119,7 @@ public final class MemoryPool {
   public synchronized boolean tryGrow(long bytes) {
     if (bytes > limit - used) {
       refusals++;
-      noteContention();
+      recordContention();
       return false;
     }
     used += bytes;
@@ -128,15 +139,15 @@ public final class MemoryPool {
         used += bytes;
         return CompletableFuture.completedFuture(null);
       }
-      if (bytes > limit || waiting.size() >= WAITING_MAX || patience.isZero()) {
+      if (bytes > limit || waiting.size() >= WAITING_MAX || timeout.isZero()) {
         refusals++;
-        noteContention();
+        recordContention();
         return CompletableFuture.failedFuture(exhausted());
       }
       waiting.add(next);
     }
     CompletableFuture<Void> late = new CompletableFuture<>();
-    var unused = late.completeOnTimeout(null, patience.toNanos(), TimeUnit.NANOSECONDS)
+    var unused = late.completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
         .thenRun(() -> expire(next));
     return next.granted().whenComplete((done, failure) -> late.cancel(false));
   }
@@ -148,7 +159,7 @@ public final class MemoryPool {
         return;
       }
       refusals++;
-      noteContention();
+      recordContention();
       granted = grant();
     }
     late.granted().completeExceptionally(exhausted());
@@ -177,6 +188,7 @@ public final class MemoryPool {
     granted.forEach(next -> next.granted().complete(null));
   }
 
+  @GuardedBy("this")
   private List<Waiting> grant() {
     if (waiting.isEmpty()) {
       return List.of();

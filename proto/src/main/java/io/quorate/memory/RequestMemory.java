@@ -44,7 +44,7 @@ public final class RequestMemory {
   }
 
   private final long bytes;
-  private final Duration patience;
+  private final Duration timeout;
   private final Spool spool;
   private final Map<Part, MemoryPool> pools = new EnumMap<>(Part.class);
 
@@ -52,10 +52,10 @@ public final class RequestMemory {
    * Divides a budget.
    *
    * @param bytes sum of all parts, at least {@link #LEAST_BYTES}
-   * @param patience how long a request may wait for memory before it is rejected
+   * @param timeout how long a request may wait for memory before it is rejected
    */
-  public RequestMemory(long bytes, Duration patience) {
-    this(bytes, patience, Spool.temporary());
+  public RequestMemory(long bytes, Duration timeout) {
+    this(bytes, timeout, Spool.temporary());
   }
 
   /**
@@ -63,16 +63,16 @@ public final class RequestMemory {
    *
    * @param spool takes the responses that are too large for memory
    */
-  public RequestMemory(long bytes, Duration patience, Spool spool) {
+  public RequestMemory(long bytes, Duration timeout, Spool spool) {
     if (bytes < LEAST_BYTES) {
       throw new IllegalArgumentException(
           "the memory for requests must be at least " + LEAST_BYTES + " bytes, not " + bytes);
     }
     this.bytes = bytes;
-    this.patience = patience;
+    this.timeout = timeout;
     this.spool = spool;
     for (Part part : Part.values()) {
-      pools.put(part, new MemoryPool(part.label(), bytes / 100 * part.percent, patience));
+      pools.put(part, new MemoryPool(part.label(), bytes / 100 * part.percent, timeout));
     }
   }
 
@@ -93,7 +93,7 @@ public final class RequestMemory {
 
   /** Returns how long a request may wait for memory. */
   public Duration patience() {
-    return patience;
+    return timeout;
   }
 
   /** Returns the temporary files for responses that are too large for memory. */

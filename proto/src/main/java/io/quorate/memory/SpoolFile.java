@@ -1,5 +1,6 @@
 package io.quorate.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,8 +20,13 @@ public final class SpoolFile implements AutoCloseable {
   private final Spool spool;
 
   // Guarded by this.
+  @GuardedBy("this")
   private @Nullable FileChannel channel;
+
+  @GuardedBy("this")
   private long size;
+
+  @GuardedBy("this")
   private boolean closed;
 
   SpoolFile(Spool spool) {
@@ -65,6 +71,7 @@ public final class SpoolFile implements AutoCloseable {
     return ByteBuffer.wrap(bytes, from, Math.min(TRANSFER_BYTES, bytes.length - from));
   }
 
+  @GuardedBy("this")
   private FileChannel channel() throws IOException {
     if (closed) {
       throw new ClosedChannelException();

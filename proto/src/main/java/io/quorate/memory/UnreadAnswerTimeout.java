@@ -1,5 +1,6 @@
 package io.quorate.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,10 @@ public final class UnreadAnswerTimeout implements AutoCloseable {
   private final Runnable disconnect;
 
   // Guarded by this.
+  @GuardedBy("this")
   private CompletableFuture<Void> timer = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private boolean closed;
 
   private UnreadAnswerTimeout(BooleanSupplier contended, Runnable disconnect) {

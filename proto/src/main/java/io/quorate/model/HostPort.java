@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
 import java.net.InetSocketAddress;
 
 /**
@@ -8,6 +9,7 @@ import java.net.InetSocketAddress;
  * @param host name or address; an IPv6 address without its brackets
  * @param port 0 (any free one) to 65535
  */
+@Api
 public record HostPort(String host, int port) {
   private static final String HTTP = "http://";
 

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 
 /**
@@ -8,6 +9,7 @@ import java.time.Duration;
  * @param interval idle time before a probe, 1 s to 10 min
  * @param timeout time without a response to the probe after which the connection is closed, 500 ms to 10 min
  */
+@Api
 public record KeepAlive(Duration interval, Duration timeout) {
   /** Servers close a connection that sends probes more often than once a second. */
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);

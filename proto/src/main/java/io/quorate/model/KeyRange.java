@@ -1,11 +1,14 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
+
 /**
  * Half-open range of keys {@code [start, end)}.
  *
  * @param start first key in the range; empty means from the first key of the keyspace
  * @param end first key after the range; empty means up to the last key of the keyspace
  */
+@Api
 public record KeyRange(Bytes start, Bytes end) {
   public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, Bytes.EMPTY);
 

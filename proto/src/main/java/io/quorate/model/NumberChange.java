@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
 import io.quorate.proto.NumberUpdate;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
@@ -12,6 +13,7 @@ import java.util.OptionalLong;
  *
  * @param operand also the result for a key that does not exist
  */
+@Api
 public record NumberChange(Kind kind, long operand) {
   /** Length of {@link Long#MIN_VALUE} as text. */
   private static final int TEXT_MAX = 20;

@@ -1,8 +1,14 @@
 package io.quorate.model;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.Request;
 
-/** Versions and limits that both ends of a connection must agree on. */
+/**
+ * Versions and limits that both ends of a connection must agree on.
+ *
+ * @hidden
+ */
+@Internal
 public final class Protocol {
   /** Version of all messages of this build. A receiver rejects a greater one. */
   public static final int VERSION = 1;

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,7 @@ import java.util.stream.Collectors;
  * @param epoch increases with every change of range or peers
  * @param peers the replicas, each on a different store
  */
+@Api
 public record RegionDescriptor(RegionId id, KeyRange range, RegionEpoch epoch, List<Peer> peers) {
   public RegionDescriptor {
     peers = List.copyOf(peers);

@@ -1,11 +1,14 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
+
 /**
  * Version of a region's range and replica set. A request with an outdated epoch is rejected.
  *
  * @param version increases when the range changes by a split or merge
  * @param membership increases when the set of replicas changes
  */
+@Api
 public record RegionEpoch(long version, long membership) {
   public static final RegionEpoch FIRST = new RegionEpoch(1, 1);
 

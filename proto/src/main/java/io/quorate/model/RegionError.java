@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,6 +8,7 @@ import java.util.Optional;
  * Errors of routing and availability. They contain no information about the data. All except {@link Indeterminate}
  * guarantee that the request had no effect.
  */
+@Api
 public sealed interface RegionError {
   /** Describes in one line what failed and what the caller can do. */
   String message();

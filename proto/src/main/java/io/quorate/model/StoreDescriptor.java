@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Api;
 import java.util.Map;
 
 /**
@@ -12,6 +13,7 @@ import java.util.Map;
  * @param labels location and other properties (zone, rack, host, …)
  * @param state administrative state and availability
  */
+@Api
 public record StoreDescriptor(
     StoreId id,
     long incarnation,

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import io.quorate.api.Internal;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
@@ -7,7 +8,10 @@ import java.util.regex.Pattern;
 /**
  * Recognizes hosts that stand for all addresses of a machine. A process can listen there, but no client can connect to
  * them. Stateless.
+ *
+ * @hidden
  */
+@Internal
 public final class WildcardHost {
   /** Matches IP addresses only, so that no name is ever resolved. */
   private static final Pattern LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F.]*:[0-9a-fA-F:.]*");

@@ -1,10 +1,16 @@
 package io.quorate.model;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.Envelope;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts the shared records to and from their protobuf messages. Stateless. */
+/**
+ * Converts the shared records to and from their protobuf messages. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class Wire {
   private Wire() {}
 

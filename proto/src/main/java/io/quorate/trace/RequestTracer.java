@@ -1,8 +1,10 @@
 package io.quorate.trace;
 
+import io.quorate.api.Api;
 import org.jspecify.annotations.Nullable;
 
 /** Makes spans of requests. Thread-safe; never blocks. */
+@Api
 public interface RequestTracer {
   /** Makes none. */
   RequestTracer NONE = (side, operation, parent) -> Span.NONE;

@@ -4,9 +4,15 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.api.Internal;
 import org.jspecify.annotations.Nullable;
 
-/** The header {@code traceparent} of gRPC calls. Stateless. */
+/**
+ * The header {@code traceparent} of gRPC calls. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class TraceHeader {
   private static final Metadata.Key<String> TRACEPARENT =
       Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);

@@ -7,10 +7,16 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.quorate.api.Internal;
 import io.quorate.trace.RequestTracer.Side;
 import io.quorate.trace.RequestTracer.Span;
 
-/** Makes a span of each call whose caller traces it: such a call has the header {@code traceparent}. Thread-safe. */
+/**
+ * Makes a span of each call whose caller traces it: such a call has the header {@code traceparent}. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class TracingInterceptor implements ServerInterceptor {
   private final RequestTracer tracer;
 

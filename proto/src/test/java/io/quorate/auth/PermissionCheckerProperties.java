@@ -83,14 +83,14 @@ class PermissionCheckerProperties {
     if (!fits) {
       return false;
     }
-    Bytes asked = Bytes.of(key);
+    Bytes requested = Bytes.of(key);
     Bytes first = Bytes.of(permission.getKey());
     if (permission.getRangeEnd().isEmpty()) {
-      return asked.equals(first);
+      return requested.equals(first);
     }
     boolean open = permission.getRangeEnd().equals(ByteString.copyFrom(new byte[1]));
-    return asked.compareTo(first) >= 0
-        && (open || asked.compareTo(Bytes.of(permission.getRangeEnd())) < 0);
+    return requested.compareTo(first) >= 0
+        && (open || requested.compareTo(Bytes.of(permission.getRangeEnd())) < 0);
   }
 
   private static boolean mayByModel(AuthImage image, String user, int key, boolean writes) {
@@ -117,13 +117,13 @@ class PermissionCheckerProperties {
     }
     PermissionChecker permissionChecker = new PermissionChecker(image.withEnabled(true));
     for (String user : image.users().keySet()) {
-      Principal who = Principal.user(user, image.revision());
+      Principal principal = Principal.user(user, image.revision());
       for (int key = 0; key < KEYS; key++) {
         KeyRange single = KeyRange.single(Bytes.of(key(key)));
-        assertThat(permissionChecker.refusalToRead(who, single).isEmpty())
+        assertThat(permissionChecker.refusalToRead(principal, single).isEmpty())
             .as("%s reads %s", user, single)
             .isEqualTo(mayByModel(image, user, key, false));
-        assertThat(permissionChecker.refusalToWrite(who, single).isEmpty())
+        assertThat(permissionChecker.refusalToWrite(principal, single).isEmpty())
             .as("%s writes %s", user, single)
             .isEqualTo(mayByModel(image, user, key, true));
       }
@@ -145,17 +145,17 @@ class PermissionCheckerProperties {
       image = AuthChange.apply(image, each).image();
     }
     PermissionChecker permissionChecker = new PermissionChecker(image.withEnabled(true));
-    Principal who = Principal.user("u", image.revision());
-    assertThat(permissionChecker.refusalToRead(who, range("a", "e"))).isEmpty();
-    assertThat(permissionChecker.refusalToRead(who, range("b", "d"))).isEmpty();
-    assertThat(permissionChecker.refusalToRead(who, range("g", ""))).isEmpty();
-    assertThat(permissionChecker.refusalToRead(who, range("a", "f")))
+    Principal principal = Principal.user("u", image.revision());
+    assertThat(permissionChecker.refusalToRead(principal, range("a", "e"))).isEmpty();
+    assertThat(permissionChecker.refusalToRead(principal, range("b", "d"))).isEmpty();
+    assertThat(permissionChecker.refusalToRead(principal, range("g", ""))).isEmpty();
+    assertThat(permissionChecker.refusalToRead(principal, range("a", "f")))
         .contains(AuthError.PERMISSION_DENIED);
-    assertThat(permissionChecker.refusalToRead(who, range("a", "")))
+    assertThat(permissionChecker.refusalToRead(principal, range("a", "")))
         .contains(AuthError.PERMISSION_DENIED);
-    assertThat(permissionChecker.refusalToRead(who, KeyRange.ALL))
+    assertThat(permissionChecker.refusalToRead(principal, KeyRange.ALL))
         .contains(AuthError.PERMISSION_DENIED);
-    assertThat(permissionChecker.refusalToWrite(who, range("a", "b")))
+    assertThat(permissionChecker.refusalToWrite(principal, range("a", "b")))
         .contains(AuthError.PERMISSION_DENIED);
     assertThat(permissionChecker.refusalToRead(Principal.SYSTEM, KeyRange.ALL)).isEmpty();
     assertThat(permissionChecker.refusalToRead(Principal.ANONYMOUS, range("a", "b")))
@@ -177,7 +177,7 @@ class PermissionCheckerProperties {
   }
 
   @Test
-  void whoeverHasRootMayDoAllAndEverybodyWhileNobodyIsAsked() {
+  void rootOrDisabledAuthenticationAllowsEverything() {
     AuthImage image = AuthImage.EMPTY;
     assertThat(
             AuthChange.apply(image, call(c -> c.setEnable(AuthEnableRequest.getDefaultInstance())))

@@ -27,19 +27,19 @@ class TokenAuthorityTest {
   @Test
   void anyTwoClocksDoAfterOneStatement() {
     long[] clocks = {0, -600, 600, -NOW, 10L * 365 * 86_400};
-    for (long mine : clocks) {
+    for (long own : clocks) {
       for (long theirs : clocks) {
-        TokenAuthority client = process(mine);
+        TokenAuthority client = process(own);
         TokenAuthority server = process(theirs);
         running += 1_000;
         TokenAuthority.Verdict first = server.verify(client.system(SERVER));
         if (!first.caller().isSystem()) {
           assertThat(client.learn(SERVER, first.statement().orElseThrow()))
-              .contains(Duration.ofSeconds(mine - theirs));
+              .contains(Duration.ofSeconds(own - theirs));
         }
         running += 10_000;
         assertThat(caller(server, client.system(SERVER)))
-            .as("%s to %s", mine, theirs)
+            .as("%s to %s", own, theirs)
             .isEqualTo(Principal.SYSTEM);
       }
     }

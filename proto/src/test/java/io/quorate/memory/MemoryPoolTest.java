@@ -44,7 +44,7 @@ class MemoryPoolTest {
   }
 
   @Test
-  void refusesAtOnceWhatNeverFits() {
+  void refusesOversizedRequestsImmediately() {
     assertThatThrownBy(() -> pool.reserve(101).join())
         .hasCauseInstanceOf(MemoryExhaustedException.class)
         .hasMessageContaining("limit 100 bytes")

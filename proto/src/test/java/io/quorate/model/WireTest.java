@@ -15,7 +15,7 @@ class WireTest {
       List.of(Peer.voter(1, 11), new Peer(new StoreId(2), 12, PeerRole.LEARNER)));
 
   @Test
-  void everyErrorComesBackAsItWent() {
+  void everyErrorSurvivesARoundTrip() {
     List<RegionError> errors = List.of(
         new RegionError.NotLeader(REGION.id(), Optional.of(Peer.voter(1, 11)), "m"),
         new RegionError.NotLeader(REGION.id(), Optional.empty(), "m"),
@@ -33,7 +33,7 @@ class WireTest {
   }
 
   @Test
-  void descriptorsComeBackAsTheyWent() {
+  void descriptorsSurviveARoundTrip() {
     assertThat(Wire.region(Wire.region(REGION))).isEqualTo(REGION);
     StoreDescriptor store = new StoreDescriptor(
         new StoreId(3), 42, "c:1", "p:2", Map.of("zone", "z"), StoreDescriptor.State.DRAINING);
@@ -41,7 +41,7 @@ class WireTest {
   }
 
   @Test
-  void anUnknownErrorPromisesNothing() {
+  void unknownErrorGuaranteesNothing() {
     assertThat(Wire.error(io.quorate.proto.RegionError.getDefaultInstance()).mayHaveHappened())
         .isTrue();
   }

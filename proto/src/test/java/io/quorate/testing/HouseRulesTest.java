@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
@@ -28,19 +27,9 @@ class HouseRulesTest {
 
   @Test
   void filesAndMethodsStaySmall() throws IOException {
-    Path root = Path.of(System.getProperty("user.dir")).toAbsolutePath().getParent();
-    List<Path> sources = new ArrayList<>();
-    try (Stream<Path> modules = Files.list(root)) {
-      for (Path module : modules.toList()) {
-        Path main = module.resolve("src/main/java");
-        if (Files.isDirectory(main)) {
-          try (Stream<Path> files = Files.walk(main)) {
-            files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-          }
-        }
-      }
-    }
-    assertThat(sources).isNotEmpty();
+    Path root = Sources.ROOT;
+    List<Path> sources = Sources.in("src/main/java");
+
     List<String> offences = new ArrayList<>();
     for (Path source : sources) {
       int lines = Files.readAllLines(source).size();

@@ -4,7 +4,9 @@
  * jraft needs. The original artifact must not be on the class path; {@link io.quorate.raft.mailbox.DisruptorGuard}
  * checks this.
  */
+@Internal
 @NullMarked
 package com.lmax.disruptor;
 
+import io.quorate.api.Internal;
 import org.jspecify.annotations.NullMarked;

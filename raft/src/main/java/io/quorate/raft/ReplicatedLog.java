@@ -65,8 +65,6 @@ public interface ReplicatedLog<R> {
    * @deprecated use {@link #readIndex}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   default CompletableFuture<ReadPoint> readBarrier() {
     return readIndex();
   }
@@ -87,8 +85,6 @@ public interface ReplicatedLog<R> {
    * @deprecated use {@link #sendCommitIndex}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   default void tellCommitted(long store) {
     sendCommitIndex(store);
   }

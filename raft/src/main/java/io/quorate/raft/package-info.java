@@ -3,7 +3,9 @@
  * are its main interfaces. The host runs many groups on shared threads, with one shared log and one stream for each
  * pair of stores.
  */
+@Api
 @NullMarked
 package io.quorate.raft;
 
+import io.quorate.api.Api;
 import org.jspecify.annotations.NullMarked;

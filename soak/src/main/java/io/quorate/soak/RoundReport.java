@@ -1,5 +1,6 @@
 package io.quorate.soak;
 
+import io.quorate.soak.fault.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,7 @@
 package io.quorate.soak;
 
+import io.quorate.soak.check.Op;
+import io.quorate.soak.load.LoadKeys;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

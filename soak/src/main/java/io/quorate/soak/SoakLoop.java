@@ -3,6 +3,22 @@ package io.quorate.soak;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeResult;
+import io.quorate.soak.check.History;
+import io.quorate.soak.check.Invariant;
+import io.quorate.soak.check.Op;
+import io.quorate.soak.fault.Fault;
+import io.quorate.soak.fault.FaultHost;
+import io.quorate.soak.fault.Processes;
+import io.quorate.soak.load.Change;
+import io.quorate.soak.load.ChangeLoop;
+import io.quorate.soak.load.DirectReadLoop;
+import io.quorate.soak.load.DirectRevisionLoop;
+import io.quorate.soak.load.LoadKeys;
+import io.quorate.soak.load.LoadLoop;
+import io.quorate.soak.load.MapLoop;
+import io.quorate.soak.load.RegionChangeGenerator;
+import io.quorate.soak.load.TxnKeys;
+import io.quorate.soak.load.TxnLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * the previous round. Blocks the caller's thread. The load uses its own threads.
  */
 public final class SoakLoop {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   /** Duration of a stalled disk, and the time within which every region must accept puts again meanwhile. */
   private static final Duration STALL = Duration.ofSeconds(15);
@@ -28,7 +44,7 @@ public final class SoakLoop {
   private static final Duration STALL_SILENCE_MAX = Duration.ofSeconds(10);
 
   /** Number of values reserved for the oracle requests of a round, between the values of its puts. */
-  private static final long ASKS_MAX = 100_000_000;
+  private static final long REQUESTS_MAX = 100_000_000;
 
   /**
    * Load and timing of a round.
@@ -53,9 +69,9 @@ public final class SoakLoop {
    * @param wanted number of changes that must succeed, or 0 for none
    * @param kinds kinds to select from. A kind that is listed twice is selected twice as often.
    * @param workers maximum number of concurrent changes
-   * @param patience timeout for all changes after the last fault, and for the recovery of the cluster
+   * @param timeout timeout for all changes after the last fault, and for the recovery of the cluster
    */
-  public record Changes(int wanted, List<Change> kinds, int workers, Duration patience) {
+  public record Changes(int wanted, List<Change> kinds, int workers, Duration timeout) {
     public static final Changes NONE = new Changes(0, List.of(), 0, Duration.ZERO);
 
     public Changes {
@@ -122,7 +138,7 @@ public final class SoakLoop {
     this.changes = changes;
     this.transactions = transactions;
     this.nextValue = new AtomicLong(firstValue);
-    this.before = look();
+    this.before = check();
   }
 
   /** Runs one round with these faults, one after the other. The seed determines the affected processes. */
@@ -131,7 +147,7 @@ public final class SoakLoop {
     List<long[]> windows = new ArrayList<>();
     List<String> violations = new ArrayList<>();
     Map<String, Long> changed = new TreeMap<>();
-    long began = System.nanoTime();
+    long startedAt = System.nanoTime();
     Seen seen;
     Random random = new Random(seed);
     String pds = processes.pdAddresses();
@@ -140,8 +156,8 @@ public final class SoakLoop {
         MapLoop map = new MapLoop(pds, pace.recoveryMax());
         DirectReadLoop directReads = new DirectReadLoop(
             pds, keys, map, pace.pause(), changes.wanted() > 0, random.nextLong());
-        DirectAskLoop directAsks =
-            new DirectAskLoop(pds, pace.pause(), nextValue.getAndAdd(ASKS_MAX));
+        DirectRevisionLoop oracle =
+            new DirectRevisionLoop(pds, pace.pause(), nextValue.getAndAdd(REQUESTS_MAX));
         LoadLoop load =
             new LoadLoop(pds, keys, nextValue, pace.threads(), pace.pause(), random.nextLong());
         TxnLoop txns = transact(txnSeed);
@@ -153,12 +169,13 @@ public final class SoakLoop {
             random.nextLong())) {
       park(pace.calm());
       for (Fault fault : faults) {
-        strike(new Scene(host, load, directReads, directAsks), fault, strikes, windows, violations);
+        strike(
+            new RoundParts(host, load, directReads, oracle), fault, strikes, windows, violations);
         park(pace.calm());
       }
-      if (!await(moves::isDone, changes.patience())) {
+      if (!await(moves::isDone, changes.timeout())) {
         violations.add(
-            "ChangesGetDone: not all done within " + changes.patience() + ": " + moves.counts());
+            "ChangesGetDone: not all done within " + changes.timeout() + ": " + moves.counts());
       }
       moves.stop();
       if (txns != null) {
@@ -166,21 +183,21 @@ public final class SoakLoop {
       }
       List<Op> ops = load.stop();
       changed.putAll(moves.counts());
-      note(map, changed, violations);
-      seen = new Seen(
-          ops, directReads.stop(), directAsks.stop(), directReads.held(), load.failedReads());
+      record(map, changed, violations);
+      seen =
+          new Seen(ops, directReads.stop(), oracle.stop(), directReads.held(), load.failedReads());
       violations.addAll(load.unexpected());
     }
-    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    Duration took = Duration.ofNanos(System.nanoTime() - startedAt);
     if (changes.wanted() > 0) {
-      SumsLoop.Sums sums = new SumsLoop(processes, changes.patience()).run();
+      SumsLoop.Sums sums = new SumsLoop(processes, changes.timeout()).run();
       changed.put("regions_compared", sums.regions());
       violations.addAll(sums.wrong());
     }
-    violations.addAll(judge(seen));
-    List<RoundReport.Strike> judged = silences(strikes, windows, seen.ops());
-    violations.addAll(stallsThatStoppedWrites(judged));
-    return report(seed, took, seen, changed, judged, violations);
+    violations.addAll(evaluate(seen));
+    List<RoundReport.Strike> evaluated = silences(strikes, windows, seen.ops());
+    violations.addAll(stallsThatStoppedWrites(evaluated));
+    return report(seed, took, seen, changed, evaluated, violations);
   }
 
   private static List<String> stallsThatStoppedWrites(List<RoundReport.Strike> strikes) {
@@ -207,18 +224,18 @@ public final class SoakLoop {
 
   /** Results of the clients of a round. */
   private record Seen(
-      List<Op> ops, List<Op> direct, List<Op> asks, long heldReads, long failedReads) {}
+      List<Op> ops, List<Op> direct, List<Op> requests, long heldReads, long failedReads) {}
 
   private List<RoundReport.Strike> silences(
       List<RoundReport.Strike> strikes, List<long[]> windows, List<Op> ops) {
-    List<RoundReport.Strike> judged = new ArrayList<>();
+    List<RoundReport.Strike> evaluated = new ArrayList<>();
     for (int at = 0; at < strikes.size(); at++) {
       RoundReport.Strike strike = strikes.get(at);
       Duration silence = Silence.longest(ops, keys, windows.get(at)[0], windows.get(at)[1]);
-      judged.add(new RoundReport.Strike(
+      evaluated.add(new RoundReport.Strike(
           strike.fault(), strike.struck(), silence, strike.start(), strike.recovery()));
     }
-    return judged;
+    return evaluated;
   }
 
   private static RoundReport report(
@@ -238,7 +255,7 @@ public final class SoakLoop {
         ops.stream().filter(op -> op.isRead() && op.snapshot() == 0).count(),
         ops.stream().filter(op -> op.isRead() && op.snapshot() > 0).count(),
         seen.direct().size(),
-        seen.asks().size(),
+        seen.requests().size(),
         seen.heldReads(),
         seen.failedReads(),
         changed,
@@ -246,7 +263,7 @@ public final class SoakLoop {
         violations);
   }
 
-  private static void note(MapLoop map, Map<String, Long> to, List<String> violations) {
+  private static void record(MapLoop map, Map<String, Long> to, List<String> violations) {
     to.put("maps", map.maps());
     to.put("map_holes", map.holes());
     to.put("map_longest_hole_ms", map.longestHole().toMillis());
@@ -255,32 +272,33 @@ public final class SoakLoop {
   }
 
   /** Components that run during a round. */
-  private record Scene(FaultHost host, LoadLoop load, DirectReadLoop reads, DirectAskLoop asks) {
+  private record RoundParts(
+      FaultHost host, LoadLoop load, DirectReadLoop reads, DirectRevisionLoop revisionLoop) {
     boolean inTouch(Processes processes, List<String> names, long since) {
       return names.stream()
           .allMatch(name -> processes.pds().contains(name)
-              ? asks.inTouchSince(processes.address(name), since)
+              ? revisionLoop.inTouchSince(processes.address(name), since)
               : reads.inTouchSince(processes.address(name), since));
     }
   }
 
   private void strike(
-      Scene scene,
+      RoundParts parts,
       Fault fault,
       List<RoundReport.Strike> strikes,
       List<long[]> windows,
       List<String> violations) {
     long struckAt = System.nanoTime();
-    List<String> struck = scene.host.strike(fault);
+    List<String> struck = parts.host.strike(fault);
     park(fault.stallsDisk() ? STALL : pace.down());
-    scene.host.heal(fault, struck);
+    parts.host.heal(fault, struck);
     long healedAt = System.nanoTime();
-    if (!await(() -> scene.inTouch(processes, struck, healedAt), pace.recoveryMax())) {
+    if (!await(() -> parts.inTouch(processes, struck, healedAt), pace.recoveryMax())) {
       violations.add(fault + " of " + struck + ": not all of them found a leader again within "
           + pace.recoveryMax());
     }
     long startedAt = System.nanoTime();
-    if (!await(() -> scene.load.everyRegionServedSince(healedAt), pace.recoveryMax())) {
+    if (!await(() -> parts.load.everyRegionServedSince(healedAt), pace.recoveryMax())) {
       violations.add(fault + " of " + struck + ": not every region accepts puts again within "
           + pace.recoveryMax());
     }
@@ -294,12 +312,12 @@ public final class SoakLoop {
         Duration.ofNanos(wellAt - startedAt)));
   }
 
-  private List<String> judge(Seen seen) {
+  private List<String> evaluate(Seen seen) {
     List<Op> all = new ArrayList<>(seen.ops());
     all.addAll(seen.direct());
-    all.addAll(seen.asks());
+    all.addAll(seen.requests());
     all.addAll(unsettled);
-    List<Op> last = look();
+    List<Op> last = check();
     History history = new History(all, before, last);
     unsettled.clear();
     unsettled.addAll(history.unsettled());
@@ -308,13 +326,13 @@ public final class SoakLoop {
   }
 
   /** Reads all keys in one range over all regions. */
-  private List<Op> look() {
+  private List<Op> check() {
     ClientConfig config = ClientConfig.of(processes.pdAddresses())
         .withTimeouts(pace.recoveryMax(), Duration.ofMillis(1500));
     try (QuorateClient client = QuorateClient.open(config)) {
-      long began = System.nanoTime();
+      long startedAt = System.nanoTime();
       RangeResult range = client.blocking().range(keys.whole());
-      return LoadLoop.reads(keys, range, began, System.nanoTime());
+      return LoadLoop.reads(keys, range, startedAt, System.nanoTime());
     }
   }
 
@@ -335,7 +353,7 @@ public final class SoakLoop {
       if (left <= 0) {
         return false;
       }
-      LockSupport.parkNanos(Math.min(left, LOOK_AGAIN.toNanos()));
+      LockSupport.parkNanos(Math.min(left, POLL_INTERVAL.toNanos()));
     }
     return true;
   }

@@ -13,6 +13,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.PeerRole;
 import io.quorate.model.RegionId;
 import io.quorate.proto.RegionCheck;
+import io.quorate.soak.check.Tiling;
+import io.quorate.soak.fault.Processes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,10 +29,10 @@ import java.util.concurrent.locks.LockSupport;
  * Waits until the cluster has recovered, then compares all replicas of all regions and reports differences. Blocks the
  * caller's thread.
  *
- * @param patience timeout for the recovery, and again for the comparison
+ * @param timeout timeout for the recovery, and again for the comparison
  */
-record SumsLoop(Processes processes, Duration patience) {
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+record SumsLoop(Processes processes, Duration timeout) {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /** Time for a check before it is requested again. */
   private static final Duration CHECK_TIME = Duration.ofSeconds(2);
@@ -54,45 +56,47 @@ record SumsLoop(Processes processes, Duration patience) {
         Map<RegionId, RegionCheck> before = checks(all(placement));
         lacking = await(() -> {
           // Request the check again each time: a new leader does not know the earlier request.
-          placement.admin().check(untold(all(placement), before), 0).join();
+          placement.admin().check(unreported(all(placement), before), 0).join();
           pause(CHECK_TIME);
           List<Located> now = all(placement);
           compared[0] = now.size();
-          List<RegionId> untold = untold(now, before);
-          return untold.isEmpty() ? lacking(now) : "regions " + untold + " were not compared";
+          List<RegionId> unreported = unreported(now, before);
+          return unreported.isEmpty()
+              ? lacking(now)
+              : "regions " + unreported + " were not compared";
         });
       }
       if (!lacking.isEmpty()) {
-        wrong.add("ReplicasAreEqual: not confirmed within " + patience + ": " + lacking);
+        wrong.add("ReplicasAreEqual: not confirmed within " + timeout + ": " + lacking);
       }
     }
     processes.stores().forEach(store -> {
-      String trouble = processes.trouble(store);
-      if (!trouble.isEmpty()) {
-        wrong.add("ReplicasAreEqual: " + store + ": " + trouble);
+      String problem = processes.problem(store);
+      if (!problem.isEmpty()) {
+        wrong.add("ReplicasAreEqual: " + store + ": " + problem);
       }
     });
     return new Sums(compared[0], wrong);
   }
 
-  private interface Look {
+  private interface Check {
     /** Returns what is still missing, or an empty string. */
-    String look();
+    String check();
   }
 
-  private String await(Look look) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  private String await(Check check) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       String lacking;
       try {
-        lacking = look.look();
+        lacking = check.check();
       } catch (PlacementException | CompletionException e) {
         lacking = String.valueOf(e.getMessage());
       }
       if (lacking.isEmpty() || System.nanoTime() - deadline >= 0) {
         return lacking;
       }
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
@@ -121,13 +125,13 @@ record SumsLoop(Processes processes, Duration patience) {
     if (!tiling.holes().isEmpty() || !tiling.overlaps().isEmpty()) {
       return "the region map has holes or overlaps: " + tiling;
     }
-    Optional<Located> unwell = regions.stream()
+    Optional<Located> unhealthy = regions.stream()
         .filter(region -> region.leader().isEmpty()
             || !region.down().isEmpty()
             || !region.pending().isEmpty()
             || region.region().peers().stream().anyMatch(peer -> peer.role() != PeerRole.VOTER))
         .findFirst();
-    return unwell.map(region -> "unhealthy region: " + region).orElse("");
+    return unhealthy.map(region -> "unhealthy region: " + region).orElse("");
   }
 
   private static Map<RegionId, RegionCheck> checks(List<Located> regions) {
@@ -137,7 +141,8 @@ record SumsLoop(Processes processes, Duration patience) {
     return checks;
   }
 
-  private static List<RegionId> untold(List<Located> regions, Map<RegionId, RegionCheck> before) {
+  private static List<RegionId> unreported(
+      List<Located> regions, Map<RegionId, RegionCheck> before) {
     return regions.stream()
         .filter(region -> region
             .check()

@@ -2,6 +2,8 @@ package io.quorate.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.soak.check.Op;
+import io.quorate.soak.load.LoadKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +44,7 @@ class SilenceTest {
   }
 
   @Test
-  void regionThatNeverCameBackIsSilentToTheEnd() {
+  void regionThatNeverRecoveredIsSilentToTheEnd() {
     acked(0, 10, 20, 30, 40, 50);
     acked(1, 10);
     assertThat(longest(20, 50)).isEqualTo(40);

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Held;
@@ -32,6 +33,8 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
   private final Candidate candidate;
   private final LeaderEventPublisher events;
   private final LeaderContext context = new LeaderContext();
+
+  @GuardedBy("this")
   private @Nullable Participation running;
 
   /**
@@ -93,6 +96,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
     private volatile boolean stopped;
 
     /** The leadership whose end interrupts the thread. Guarded by this. */
+    @GuardedBy("this")
     private @Nullable Held granted;
 
     Participation() {

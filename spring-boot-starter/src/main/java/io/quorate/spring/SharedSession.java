@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class SharedSession implements AutoCloseable {
   private final QuorateClient client;
   private final Duration ttl;
+
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Session> session;
 
   /**

@@ -42,7 +42,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 /** Applications that have the starter on their class path, and a cluster. */
 @WithQuorate
 class QuorateAutoConfigurationIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final ApplicationContextRunner application;
 
@@ -133,12 +133,12 @@ class QuorateAutoConfigurationIT {
   void oneApplicationLeadsAndTheNextOneFollowsWhenItStops() {
     application.withUserConfiguration(Role.class).run(one -> {
       Context first = one.getBean(QuorateLeaderInitiator.class).getContext();
-      await().atMost(PATIENCE).until(first::isLeader);
+      await().atMost(TIMEOUT).until(first::isLeader);
       application.withUserConfiguration(Role.class).run(other -> {
         Context second = other.getBean(QuorateLeaderInitiator.class).getContext();
         assertThat(second.isLeader()).isFalse();
         one.getBean(QuorateLeaderInitiator.class).stop();
-        await().atMost(PATIENCE).until(second::isLeader);
+        await().atMost(TIMEOUT).until(second::isLeader);
         assertThat(first.isLeader()).isFalse();
       });
     });
@@ -216,9 +216,9 @@ class QuorateAutoConfigurationIT {
         .withBean(Candidate.class, () -> candidate)
         .withInitializer(context -> context.addApplicationListener(listener))
         .run(context -> {
-          await().atMost(PATIENCE).until(() -> calls.size() == 3);
+          await().atMost(TIMEOUT).until(() -> calls.size() == 3);
           context.getBean(SharedSession.class).close();
-          await().atMost(PATIENCE).until(() -> calls.size() == 6);
+          await().atMost(TIMEOUT).until(() -> calls.size() == 6);
           assertThat(calls)
               .containsExactly(
                   "granted", "revoked", "granted", "interrupted", "revoked", "granted");

@@ -39,7 +39,7 @@ final class Access {
     return view == null;
   }
 
-  private CompletableFuture<PermissionChecker> judge(AuthView rules) {
+  private CompletableFuture<PermissionChecker> withPermissions(AuthView rules) {
     return rules.valid().map(CompletableFuture::completedFuture).orElseGet(rules::fresh);
   }
 
@@ -49,31 +49,31 @@ final class Access {
     AuthView rules = view;
     return rules == null
         ? CompletableFuture.completedFuture(Optional.empty())
-        : judge(rules).thenApply(rule);
+        : withPermissions(rules).thenApply(rule);
   }
 
   /** Returns the error if the caller may not watch the keys; otherwise an empty value. */
-  CompletableFuture<Optional<AuthError>> refusalToWatch(Principal who, KeyRange keys) {
-    return refusal(permissionChecker -> permissionChecker.refusalToRead(who, keys));
+  CompletableFuture<Optional<AuthError>> refusalToWatch(Principal principal, KeyRange keys) {
+    return refusal(permissionChecker -> permissionChecker.refusalToRead(principal, keys));
   }
 
   /** Returns the error if the caller may not send the request; otherwise an empty value. */
-  CompletableFuture<Optional<AuthError>> refusal(Principal who, Message request) {
+  CompletableFuture<Optional<AuthError>> refusal(Principal principal, Message request) {
     AuthView rules = view;
     if (rules == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return judge(rules).thenCompose(permissions -> {
-      Optional<AuthError> refusal = new EtcdRules(permissions, who).refusal(request);
-      return refusal.isPresent() || permissions.refusalToAdminister(who).isEmpty()
+    return withPermissions(rules).thenCompose(permissions -> {
+      Optional<AuthError> refusal = new EtcdRules(permissions, principal).refusal(request);
+      return refusal.isPresent() || permissions.refusalToAdminister(principal).isEmpty()
           ? CompletableFuture.completedFuture(refusal)
-          : refusalByState(permissions, who, request);
+          : refusalByState(permissions, principal, request);
     });
   }
 
   /** Applies the rules for users other than root that depend on the state of the cluster. */
   private CompletableFuture<Optional<AuthError>> refusalByState(
-      PermissionChecker permissions, Principal who, Message request) {
+      PermissionChecker permissions, Principal principal, Message request) {
     LeaseClient leases = client.leases();
     if (request instanceof CompactionRequest) {
       return client
@@ -86,14 +86,14 @@ final class Access {
     } else if (request instanceof LeaseLeasesRequest) {
       return leases
           .list()
-          .thenCompose(LeaseAccess.toRead(permissions, who, leases::keysWithin)::refusal);
-    } else if (request instanceof LeaseTimeToLiveRequest asked && asked.getKeys()) {
-      return LeaseAccess.toRead(permissions, who, leases::keysWithin)
-          .refusal(List.of(asked.getID()));
+          .thenCompose(LeaseAccess.toRead(permissions, principal, leases::keysWithin)::refusal);
+    } else if (request instanceof LeaseTimeToLiveRequest requested && requested.getKeys()) {
+      return LeaseAccess.toRead(permissions, principal, leases::keysWithin)
+          .refusal(List.of(requested.getID()));
     }
     List<Long> changed = EtcdRules.changedLeases(request);
     return changed.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : LeaseAccess.toWrite(permissions, who, leases::keysWithin).refusal(changed);
+        : LeaseAccess.toWrite(permissions, principal, leases::keysWithin).refusal(changed);
   }
 }

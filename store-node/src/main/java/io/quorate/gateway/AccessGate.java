@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -36,22 +37,27 @@ final class AccessGate implements ServerInterceptor {
     if (service.equals(WatchGrpc.SERVICE_NAME) || service.equals(AuthGrpc.SERVICE_NAME)) {
       return next.startCall(call, headers);
     }
-    return new Judged<>(call, Callers.current(), next.startCall(call, headers));
+    return new CheckedCall<>(call, Callers.current(), next.startCall(call, headers));
   }
 
   /** One call. Events that arrive during a check wait in their order. Thread-safe. */
-  private final class Judged<Q, A> extends ServerCall.Listener<Q> {
+  private final class CheckedCall<Q, A> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, A> call;
-    private final Principal who;
+    private final Principal principal;
     private final ServerCall.Listener<Q> service;
     private final Context context = Context.current();
+
+    @GuardedBy("this")
     private final Deque<Runnable> later = new ArrayDeque<>();
-    private boolean judging;
+
+    private boolean checking;
+
+    @GuardedBy("this")
     private boolean over;
 
-    Judged(ServerCall<Q, A> call, Principal who, ServerCall.Listener<Q> service) {
+    CheckedCall(ServerCall<Q, A> call, Principal principal, ServerCall.Listener<Q> service) {
       this.call = call;
-      this.who = who;
+      this.principal = principal;
       this.service = service;
     }
 
@@ -59,7 +65,7 @@ final class AccessGate implements ServerInterceptor {
       if (over) {
         return;
       }
-      if (judging) {
+      if (checking) {
         later.add(step);
       } else {
         step.run();
@@ -68,21 +74,21 @@ final class AccessGate implements ServerInterceptor {
 
     @Override
     public void onMessage(Q message) {
-      inOrder(() -> judge(message));
+      inOrder(() -> withPermissions(message));
     }
 
-    private void judge(Q message) {
-      judging = true;
-      CompletableFuture<Optional<AuthError>> refusal = access.refusal(who, (Message) message);
-      var unused = refusal.whenComplete((found, failure) -> judged(
+    private void withPermissions(Q message) {
+      checking = true;
+      CompletableFuture<Optional<AuthError>> refusal = access.refusal(principal, (Message) message);
+      var unused = refusal.whenComplete((found, failure) -> checked(
           message,
           failure == null
               ? found.map(AuthError::status)
               : Optional.of(EtcdErrors.of(failure).getStatus())));
     }
 
-    private synchronized void judged(Q message, Optional<Status> refusal) {
-      judging = false;
+    private synchronized void checked(Q message, Optional<Status> refusal) {
+      checking = false;
       if (over) {
         return;
       }
@@ -91,11 +97,12 @@ final class AccessGate implements ServerInterceptor {
         return;
       }
       context.run(() -> service.onMessage(message));
-      while (!judging && !over && !later.isEmpty()) {
+      while (!checking && !over && !later.isEmpty()) {
         later.remove().run();
       }
     }
 
+    @GuardedBy("this")
     private void refuse(Status why) {
       over = true;
       later.clear();

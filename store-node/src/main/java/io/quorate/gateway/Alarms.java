@@ -32,7 +32,7 @@ final class Alarms {
    * Returns the alarms that a request lists or disarms. A disarmed alarm is raised again at once while the disk is
    * still full, as etcd raises it at the next write. An alarm cannot be activated manually.
    */
-  static List<AlarmMember> answer(AlarmRequest request, List<AlarmMember> raised) {
+  static List<AlarmMember> affectedAlarms(AlarmRequest request, List<AlarmMember> raised) {
     return switch (request.getAction()) {
       case ACTIVATE, UNRECOGNIZED -> List.of();
       case GET, DEACTIVATE ->

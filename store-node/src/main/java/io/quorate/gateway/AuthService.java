@@ -68,28 +68,30 @@ final class AuthService extends AuthGrpc.AuthImplBase {
   }
 
   /** Refuses callers whose user has changed or no longer exists. PD receives the name of all others. */
-  private <A> void ask(
+  private <A> void administer(
       StreamObserver<A> to,
       Consumer<AdministerRequest.Builder> call,
       BiFunction<ResponseHeader, AdministerResponse, A> written) {
-    Principal who = Callers.current();
+    Principal principal = Callers.current();
     UnaryResponder.send(
         to,
-        () -> known(who).thenCompose(done -> {
-          AdministerRequest.Builder request = AdministerRequest.newBuilder().setAsUser(who.name());
+        () -> known(principal).thenCompose(done -> {
+          AdministerRequest.Builder request =
+              AdministerRequest.newBuilder().setAsUser(principal.name());
           call.accept(request);
           return auth.administer(request.build())
               .thenCombine(
                   client.placement().oracle().current(),
-                  (answer, now) -> written.apply(headers.at(now.revision()), answer));
+                  (response, now) -> written.apply(headers.at(now.revision()), response));
         }));
   }
 
-  private CompletableFuture<Void> known(Principal who) {
-    boolean nobody = who.kind() == Principal.Kind.ANONYMOUS;
-    CompletableFuture<Optional<AuthError>> refusal = nobody
+  private CompletableFuture<Void> known(Principal principal) {
+    boolean anonymous = principal.kind() == Principal.Kind.ANONYMOUS;
+    CompletableFuture<Optional<AuthError>> refusal = anonymous
         ? CompletableFuture.completedFuture(Optional.empty())
-        : access.refusal((PermissionChecker permissionChecker) -> permissionChecker.refusal(who));
+        : access.refusal(
+            (PermissionChecker permissionChecker) -> permissionChecker.refusal(principal));
     return refusal.thenAccept(found -> found.ifPresent(error -> {
       throw error.status().asRuntimeException();
     }));
@@ -97,9 +99,9 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
   @Override
   public void authenticate(
-      AuthenticateRequest request, StreamObserver<AuthenticateResponse> answer) {
+      AuthenticateRequest request, StreamObserver<AuthenticateResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> auth.logIn(request.getName(), request.getPassword())
             .thenCombine(
                 client.placement().oracle().current(),
@@ -110,163 +112,176 @@ final class AuthService extends AuthGrpc.AuthImplBase {
   }
 
   @Override
-  public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> answer) {
+  public void authStatus(
+      AuthStatusRequest request, StreamObserver<AuthStatusResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> auth.administer(AdministerRequest.newBuilder().setStatus(request).build())
             .thenCombine(
                 client.placement().oracle().current(),
-                (told, now) -> AuthStatusResponse.newBuilder()
+                (response, now) -> AuthStatusResponse.newBuilder()
                     .setHeader(headers.at(now.revision()))
-                    .setEnabled(told.getEnabled())
-                    .setAuthRevision(told.getAuthRevision())
+                    .setEnabled(response.getEnabled())
+                    .setAuthRevision(response.getAuthRevision())
                     .build()));
   }
 
   @Override
-  public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> answer) {
-    ask(
-        answer,
+  public void authEnable(
+      AuthEnableRequest request, StreamObserver<AuthEnableResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setEnable(request),
-        (header, told) -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        (header, response) -> AuthEnableResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
-  public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> answer) {
-    ask(
-        answer,
+  public void authDisable(
+      AuthDisableRequest request, StreamObserver<AuthDisableResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setDisable(request),
-        (header, told) -> AuthDisableResponse.newBuilder().setHeader(header).build());
+        (header, response) -> AuthDisableResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
-  public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> answer) {
-    ask(
-        answer,
+  public void userAdd(
+      AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setUserAdd(request),
-        (header, told) -> AuthUserAddResponse.newBuilder().setHeader(header).build());
+        (header, response) -> AuthUserAddResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
-  public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> answer) {
-    ask(
-        answer,
+  public void userGet(
+      AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setUserGet(request),
-        (header, told) -> AuthUserGetResponse.newBuilder()
+        (header, response) -> AuthUserGetResponse.newBuilder()
             .setHeader(header)
-            .addAllRoles(told.getNamesList())
+            .addAllRoles(response.getNamesList())
             .build());
   }
 
   @Override
-  public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> answer) {
-    ask(
-        answer,
+  public void userList(
+      AuthUserListRequest request, StreamObserver<AuthUserListResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setUserList(request),
-        (header, told) -> AuthUserListResponse.newBuilder()
+        (header, response) -> AuthUserListResponse.newBuilder()
             .setHeader(header)
-            .addAllUsers(told.getNamesList())
+            .addAllUsers(response.getNamesList())
             .build());
   }
 
   @Override
   public void userDelete(
-      AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> answer) {
-    ask(
-        answer,
+      AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setUserDelete(request),
-        (header, told) -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
+        (header, response) ->
+            AuthUserDeleteResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
   public void userChangePassword(
       AuthUserChangePasswordRequest request,
-      StreamObserver<AuthUserChangePasswordResponse> answer) {
-    ask(
-        answer,
+      StreamObserver<AuthUserChangePasswordResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setChangePassword(request),
-        (header, told) ->
+        (header, response) ->
             AuthUserChangePasswordResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
   public void userGrantRole(
-      AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> answer) {
-    ask(
-        answer,
+      AuthUserGrantRoleRequest request,
+      StreamObserver<AuthUserGrantRoleResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setGrantRole(request),
-        (header, told) ->
+        (header, response) ->
             AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
   public void userRevokeRole(
-      AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> answer) {
-    ask(
-        answer,
+      AuthUserRevokeRoleRequest request,
+      StreamObserver<AuthUserRevokeRoleResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setRevokeRole(request),
-        (header, told) ->
+        (header, response) ->
             AuthUserRevokeRoleResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
-  public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> answer) {
-    ask(
-        answer,
+  public void roleAdd(
+      AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setRoleAdd(request),
-        (header, told) -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+        (header, response) -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
-  public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> answer) {
-    ask(
-        answer,
+  public void roleGet(
+      AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setRoleGet(request),
-        (header, told) -> AuthRoleGetResponse.newBuilder()
+        (header, response) -> AuthRoleGetResponse.newBuilder()
             .setHeader(header)
-            .addAllPerm(told.getPermissionsList())
+            .addAllPerm(response.getPermissionsList())
             .build());
   }
 
   @Override
-  public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> answer) {
-    ask(
-        answer,
+  public void roleList(
+      AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setRoleList(request),
-        (header, told) -> AuthRoleListResponse.newBuilder()
+        (header, response) -> AuthRoleListResponse.newBuilder()
             .setHeader(header)
-            .addAllRoles(told.getNamesList())
+            .addAllRoles(response.getNamesList())
             .build());
   }
 
   @Override
   public void roleDelete(
-      AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> answer) {
-    ask(
-        answer,
+      AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setRoleDelete(request),
-        (header, told) -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
+        (header, response) ->
+            AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
   public void roleGrantPermission(
       AuthRoleGrantPermissionRequest request,
-      StreamObserver<AuthRoleGrantPermissionResponse> answer) {
-    ask(
-        answer,
+      StreamObserver<AuthRoleGrantPermissionResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setGrantPermission(request),
-        (header, told) ->
+        (header, response) ->
             AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build());
   }
 
   @Override
   public void roleRevokePermission(
       AuthRoleRevokePermissionRequest request,
-      StreamObserver<AuthRoleRevokePermissionResponse> answer) {
-    ask(
-        answer,
+      StreamObserver<AuthRoleRevokePermissionResponse> responseObserver) {
+    administer(
+        responseObserver,
         call -> call.setRevokePermission(request),
-        (header, told) ->
+        (header, response) ->
             AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.quorate.client.AnswerMemory;
@@ -33,22 +34,31 @@ final class CallMemory implements AnswerMemory {
   static final Status ENDED = Status.CANCELLED.withDescription("quorate: the call was cancelled");
 
   private final MemoryPool requests;
-  private final MemoryPool answers;
+  private final MemoryPool responseMemory;
   private final MemoryPool ranges;
   private final Duration wait;
   private final Runnable disconnect;
 
   // Guarded by this.
+  @GuardedBy("this")
   private long request;
   /** Bytes reserved from the pool for responses, and the part in use. */
+  @GuardedBy("this")
   private long reserved;
 
+  @GuardedBy("this")
   private long used;
   /** Bytes reserved from the pool for large ranges. */
+  @GuardedBy("this")
   private long large;
 
+  @GuardedBy("this")
   private @Nullable LargeMessage largeResponse;
+
+  @GuardedBy("this")
   private @Nullable UnreadAnswerTimeout unread;
+
+  @GuardedBy("this")
   private boolean over;
 
   /**
@@ -60,7 +70,7 @@ final class CallMemory implements AnswerMemory {
     this.disconnect = disconnect;
     this.wait = memory.patience();
     this.requests = memory.pool(Part.CALLS);
-    this.answers = memory.pool(Part.ANSWERS);
+    this.responseMemory = memory.pool(Part.ANSWERS);
     this.ranges = memory.pool(Part.RANGES);
   }
 
@@ -113,15 +123,15 @@ final class CallMemory implements AnswerMemory {
 
   /** Waits for the memory of one page before a range is read. */
   CompletableFuture<Void> awaitPage() {
-    long page = Math.min(PAGE_BYTES, answers.limit());
-    return answers.reserve(page).thenAccept(granted -> {
+    long page = Math.min(PAGE_BYTES, responseMemory.limit());
+    return responseMemory.reserve(page).thenAccept(granted -> {
       synchronized (this) {
         if (!over) {
           reserved += page;
           return;
         }
       }
-      answers.release(page);
+      responseMemory.release(page);
       throw ENDED.asRuntimeException();
     });
   }
@@ -138,11 +148,11 @@ final class CallMemory implements AnswerMemory {
   /**
    * Returns the same memory with a lower limit, for a response that can be built as a {@link LargeMessage} instead.
    */
-  AnswerMemory ofSmallAnswer() {
-    long most = Math.min(SMALL_BYTES, answers.limit() / 4);
+  AnswerMemory ofSmallResponse() {
+    long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
     return bytes -> {
       if (used() + bytes > most) {
-        throw answers.exhausted();
+        throw responseMemory.exhausted();
       }
       add(bytes);
     };
@@ -158,16 +168,17 @@ final class CallMemory implements AnswerMemory {
       grow(used - large);
     } else if (used > reserved) {
       long more = used - reserved;
-      if (used <= answers.limit() / 4 && answers.tryGrow(more)) {
+      if (used <= responseMemory.limit() / 4 && responseMemory.tryGrow(more)) {
         reserved += more;
       } else {
         grow(used);
-        answers.release(reserved);
+        responseMemory.release(reserved);
         reserved = 0;
       }
     }
   }
 
+  @GuardedBy("this")
   private void grow(long bytes) {
     if (bytes <= 0) {
       return;
@@ -180,7 +191,7 @@ final class CallMemory implements AnswerMemory {
 
   /** Releases the memory of a response that will not be built. */
   synchronized void reset() {
-    answers.release(reserved);
+    responseMemory.release(reserved);
     ranges.release(large);
     reserved = 0;
     used = 0;
@@ -194,21 +205,22 @@ final class CallMemory implements AnswerMemory {
   synchronized void send(long bytes) {
     if (!over) {
       reset();
-      if (bytes > answers.limit() / 4) {
+      if (bytes > responseMemory.limit() / 4) {
         ranges.add(bytes);
         large = bytes;
       } else {
-        answers.add(bytes);
+        responseMemory.add(bytes);
         reserved = bytes;
       }
       awaitReader(bytes);
     }
   }
 
+  @GuardedBy("this")
   private void awaitReader(long bytes) {
     if (bytes >= NOTICED_BYTES && unread == null) {
       unread = UnreadAnswerTimeout.start(
-          bytes, wait, () -> answers.isContended() || ranges.isContended(), disconnect);
+          bytes, wait, () -> responseMemory.isContended() || ranges.isContended(), disconnect);
     }
   }
 

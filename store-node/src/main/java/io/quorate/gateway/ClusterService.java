@@ -46,9 +46,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   }
 
   @Override
-  public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> answer) {
+  public void memberList(
+      MemberListRequest request, StreamObserver<MemberListResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> members()
             .thenCombine(
                 client.placement().oracle().current(),
@@ -59,36 +60,37 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   }
 
   @Override
-  public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> answer) {
-    answer.onError(BY_STORES.asRuntimeException());
+  public void memberAdd(
+      MemberAddRequest request, StreamObserver<MemberAddResponse> responseObserver) {
+    responseObserver.onError(BY_STORES.asRuntimeException());
   }
 
   @Override
   public void memberRemove(
-      MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> answer) {
-    refuse(request.getID(), answer);
+      MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> responseObserver) {
+    refuse(request.getID(), responseObserver);
   }
 
   @Override
   public void memberUpdate(
-      MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> answer) {
-    refuse(request.getID(), answer);
+      MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> responseObserver) {
+    refuse(request.getID(), responseObserver);
   }
 
   @Override
   public void memberPromote(
-      MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> answer) {
-    refuse(request.getID(), answer);
+      MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> responseObserver) {
+    refuse(request.getID(), responseObserver);
   }
 
-  private void refuse(long id, StreamObserver<?> answer) {
+  private void refuse(long id, StreamObserver<?> responseObserver) {
     var unused = members().whenComplete((members, failure) -> {
       if (failure != null) {
-        answer.onError(EtcdErrors.of(failure));
+        responseObserver.onError(EtcdErrors.of(failure));
       } else if (members.stream().noneMatch(member -> member.getID() == id)) {
-        answer.onError(EtcdErrors.MEMBER_NOT_FOUND.asRuntimeException());
+        responseObserver.onError(EtcdErrors.MEMBER_NOT_FOUND.asRuntimeException());
       } else {
-        answer.onError(BY_STORES.asRuntimeException());
+        responseObserver.onError(BY_STORES.asRuntimeException());
       }
     });
   }

@@ -40,24 +40,24 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   @Override
-  public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> answer) {
+  public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> responseObserver) {
     Context call = Context.current();
     Bytes value = Bytes.of(request.getValue());
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> line.lease(request.getLease())
             .thenCompose(lease -> line.enter(Bytes.of(request.getName()), lease, value))
-            .thenCompose(place -> said(place, value))
+            .thenCompose(place -> updateValue(place, value))
             .thenCompose(place -> line.turn(place, call)
                 .exceptionallyCompose(
-                    failure -> line.leave(place.key(), place.created()).handle((left, unheard) -> {
+                    failure -> line.leave(place.key(), place.created()).handle((left, unused) -> {
                       throw EtcdErrors.of(failure);
                     }))
                 .thenApply(turn -> elected(request, place))));
   }
 
   /** Updates the value of a candidate that already has a place in the queue. */
-  private CompletableFuture<WaiterQueue.Place> said(WaiterQueue.Place place, Bytes value) {
+  private CompletableFuture<WaiterQueue.Place> updateValue(WaiterQueue.Place place, Bytes value) {
     if (place.value().isEmpty() || place.value().get().equals(value)) {
       return CompletableFuture.completedFuture(place);
     }
@@ -85,8 +85,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   @Override
-  public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> answer) {
-    UnaryResponder.send(answer, () -> {
+  public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responseObserver) {
+    UnaryResponder.send(responseObserver, () -> {
       LeaderKey leader = given(request.hasLeader(), request.getLeader());
       return line.lease(leader.getLease())
           .thenCompose(lease -> line.change(
@@ -99,8 +99,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   @Override
-  public void resign(ResignRequest request, StreamObserver<ResignResponse> answer) {
-    UnaryResponder.send(answer, () -> {
+  public void resign(ResignRequest request, StreamObserver<ResignResponse> responseObserver) {
+    UnaryResponder.send(responseObserver, () -> {
       LeaderKey leader = given(request.hasLeader(), request.getLeader());
       return line.leave(Bytes.of(leader.getKey()), leader.getRev())
           .thenApply(done ->
@@ -119,9 +119,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   @Override
-  public void leader(LeaderRequest request, StreamObserver<LeaderResponse> answer) {
+  public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> line.first(Bytes.of(request.getName())).thenApply(found -> {
           if (found.kvs().isEmpty()) {
             throw NO_LEADER.asRuntimeException();
@@ -134,10 +134,10 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   @Override
-  public void observe(LeaderRequest request, StreamObserver<LeaderResponse> answer) {
+  public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responseObserver) {
     new ObserveStream(client, headers, line, Bytes.of(request.getName()), (ServerCallStreamObserver<
                 LeaderResponse>)
-            answer)
+            responseObserver)
         .begin();
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -12,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * that can end it. Thread-safe.
  */
 final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  @GuardedBy("this")
   private boolean over;
+
+  @GuardedBy("this")
   private ServerCall.@Nullable Listener<Q> listener;
 
   EndableCall(ServerCall<Q, A> call) {
@@ -20,7 +24,7 @@ final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   ServerCall.Listener<Q> listen(ServerCall.Listener<Q> service, Runnable onEnd) {
-    ServerCall.Listener<Q> heard = new SimpleForwardingServerCallListener<>(service) {
+    ServerCall.Listener<Q> received = new SimpleForwardingServerCallListener<>(service) {
       @Override
       public void onCancel() {
         onEnd.run();
@@ -36,7 +40,7 @@ final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     synchronized (this) {
       listener = service;
     }
-    return heard;
+    return received;
   }
 
   void end(Status why) {

@@ -55,26 +55,26 @@ public final class EtcdGateway implements AutoCloseable {
   private final ExecutorService disk =
       Executors.newSingleThreadExecutor(DaemonThreads.named("etcd-large-responses"));
 
-  private EtcdGateway(Surroundings around, QuorateClient client) {
+  private EtcdGateway(Surroundings context, QuorateClient client) {
     this.client = client;
-    this.requestMemory = around.memory();
-    ResponseHeaders headers = new ResponseHeaders(client.placement(), around.member());
-    this.access = new Access(client, around.key().isPresent());
+    this.requestMemory = context.memory();
+    ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
+    this.access = new Access(client, context.key().isPresent());
     WaiterQueue line = new WaiterQueue(client);
     this.leader = new LeaderProbe(client);
-    MemoryGate memory = new MemoryGate(around.memory());
+    MemoryGate memory = new MemoryGate(context.memory());
     Stream<ServerServiceDefinition> data = Stream.of(
-        new KvService(client, headers, around.memory(), disk).definition(),
-        new WatchService(client, headers, access, around.progressEvery(), around.memory(), disk)
+        new KvService(client, headers, context.memory(), disk).definition(),
+        new WatchService(client, headers, access, context.progressEvery(), context.memory(), disk)
             .definition());
     Stream<ServerServiceDefinition> others = Stream.<BindableService>of(
             new LeaseService(client, headers),
             new LockService(client, headers, line),
             new ElectionService(client, headers, line),
-            new ClusterService(client, headers, around.tls() ? "https" : "http"),
-            new MaintenanceService(client, headers, around.memory()),
+            new ClusterService(client, headers, context.tls() ? "https" : "http"),
+            new MaintenanceService(client, headers, context.memory()),
             new AuthService(client, headers, access),
-            new HealthService(around.trouble()))
+            new HealthService(context.trouble()))
         .map(BindableService::bindService);
     this.services = Stream.concat(data, others)
         .map(service -> access.isOpen()
@@ -82,12 +82,12 @@ public final class EtcdGateway implements AutoCloseable {
             : ServerInterceptors.interceptForward(
                 service, memory, endless, leader, new AccessGate(access)))
         .toList();
-    this.pages = new EtcdPages(client, around.trouble(), around.alarm(), around.metrics());
+    this.pages = new EtcdPages(client, context.trouble(), context.alarm(), context.metrics());
     String name = InProcessServerBuilder.generateName();
     // The superclass of this builder differs between versions of gRPC.
     ServerBuilder<?> server = InProcessServerBuilder.forName(name).directExecutor();
     services.forEach(server::addService);
-    around
+    context
         .key()
         .ifPresent(key -> server.intercept(Callers.proving(key, /* certificates= */ false)));
     try {
@@ -129,14 +129,14 @@ public final class EtcdGateway implements AutoCloseable {
         boolean tls,
         Optional<ClusterKey> key,
         Duration progressEvery,
-        Supplier<String> trouble,
+        Supplier<String> problem,
         Optional<Supplier<String>> metrics) {
       this(
           member,
           tls,
           key,
           progressEvery,
-          trouble,
+          problem,
           metrics,
           Optional.empty(),
           RequestMemory.ofHeap());
@@ -144,13 +144,13 @@ public final class EtcdGateway implements AutoCloseable {
   }
 
   /** Opens a gateway to the cluster of the configured placement drivers. */
-  public static EtcdGateway open(ClientConfig config, Surroundings around) {
+  public static EtcdGateway open(ClientConfig config, Surroundings context) {
     QuorateClient client = QuorateClient.open(config
         .withPageKeys(PAGE_KEYS)
         .withWatch(
-            config.watch().withTotalBytes(around.memory().pool(Part.WATCHES).limit() / 2)));
+            config.watch().withTotalBytes(context.memory().pool(Part.WATCHES).limit() / 2)));
     try {
-      return new EtcdGateway(around, client);
+      return new EtcdGateway(context, client);
     } catch (RuntimeException e) {
       client.close();
       throw e;

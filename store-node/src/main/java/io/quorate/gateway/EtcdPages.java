@@ -32,17 +32,17 @@ final class EtcdPages implements HttpPages {
       + "\",\"etcdcluster\":\"" + MaintenanceService.CLUSTER_VERSION + "\"}";
 
   private final QuorateClient client;
-  private final Supplier<String> trouble;
+  private final Supplier<String> problem;
   private final Optional<Supplier<String>> alarm;
   private final Optional<Supplier<String>> metrics;
 
   EtcdPages(
       QuorateClient client,
-      Supplier<String> trouble,
+      Supplier<String> problem,
       Optional<Supplier<String>> alarm,
       Optional<Supplier<String>> metrics) {
     this.client = client;
-    this.trouble = trouble;
+    this.problem = problem;
     this.alarm = alarm;
     this.metrics = metrics;
   }
@@ -58,7 +58,7 @@ final class EtcdPages implements HttpPages {
       case "/version" -> now(new Page(OK, JSON, VERSION));
       case "/health" ->
         Optional.of(
-            (isSerializable(query) ? CompletableFuture.completedFuture(trouble.get()) : health())
+            (isSerializable(query) ? CompletableFuture.completedFuture(problem.get()) : health())
                 .thenCompose(wrong ->
                     wrong.isEmpty() ? alarm(query) : CompletableFuture.completedFuture(wrong))
                 .thenApply(EtcdPages::report));
@@ -98,7 +98,7 @@ final class EtcdPages implements HttpPages {
 
   /** Returns the reason why the process is not healthy; empty if it is. */
   private CompletableFuture<String> health() {
-    String wrong = trouble.get();
+    String wrong = problem.get();
     if (!wrong.isEmpty()) {
       return CompletableFuture.completedFuture(wrong);
     }

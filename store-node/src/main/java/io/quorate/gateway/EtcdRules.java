@@ -40,8 +40,8 @@ import java.util.stream.Stream;
 final class EtcdRules {
   private final CallerAccess access;
 
-  EtcdRules(PermissionChecker permissionChecker, Principal who) {
-    this.access = new CallerAccess(permissionChecker, who);
+  EtcdRules(PermissionChecker permissionChecker, Principal principal) {
+    this.access = new CallerAccess(permissionChecker, principal);
   }
 
   Optional<AuthError> refusal(Message request) {

@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
@@ -51,7 +52,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final StreamProgress<ServedWatch> progress = new StreamProgress<>();
 
   /** Watches that request their next update when the stream is ready. */
-  private final Deque<ServedWatch> starved = new ArrayDeque<>();
+  private final Deque<ServedWatch> awaitingDemand = new ArrayDeque<>();
 
   /** Watches whose events wait for a progress notification, with the limit at that time and their size. */
   private final List<ServedWatch> held = new ArrayList<>();
@@ -60,8 +61,13 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private long heldBytes;
 
   private long lastId = -1;
+
+  @GuardedBy("this")
   private int depth;
+
+  @GuardedBy("this")
   private boolean changed;
+
   private boolean over;
 
   /**
@@ -113,8 +119,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       progress.advance(ServedWatch::requestProgress, this::notifyProgress);
     }
     sender.proceed();
-    while (sender.isReady() && !starved.isEmpty()) {
-      starved.remove().requestUpdate();
+    while (sender.isReady() && !awaitingDemand.isEmpty()) {
+      awaitingDemand.remove().requestUpdate();
     }
   }
 
@@ -188,11 +194,11 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     return lastId;
   }
 
-  private void refuse(long revision, String why) {
+  private void refuse(long revision, String reason) {
     sender.send(response(NO_WATCH, revision)
         .setCreated(true)
         .setCanceled(true)
-        .setCancelReason(why)
+        .setCancelReason(reason)
         .build());
   }
 
@@ -219,22 +225,22 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   /** Cancels a watch that cannot continue. */
-  void ended(ServedWatch watch, Throwable why) {
+  void ended(ServedWatch watch, Throwable cause) {
     if (watch.isClosed()) {
       return;
     }
-    if (why instanceof ClientClosedException) {
+    if (cause instanceof ClientClosedException) {
       // The process stops. A client resumes after the end of its stream, but not after a
       // cancellation.
-      fail(why);
+      fail(cause);
       return;
     }
     remove(watch);
     WatchResponse.Builder last = cancellation(watch);
-    if (why instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
+    if (cause instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
       last.setCompactRevision(refused.compacted());
     } else {
-      last.setCancelReason(EtcdErrors.text(why));
+      last.setCancelReason(EtcdErrors.text(cause));
     }
     sender.send(last.build());
   }
@@ -315,7 +321,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   /** Lets a watch request its next update when the stream is ready. */
   void whenReady(ServedWatch watch) {
-    starved.add(watch);
+    awaitingDemand.add(watch);
   }
 
   /** Ends the stream with an error. */
@@ -332,6 +338,6 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     releaseHeld();
     watches.values().forEach(ServedWatch::close);
     watches.clear();
-    starved.clear();
+    awaitingDemand.clear();
   }
 }

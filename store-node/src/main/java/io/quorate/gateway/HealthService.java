@@ -13,26 +13,28 @@ import java.util.function.Supplier;
  * remove all stores from a load balancer at once. Owned by a gateway. Calls never block.
  */
 final class HealthService extends HealthGrpc.HealthImplBase {
-  private final Supplier<String> trouble;
+  private final Supplier<String> problem;
 
   /**
    * Creates the service.
    *
-   * @param trouble describes a failure of the process; empty if there is none
+   * @param problem describes a failure of the process; empty if there is none
    */
-  HealthService(Supplier<String> trouble) {
-    this.trouble = trouble;
+  HealthService(Supplier<String> problem) {
+    this.problem = problem;
   }
 
   @Override
-  public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> answer) {
+  public void check(
+      HealthCheckRequest request, StreamObserver<HealthCheckResponse> responseObserver) {
     if (!request.getService().isEmpty()) {
-      answer.onError(Status.NOT_FOUND.withDescription("unknown service").asRuntimeException());
+      responseObserver.onError(
+          Status.NOT_FOUND.withDescription("unknown service").asRuntimeException());
       return;
     }
-    answer.onNext(HealthCheckResponse.newBuilder()
-        .setStatus(trouble.get().isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
+    responseObserver.onNext(HealthCheckResponse.newBuilder()
+        .setStatus(problem.get().isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
         .build());
-    answer.onCompleted();
+    responseObserver.onCompleted();
   }
 }

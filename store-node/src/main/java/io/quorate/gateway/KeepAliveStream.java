@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.proto.etcd.LeaseKeepAliveRequest;
@@ -14,44 +15,50 @@ import java.util.function.LongFunction;
  */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   /** Maximum number of concurrent keep-alives. Further ones wait in the transport. */
-  private static final int UNDER_WAY_MAX = 256;
+  private static final int IN_PROGRESS_MAX = 256;
 
   private final LongFunction<CompletableFuture<LeaseKeepAliveResponse>> renewal;
-  private final ServerCallStreamObserver<LeaseKeepAliveResponse> answer;
-  private int underWay;
+  private final ServerCallStreamObserver<LeaseKeepAliveResponse> responseObserver;
+
+  @GuardedBy("this")
+  private int inProgress;
+
+  @GuardedBy("this")
   private boolean clientDone;
+
+  @GuardedBy("this")
   private boolean over;
 
   KeepAliveStream(
       LongFunction<CompletableFuture<LeaseKeepAliveResponse>> renewal,
-      ServerCallStreamObserver<LeaseKeepAliveResponse> answer) {
+      ServerCallStreamObserver<LeaseKeepAliveResponse> responseObserver) {
     this.renewal = renewal;
-    this.answer = answer;
-    answer.disableAutoRequest();
-    answer.setOnCancelHandler(this::cancelled);
-    answer.request(UNDER_WAY_MAX);
+    this.responseObserver = responseObserver;
+    responseObserver.disableAutoRequest();
+    responseObserver.setOnCancelHandler(this::cancelled);
+    responseObserver.request(IN_PROGRESS_MAX);
   }
 
   @Override
   public void onNext(LeaseKeepAliveRequest request) {
     synchronized (this) {
-      underWay++;
+      inProgress++;
     }
     var unused = renewal.apply(request.getID()).whenComplete(this::renewed);
   }
 
   private synchronized void renewed(LeaseKeepAliveResponse response, Throwable failure) {
-    underWay--;
+    inProgress--;
     if (over) {
       return;
     }
     if (failure != null) {
       over = true;
-      answer.onError(EtcdErrors.of(failure));
+      responseObserver.onError(EtcdErrors.of(failure));
       return;
     }
-    answer.onNext(response);
-    answer.request(1);
+    responseObserver.onNext(response);
+    responseObserver.request(1);
     finishIfDone();
   }
 
@@ -61,10 +68,11 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     finishIfDone();
   }
 
+  @GuardedBy("this")
   private void finishIfDone() {
-    if (clientDone && underWay == 0 && !over) {
+    if (clientDone && inProgress == 0 && !over) {
       over = true;
-      answer.onCompleted();
+      responseObserver.onCompleted();
     }
   }
 

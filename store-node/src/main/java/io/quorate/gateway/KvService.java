@@ -68,7 +68,7 @@ final class KvService extends KVGrpc.KVImplBase {
   /**
    * Newest revision that a write or linearizable read has returned here. Later reads must not return an older state.
    */
-  private final AtomicLong told = new AtomicLong();
+  private final AtomicLong newestReturned = new AtomicLong();
 
   /**
    * Creates the service.
@@ -100,11 +100,11 @@ final class KvService extends KVGrpc.KVImplBase {
                 ServerCalls.asyncUnaryCall(this::serveTxn))));
   }
 
-  private void serveRange(RangeRequest request, StreamObserver<Object> answer) {
+  private void serveRange(RangeRequest request, StreamObserver<Object> responseObserver) {
 
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
-    UnaryResponder.send(answer, () -> {
+    UnaryResponder.send(responseObserver, () -> {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
       RangeOptions options = timed(KvRequests.options(request), time);
       if (keys.isSingle() || keys.isEmpty() || options.countOnly()) {
@@ -112,7 +112,7 @@ final class KvService extends KVGrpc.KVImplBase {
       }
       return memory
           .awaitPage()
-          .thenCompose(room -> small(keys, options, memory.ofSmallAnswer()))
+          .thenCompose(reserved -> small(keys, options, memory.ofSmallResponse()))
           .<Object>thenApply(whole -> whole)
           .exceptionallyCompose(failure -> isTooLarge(failure)
               ? large(
@@ -120,8 +120,8 @@ final class KvService extends KVGrpc.KVImplBase {
                   response -> large
                       .read(keys, options, response)
                       // Lower bound: the result is at least as new as this revision.
-                      .thenRun(
-                          () -> told(client.placement().oracle().newestKnown().revision())))
+                      .thenRun(() ->
+                          observe(client.placement().oracle().newestKnown().revision())))
               : CompletableFuture.failedFuture(failure));
     });
   }
@@ -183,29 +183,30 @@ final class KvService extends KVGrpc.KVImplBase {
       KeyRange keys, RangeOptions options, AnswerMemory memory) {
     if (!options.stale()) {
       return scan(keys, options, memory).thenApply(result -> {
-        told(result.revision());
+        observe(result.revision());
         return result;
       });
     }
-    long least = told.get();
+    long least = newestReturned.get();
     return scan(keys, options, memory)
         .thenCompose(result -> result.revision() >= least
             ? CompletableFuture.completedFuture(result)
             : read(keys, options.withoutStale(), memory));
   }
 
-  private void told(long revision) {
-    told.accumulateAndGet(revision, Math::max);
+  private void observe(long revision) {
+    newestReturned.accumulateAndGet(revision, Math::max);
   }
 
   @Override
-  public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> answer) {
-    var call = (ServerCallStreamObserver<RangeStreamResponse>) answer;
+  public void rangeStream(
+      RangeRequest request, StreamObserver<RangeStreamResponse> responseObserver) {
+    var call = (ServerCallStreamObserver<RangeStreamResponse>) responseObserver;
     Optional<Duration> time = CallTime.left();
     if (request.getCountOnly()) {
       // The response is a single number, so there is nothing to stream.
       UnaryResponder.send(
-          new Wrapped(answer),
+          new Wrapped(responseObserver),
           () -> small(
               KvRequests.range(request.getKey(), request.getRangeEnd()),
               timed(KvRequests.options(request), time),
@@ -225,7 +226,7 @@ final class KvService extends KVGrpc.KVImplBase {
       }
       new RangeStream(client, headers, keys, options, call, new StreamMemory(memory)).begin();
     } catch (RuntimeException refused) {
-      answer.onError(EtcdErrors.of(refused));
+      responseObserver.onError(EtcdErrors.of(refused));
     }
   }
 
@@ -249,9 +250,9 @@ final class KvService extends KVGrpc.KVImplBase {
   }
 
   @Override
-  public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+  public void put(PutRequest request, StreamObserver<PutResponse> responseObserver) {
     Optional<Duration> time = CallTime.left();
-    UnaryResponder.send(answer, () -> {
+    UnaryResponder.send(responseObserver, () -> {
       var options = KvRequests.options(request);
       return inline
           .put(
@@ -259,16 +260,17 @@ final class KvService extends KVGrpc.KVImplBase {
               Bytes.of(request.getValue()),
               time.map(options::withTimeout).orElse(options))
           .thenApply(result -> {
-            told(result.revision());
+            observe(result.revision());
             return KvResponses.put(headers.at(result.revision()), result);
           });
     });
   }
 
-  private void serveDeleteRange(DeleteRangeRequest request, StreamObserver<Object> answer) {
+  private void serveDeleteRange(
+      DeleteRangeRequest request, StreamObserver<Object> responseObserver) {
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
-    UnaryResponder.send(answer, () -> {
+    UnaryResponder.send(responseObserver, () -> {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
       DeleteOptions options = KvRequests.options(request);
       Txn same = new Txn(List.of(), List.of(TxnOp.delete(keys, options)), List.of());
@@ -291,15 +293,15 @@ final class KvService extends KVGrpc.KVImplBase {
     return inline
         .deleteRange(keys, time.map(options::withTimeout).orElse(options), memory)
         .thenApply(result -> {
-          told(result.revision());
+          observe(result.revision());
           return KvResponses.delete(headers.at(result.revision()), result);
         });
   }
 
-  private void serveTxn(TxnRequest request, StreamObserver<Object> answer) {
+  private void serveTxn(TxnRequest request, StreamObserver<Object> responseObserver) {
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
-    UnaryResponder.send(answer, () -> {
+    UnaryResponder.send(responseObserver, () -> {
       Txn txn = KvRequests.txn(request);
       return write(
           txn,
@@ -334,7 +336,7 @@ final class KvService extends KVGrpc.KVImplBase {
     if (!TxnSplit.isPossible(txn)) {
       return TxnRanges.measure(txn, inline, time, memory).thenCompose(fits -> whole.get());
     }
-    return TxnRanges.measure(txn, inline, time, memory.ofSmallAnswer())
+    return TxnRanges.measure(txn, inline, time, memory.ofSmallResponse())
         .thenApply(measured -> true)
         .exceptionallyCompose(failure -> isTooLarge(failure)
             ? CompletableFuture.completedFuture(false)
@@ -356,17 +358,18 @@ final class KvService extends KVGrpc.KVImplBase {
         .otherwise(txn.failure().toArray(TxnOp[]::new));
     time.ifPresent(builder::timeout);
     return builder.commit().thenApply(result -> {
-      told(result.revision());
+      observe(result.revision());
       return result;
     });
   }
 
   @Override
-  public void compact(CompactionRequest request, StreamObserver<CompactionResponse> answer) {
-    Duration patience = CallTime.left().orElse(PHYSICAL_MAX);
-    UnaryResponder.send(answer, () -> {
+  public void compact(
+      CompactionRequest request, StreamObserver<CompactionResponse> responseObserver) {
+    Duration timeout = CallTime.left().orElse(PHYSICAL_MAX);
+    UnaryResponder.send(responseObserver, () -> {
       CompletableFuture<Void> done = request.getPhysical()
-          ? client.compactAndRemove(request.getRevision(), patience)
+          ? client.compactAndRemove(request.getRevision(), timeout)
           : client.compact(request.getRevision());
       return done.thenCompose(compacted -> now())
           .thenApply(state -> CompactionResponse.newBuilder()

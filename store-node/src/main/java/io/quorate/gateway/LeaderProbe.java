@@ -34,7 +34,7 @@ final class LeaderProbe implements ServerInterceptor, AutoCloseable {
   private final QuorateClient client;
   private final Set<EndableCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
   private final ScheduledExecutorService thread;
-  private volatile long heardNanos = System.nanoTime();
+  private volatile long lastReceivedNanos = System.nanoTime();
   private volatile boolean lost;
 
   LeaderProbe(QuorateClient client) {
@@ -42,19 +42,19 @@ final class LeaderProbe implements ServerInterceptor, AutoCloseable {
     this.thread =
         Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("etcd-leader-probe"));
     long every = EVERY.toMillis();
-    var unused = thread.scheduleWithFixedDelay(this::look, every, every, TimeUnit.MILLISECONDS);
+    var unused = thread.scheduleWithFixedDelay(this::check, every, every, TimeUnit.MILLISECONDS);
   }
 
-  private void look() {
+  private void check() {
     if (streams.isEmpty() && !lost) {
-      heardNanos = System.nanoTime();
+      lastReceivedNanos = System.nanoTime();
       return;
     }
     var unused = client.placement().oracle().current().thenAccept(now -> {
-      heardNanos = System.nanoTime();
+      lastReceivedNanos = System.nanoTime();
       lost = false;
     });
-    if (System.nanoTime() - heardNanos > SILENCE_MAX.toNanos()) {
+    if (System.nanoTime() - lastReceivedNanos > SILENCE_MAX.toNanos()) {
       lost = true;
       streams.forEach(stream -> {
         streams.remove(stream);

@@ -33,9 +33,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   @Override
-  public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> answer) {
+  public void leaseGrant(
+      LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client
             .leases()
             .grant(request.getTTL(), request.getID())
@@ -49,10 +50,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   @Override
-  public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> answer) {
+  public void leaseRevoke(
+      LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> responseObserver) {
     // The revision is requested after the revocation, so that the header includes the deletions.
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client
             .leases()
             .revoke(request.getID())
@@ -64,9 +66,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
-      StreamObserver<LeaseKeepAliveResponse> answer) {
+      StreamObserver<LeaseKeepAliveResponse> responseObserver) {
     return new KeepAliveStream(
-        this::keepAlive, (ServerCallStreamObserver<LeaseKeepAliveResponse>) answer);
+        this::keepAlive, (ServerCallStreamObserver<LeaseKeepAliveResponse>) responseObserver);
   }
 
   /**
@@ -87,9 +89,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseTimeToLive(
-      LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> answer) {
+      LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client
             .leases()
             .timeToLive(request.getID(), request.getKeys())
@@ -107,9 +109,10 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   @Override
-  public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> answer) {
+  public void leaseLeases(
+      LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client.leases().list().thenCombine(now(), (ids, now) -> {
           LeaseLeasesResponse.Builder response =
               LeaseLeasesResponse.newBuilder().setHeader(headers.at(now.revision()));

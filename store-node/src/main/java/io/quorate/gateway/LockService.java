@@ -33,10 +33,10 @@ final class LockService extends LockGrpc.LockImplBase {
   }
 
   @Override
-  public void lock(LockRequest request, StreamObserver<LockResponse> answer) {
+  public void lock(LockRequest request, StreamObserver<LockResponse> responseObserver) {
     Context call = Context.current();
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> line.lease(request.getLease())
             .thenCompose(lease -> line.enter(Bytes.of(request.getName()), lease, Bytes.EMPTY))
             .thenCompose(place -> await(place, call)));
@@ -45,10 +45,10 @@ final class LockService extends LockGrpc.LockImplBase {
   private CompletableFuture<LockResponse> await(WaiterQueue.Place place, Context call) {
     return line.turn(place, call)
         .exceptionallyCompose(
-            failure -> line.leave(place.key(), place.created()).handle((left, unheard) -> {
+            failure -> line.leave(place.key(), place.created()).handle((left, unused) -> {
               throw EtcdErrors.of(failure);
             }))
-        .thenCompose(turn -> line.look(place))
+        .thenCompose(turn -> line.check(place))
         .thenApply(found -> {
           boolean held =
               !found.kvs().isEmpty() && found.kvs().get(0).createRevision() == place.created();
@@ -63,8 +63,8 @@ final class LockService extends LockGrpc.LockImplBase {
   }
 
   @Override
-  public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> answer) {
-    UnaryResponder.send(answer, () -> {
+  public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> responseObserver) {
+    UnaryResponder.send(responseObserver, () -> {
       if (request.getKey().isEmpty()) {
         throw EtcdErrors.KEY_NOT_PROVIDED.asRuntimeException();
       }

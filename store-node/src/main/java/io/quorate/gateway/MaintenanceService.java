@@ -60,8 +60,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   }
 
   @Override
-  public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-    UnaryResponder.send(answer, () -> {
+  public void status(StatusRequest request, StreamObserver<StatusResponse> responseObserver) {
+    UnaryResponder.send(responseObserver, () -> {
       CompletableFuture<Optional<Located>> first = client
           .placement()
           .lookup(Bytes.EMPTY)
@@ -99,18 +99,18 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** Sets the sizes of this store, or of all stores if this process has no data. */
   private void sizes(List<StoreStatus> stores, StatusResponse.Builder status) {
     boolean stored = stores.stream().anyMatch(this::isSelf);
-    List<StoreStats> asked = stores.stream()
+    List<StoreStats> requested = stores.stream()
         .filter(store -> !stored || isSelf(store))
         .map(StoreStatus::getStats)
         .toList();
-    long used = asked.stream().mapToLong(StoreStats::getUsedBytes).sum();
+    long used = requested.stream().mapToLong(StoreStats::getUsedBytes).sum();
     status
         // etcdctl divides by this value. It is 0 before the first heartbeat.
         .setDbSize(Math.max(1, used))
-        .setDbSizeInUse(asked.stream().mapToLong(StoreStats::getLiveBytes).sum())
+        .setDbSizeInUse(requested.stream().mapToLong(StoreStats::getLiveBytes).sum())
         // There is no quota except the free disk space.
         .setDbSizeQuota(
-            used + asked.stream().mapToLong(StoreStats::getAvailableBytes).sum());
+            used + requested.stream().mapToLong(StoreStats::getAvailableBytes).sum());
   }
 
   private boolean isSelf(StoreStatus store) {
@@ -118,9 +118,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   }
 
   @Override
-  public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> answer) {
+  public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> responseObserver) {
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client
             .placement()
             .listStores()
@@ -128,22 +128,23 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 client.placement().oracle().current(),
                 (stores, now) -> AlarmResponse.newBuilder()
                     .setHeader(headers.at(now.revision()))
-                    .addAllAlarms(Alarms.answer(request, Alarms.of(stores)))
+                    .addAllAlarms(Alarms.affectedAlarms(request, Alarms.of(stores)))
                     .build()));
   }
 
   /** Does nothing, since RocksDB frees space itself. */
   @Override
-  public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> answer) {
-    answer.onNext(DefragmentResponse.getDefaultInstance());
-    answer.onCompleted();
+  public void defragment(
+      DefragmentRequest request, StreamObserver<DefragmentResponse> responseObserver) {
+    responseObserver.onNext(DefragmentResponse.getDefaultInstance());
+    responseObserver.onCompleted();
   }
 
   @Override
-  public void hash(HashRequest request, StreamObserver<HashResponse> answer) {
+  public void hash(HashRequest request, StreamObserver<HashResponse> responseObserver) {
     BooleanSupplier gone = Context.current()::isCancelled;
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client
             .placement()
             .oracle()
@@ -156,10 +157,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   }
 
   @Override
-  public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> answer) {
+  public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> responseObserver) {
     BooleanSupplier gone = Context.current()::isCancelled;
     UnaryResponder.send(
-        answer,
+        responseObserver,
         () -> client.placement().oracle().current().thenCompose(now -> {
           long revision = request.getRevision() == 0 ? now.revision() : request.getRevision();
           if (revision > now.revision()) {
@@ -188,27 +189,30 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   }
 
   @Override
-  public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> answer) {
+  public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> responseObserver) {
     if (!scans.tryAcquire()) {
-      answer.onError(EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException());
+      responseObserver.onError(EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException());
       return;
     }
     StreamMemory pages = new StreamMemory(memory);
-    new SnapshotStream(client, (ServerCallStreamObserver<SnapshotResponse>) answer, pages, () -> {
-          pages.end();
-          scans.release();
-        })
+    new SnapshotStream(
+            client, (ServerCallStreamObserver<SnapshotResponse>) responseObserver, pages, () -> {
+              pages.end();
+              scans.release();
+            })
         .begin();
   }
 
   /** Refuses the request. Each region has its own leader, and PD balances them. */
   @Override
-  public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> answer) {
-    answer.onError(EtcdErrors.NOT_LEADER.asRuntimeException());
+  public void moveLeader(
+      MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> responseObserver) {
+    responseObserver.onError(EtcdErrors.NOT_LEADER.asRuntimeException());
   }
 
   @Override
-  public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> answer) {
-    answer.onError(DowngradeRules.refusal(request).asRuntimeException());
+  public void downgrade(
+      DowngradeRequest request, StreamObserver<DowngradeResponse> responseObserver) {
+    responseObserver.onError(DowngradeRules.refusal(request).asRuntimeException());
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -35,8 +36,8 @@ final class MemoryGate implements ServerInterceptor {
     ServerCall<Q, A> counted = new SimpleForwardingServerCall<>(call) {
       @Override
       public void sendMessage(A message) {
-        if (message instanceof MessageLite answer) {
-          held.send(answer.getSerializedSize());
+        if (message instanceof MessageLite response) {
+          held.send(response.getSerializedSize());
         }
         super.sendMessage(message);
       }
@@ -50,7 +51,10 @@ final class MemoryGate implements ServerInterceptor {
     private final CallMemory held;
 
     // Guarded by this, as are the events that the service receives.
+    @GuardedBy("this")
     private boolean waiting;
+
+    @GuardedBy("this")
     private boolean halfClosed;
 
     Counted(ServerCall<Q, ?> call, CallMemory held, ServerCall.Listener<Q> service) {

@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
@@ -27,9 +28,15 @@ final class ObserveStream {
   private final ResponseHeaders headers;
   private final WaiterQueue line;
   private final Bytes name;
-  private final ServerCallStreamObserver<LeaderResponse> answer;
+  private final ServerCallStreamObserver<LeaderResponse> responseObserver;
+
+  @GuardedBy("this")
   private @Nullable Leading watching;
-  private boolean starved;
+
+  @GuardedBy("this")
+  private boolean awaitingDemand;
+
+  @GuardedBy("this")
   private boolean over;
 
   ObserveStream(
@@ -37,21 +44,21 @@ final class ObserveStream {
       ResponseHeaders headers,
       WaiterQueue line,
       Bytes name,
-      ServerCallStreamObserver<LeaderResponse> answer) {
+      ServerCallStreamObserver<LeaderResponse> responseObserver) {
     this.client = client;
     this.headers = headers;
     this.line = line;
     this.name = name;
-    this.answer = answer;
+    this.responseObserver = responseObserver;
   }
 
   void begin() {
-    answer.setOnReadyHandler(this::onReady);
-    answer.setOnCancelHandler(this::end);
-    look();
+    responseObserver.setOnReadyHandler(this::onReady);
+    responseObserver.setOnCancelHandler(this::end);
+    check();
   }
 
-  private void look() {
+  private void check() {
     var unused = line.first(name).whenComplete((found, failure) -> {
       if (failure != null) {
         fail(failure);
@@ -69,19 +76,20 @@ final class ObserveStream {
       watch(new Leading(false), KeyRange.prefix(WaiterQueue.prefix(name)), found.revision());
     } else {
       KeyValue leader = found.kvs().get(0);
-      tell(found.revision(), leader);
+      send(found.revision(), leader);
       watch(new Leading(true), KeyRange.single(leader.key()), found.revision());
     }
   }
 
+  @GuardedBy("this")
   private void watch(Leading listener, KeyRange range, long revision) {
     watching = listener;
     listener.subscription =
         client.watch(range, WatchOptions.DEFAULT.from(revision + 1), listener, 1);
   }
 
-  private void tell(long revision, KeyValue leader) {
-    answer.onNext(LeaderResponse.newBuilder()
+  private void send(long revision, KeyValue leader) {
+    responseObserver.onNext(LeaderResponse.newBuilder()
         .setHeader(headers.at(revision))
         .setKv(KvResponses.keyValue(leader))
         .build());
@@ -96,43 +104,43 @@ final class ObserveStream {
         // Either the first waiter has entered an empty queue, or the leader's key was deleted.
         watch.close();
         watching = null;
-        look();
+        check();
         return;
       }
-      tell(event.revision(), event.kv());
+      send(event.revision(), event.kv());
     }
-    if (answer.isReady()) {
+    if (responseObserver.isReady()) {
       watch.more();
     } else {
-      starved = true;
+      awaitingDemand = true;
     }
   }
 
   private synchronized void onReady() {
-    if (starved && watching != null && answer.isReady()) {
-      starved = false;
+    if (awaitingDemand && watching != null && responseObserver.isReady()) {
+      awaitingDemand = false;
       watching.more();
     }
   }
 
-  private void ended(Leading watch, Throwable why) {
+  private void ended(Leading watch, Throwable cause) {
     synchronized (this) {
       if (over || watching != watch) {
         return;
       }
       watching = null;
     }
-    if (why instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
-      look();
+    if (cause instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
+      check();
     } else {
-      fail(why);
+      fail(cause);
     }
   }
 
-  private synchronized void fail(Throwable why) {
+  private synchronized void fail(Throwable cause) {
     if (!over) {
       end();
-      answer.onError(EtcdErrors.of(why));
+      responseObserver.onError(EtcdErrors.of(cause));
     }
   }
 
@@ -171,8 +179,8 @@ final class ObserveStream {
     }
 
     @Override
-    public void onEnd(Throwable why) {
-      ended(this, why);
+    public void onEnd(Throwable cause) {
+      ended(this, cause);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.Status.Code;
@@ -30,6 +31,8 @@ final class PredecessorWait {
   private final Context call;
   private final CompletableFuture<Void> turn = new CompletableFuture<>();
   private final Context.CancellationListener onCancel = this::cancelled;
+
+  @GuardedBy("this")
   private @Nullable Watch watch;
 
   PredecessorWait(
@@ -45,11 +48,11 @@ final class PredecessorWait {
 
   CompletableFuture<Void> begin() {
     call.addListener(onCancel, Runnable::run);
-    look();
+    check();
     return turn;
   }
 
-  private void look() {
+  private void check() {
     var unused = lastBefore.apply(place).whenComplete((found, failure) -> {
       if (failure != null) {
         fail(failure);
@@ -79,16 +82,16 @@ final class PredecessorWait {
     public void onUpdate(WatchUpdate update) {
       if (!update.isProgress()) {
         unwatch();
-        look();
+        check();
       }
     }
 
     @Override
-    public void onEnd(Throwable why) {
-      if (why instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
-        look();
+    public void onEnd(Throwable cause) {
+      if (cause instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
+        check();
       } else {
-        fail(why);
+        fail(cause);
       }
     }
   }
@@ -114,10 +117,10 @@ final class PredecessorWait {
     turn.complete(null);
   }
 
-  private void fail(Throwable why) {
+  private void fail(Throwable cause) {
     call.removeListener(onCancel);
     // Complete the future first, so that no new watch starts after the current one is closed.
-    turn.completeExceptionally(why);
+    turn.completeExceptionally(cause);
     unwatch();
   }
 }

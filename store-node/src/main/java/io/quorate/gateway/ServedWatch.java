@@ -105,8 +105,8 @@ final class ServedWatch implements WatchListener {
   }
 
   @Override
-  public void onEnd(Throwable why) {
-    stream.locked(() -> stream.ended(this, why));
+  public void onEnd(Throwable cause) {
+    stream.locked(() -> stream.ended(this, cause));
   }
 
   /** Sends as much of the update as the stream allows now. */

@@ -167,11 +167,11 @@ final class SnapshotStream {
       int length = Math.min(BLOB_BYTES, bytes.length - from);
       sent += length;
       // The total size is not known in advance. So the estimate stays above 0 until the end.
-      tell(Math.max(1, estimate - sent), UnsafeByteOperations.unsafeWrap(bytes, from, length));
+      respond(Math.max(1, estimate - sent), UnsafeByteOperations.unsafeWrap(bytes, from, length));
     }
   }
 
-  private void tell(long remaining, ByteString blob) {
+  private void respond(long remaining, ByteString blob) {
     if (!over.get()) {
       call.onNext(SnapshotResponse.newBuilder()
           .setRemainingBytes(remaining)
@@ -183,16 +183,16 @@ final class SnapshotStream {
   private void finish() {
     byte[] end = SnapshotFile.end(sent, keys);
     sum.update(end);
-    tell(SnapshotFile.SUM_BYTES, UnsafeByteOperations.unsafeWrap(end));
-    tell(0, UnsafeByteOperations.unsafeWrap(sum.digest()));
+    respond(SnapshotFile.SUM_BYTES, UnsafeByteOperations.unsafeWrap(end));
+    respond(0, UnsafeByteOperations.unsafeWrap(sum.digest()));
     if (end()) {
       call.onCompleted();
     }
   }
 
-  private void fail(Throwable why) {
+  private void fail(Throwable cause) {
     if (end()) {
-      call.onError(EtcdErrors.of(why));
+      call.onError(EtcdErrors.of(cause));
     }
   }
 

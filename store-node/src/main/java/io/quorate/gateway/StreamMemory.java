@@ -1,5 +1,6 @@
 package io.quorate.gateway;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
@@ -23,8 +24,13 @@ final class StreamMemory {
   private final long bytes;
 
   // Guarded by this.
+  @GuardedBy("this")
   private boolean reserved;
+
+  @GuardedBy("this")
   private boolean over;
+
+  @GuardedBy("this")
   private @Nullable UnreadAnswerTimeout unread;
 
   /** Creates the memory of the call that the current thread serves. */

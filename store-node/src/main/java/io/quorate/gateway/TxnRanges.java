@@ -35,9 +35,10 @@ final class TxnRanges {
     // Read the ranges one after the other, so that each result is dropped before the next read.
     for (TxnOp op : TxnSplit.flatten(List.of(TxnOp.txn(txn)))) {
       if (TxnSplit.returnsMany(op)) {
-        RangeOptions asked = op instanceof TxnOp.Range read ? read.options() : RangeOptions.DEFAULT;
+        RangeOptions request =
+            op instanceof TxnOp.Range read ? read.options() : RangeOptions.DEFAULT;
         // Key order lets regions return the range in parts. Only the size matters here.
-        RangeOptions options = asked.withoutCount().sortedBy(SortTarget.KEY, SortOrder.ASCENDING);
+        RangeOptions options = request.withoutCount().sortedBy(SortTarget.KEY, SortOrder.ASCENDING);
         measured = measured.thenCompose(before -> client
             .range(TxnSplit.range(op), time.map(options::withTimeout).orElse(options), memory)
             .handle((read, failure) -> rethrowUnlessInvalid(failure, options)));

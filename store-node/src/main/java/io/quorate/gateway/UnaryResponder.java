@@ -16,14 +16,14 @@ final class UnaryResponder {
    * @param work may throw the exceptions that its future may fail with
    */
   static <A> void send(StreamObserver<A> to, Supplier<CompletableFuture<A>> work) {
-    CompletableFuture<A> answer;
+    CompletableFuture<A> response;
     try {
-      answer = work.get();
+      response = work.get();
     } catch (RuntimeException refused) {
       to.onError(EtcdErrors.of(refused));
       return;
     }
-    var unused = answer.whenComplete((value, failure) -> {
+    var unused = response.whenComplete((value, failure) -> {
       if (failure == null) {
         to.onNext(value);
         to.onCompleted();

@@ -125,7 +125,7 @@ final class WaiterQueue {
   }
 
   /** Reads the key of a place. */
-  CompletableFuture<RangeResult> look(Place place) {
+  CompletableFuture<RangeResult> check(Place place) {
     return client.range(KeyRange.single(place.key()), RangeOptions.DEFAULT);
   }
 

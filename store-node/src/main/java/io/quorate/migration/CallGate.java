@@ -1,5 +1,6 @@
 package io.quorate.migration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -49,10 +50,20 @@ final class CallGate {
   }
 
   private final int maxHeld;
+
+  @GuardedBy("this")
   private Route route = Route.HOLD;
+
+  @GuardedBy("this")
   private final Deque<Held> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private final Set<Held> running = new HashSet<>();
+
+  @GuardedBy("this")
   private CompletableFuture<Void> idle = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private boolean closed;
 
   /**
@@ -98,20 +109,20 @@ final class CallGate {
    */
   CompletableFuture<Void> hold() {
     List<Held> endless;
-    CompletableFuture<Void> told;
+    CompletableFuture<Void> done;
     synchronized (this) {
       if (route == Route.NEW) {
         return CompletableFuture.completedFuture(null);
       }
       route = Route.HOLD;
       idle = new CompletableFuture<>();
-      told = idle;
+      done = idle;
       endless =
           running.stream().filter(call -> call.isEndless() && !call.isStream()).toList();
     }
     endless.forEach(Held::end);
     completeIfIdle();
-    return told;
+    return done;
   }
 
   /** Same as {@link #hold}, for good. */

@@ -1,5 +1,6 @@
 package io.quorate.migration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -36,7 +37,10 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
   private @Nullable WatchHandover handover;
 
   private volatile boolean halfClosed;
+
+  @GuardedBy("this")
   private @Nullable ClientCall<byte[], byte[]> server;
+
   private boolean ended;
 
   /**

@@ -45,9 +45,9 @@ final class ForwardedServices {
     for (MethodDescriptor<?, ?> method : service.getServiceDescriptor().getMethods()) {
       if (method.getFullMethodName().equals(MEMBER_LIST)) {
         byte[] members = members(url);
-        built.addMethod(raw(method), ServerCalls.asyncUnaryCall((request, answer) -> {
-          answer.onNext(members);
-          answer.onCompleted();
+        built.addMethod(raw(method), ServerCalls.asyncUnaryCall((request, responseObserver) -> {
+          responseObserver.onNext(members);
+          responseObserver.onCompleted();
         }));
       } else {
         boolean endless = method.getType() != MethodDescriptor.MethodType.UNARY

@@ -112,7 +112,6 @@ public final class ForwardingHost implements AutoCloseable {
    * @deprecated use {@link io.quorate.client.migration.EtcdChannel}
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
   public ForwardingHost(
       QuorateClient client,
       String address,
@@ -185,7 +184,7 @@ public final class ForwardingHost implements AutoCloseable {
           }
 
           @Override
-          public void onEnd(Throwable why) {
+          public void onEnd(Throwable cause) {
             thread.execute(() -> attempt(ForwardingHost.this::restart, ForwardingHost.this::read));
           }
         });

@@ -9,7 +9,6 @@ import io.quorate.model.KeyRange;
  * @deprecated use {@link io.quorate.client.migration.MigrationKeys}
  */
 @Deprecated
-@SuppressWarnings("InlineMeSuggester")
 public final class MigrationKeys {
   public static final Bytes PREFIX = io.quorate.client.migration.MigrationKeys.PREFIX;
   public static final KeyRange ALL = io.quorate.client.migration.MigrationKeys.ALL;

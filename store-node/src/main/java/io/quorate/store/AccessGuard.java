@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.quorate.auth.AuthError;
@@ -64,13 +65,13 @@ final class AccessGuard {
   }
 
   /** Returns whether a refusal means a failed authentication, not a missing permission. */
-  static boolean isStranger(Refusal refusal) {
+  static boolean isAuthFailure(Refusal refusal) {
     return refusal.getMessage().equals(AuthError.USER_EMPTY.text())
         || refusal.getMessage().equals(AuthError.INVALID_TOKEN.text());
   }
 
   /** Passes the current users and roles on, immediately if they are cached. */
-  private static void judge(
+  private static void withPermissions(
       AuthView view, Consumer<PermissionChecker> then, Consumer<Throwable> unreachable) {
     Optional<PermissionChecker> known = view.valid();
     if (known.isPresent()) {
@@ -91,79 +92,84 @@ final class AccessGuard {
   /**
    * Returns the checked dispatch for one stream.
    *
-   * @param onStranger called when the user of the stream is no longer valid
+   * @param onAuthFailure called when the user of the stream is no longer valid
    */
-  RegionDispatch of(Principal who, Consumer<AuthError> onStranger) {
+  RegionDispatch of(Principal principal, Consumer<AuthError> onAuthFailure) {
     AuthView rules = view;
     return audit.of(
-        who,
-        rules == null || who.isSystem()
+        principal,
+        rules == null || principal.isSystem()
             ? regions
-            : (envelope, request, sink) -> judge(
+            : (envelope, request, sink) -> withPermissions(
                 rules,
-                permissionChecker ->
-                    admit(new Asked(envelope, request, sink, permissionChecker, who, onStranger)),
+                permissionChecker -> admit(new GuardedRequest(
+                    envelope, request, sink, permissionChecker, principal, onAuthFailure)),
                 failure -> sink.accept(unreachable(request))));
   }
 
   /** A request with everything that its check needs. */
-  private record Asked(
+  private record GuardedRequest(
       Envelope envelope,
       Request request,
       Consumer<Response> sink,
       PermissionChecker permissionChecker,
-      Principal who,
-      Consumer<AuthError> onStranger) {
+      Principal principal,
+      Consumer<AuthError> onAuthFailure) {
     RequestRules rules() {
-      return new RequestRules(permissionChecker, who);
+      return new RequestRules(permissionChecker, principal);
     }
   }
 
-  private void admit(Asked asked) {
-    Optional<AuthError> stranger = asked.permissionChecker().refusal(asked.who());
+  private void admit(GuardedRequest request) {
+    Optional<AuthError> authFailure = request.permissionChecker().refusal(request.principal());
     Optional<AuthError> refusal =
-        stranger.isPresent() ? stranger : asked.rules().refusal(asked.request());
+        authFailure.isPresent() ? authFailure : request.rules().refusal(request.request());
     if (refusal.isPresent()) {
-      asked.sink().accept(refused(asked.request(), refusal.get()));
-      stranger.ifPresent(asked.onStranger());
-    } else if (asked.permissionChecker().refusalToAdminister(asked.who()).isEmpty()) {
-      regions.handle(asked.envelope(), asked.request(), asked.sink());
-    } else if (asked.request().hasLeaseKeepAlive()) {
-      keepAlive(asked);
-    } else if (asked.request().hasLeaseKeys()) {
+      request.sink().accept(refused(request.request(), refusal.get()));
+      authFailure.ifPresent(request.onAuthFailure());
+    } else if (request
+        .permissionChecker()
+        .refusalToAdminister(request.principal())
+        .isEmpty()) {
+      regions.handle(request.envelope(), request.request(), request.sink());
+    } else if (request.request().hasLeaseKeepAlive()) {
+      keepAlive(request);
+    } else if (request.request().hasLeaseKeys()) {
       regions.handle(
-          asked.envelope(), asked.request(), answer -> asked.sink().accept(shown(asked, answer)));
-    } else if (asked.request().hasLeaseList()) {
+          request.envelope(),
+          request.request(),
+          response -> request.sink().accept(shown(request, response)));
+    } else if (request.request().hasLeaseList()) {
       regions.handle(
-          asked.envelope(),
-          asked.request(),
-          answer -> ifAllowed(
-              asked,
-              LeaseAccess.toRead(asked.permissionChecker(), asked.who(), leaseKeys)
-                  .refusal(answer.getLeaseList().getIdsList()),
-              () -> asked.sink().accept(answer)));
+          request.envelope(),
+          request.request(),
+          response -> ifAllowed(
+              request,
+              LeaseAccess.toRead(request.permissionChecker(), request.principal(), leaseKeys)
+                  .refusal(response.getLeaseList().getIdsList()),
+              () -> request.sink().accept(response)));
     } else {
-      List<Long> leases = RequestRules.changedLeases(asked.request());
-      Runnable handle = () -> regions.handle(asked.envelope(), asked.request(), asked.sink());
+      List<Long> leases = RequestRules.changedLeases(request.request());
+      Runnable handle = () -> regions.handle(request.envelope(), request.request(), request.sink());
       if (leases.isEmpty()) {
         handle.run();
       } else {
-        ifAllowed(asked, writeAccess(asked).refusal(leases), handle);
+        ifAllowed(request, writeAccess(request).refusal(leases), handle);
       }
     }
   }
 
-  private LeaseAccess writeAccess(Asked asked) {
-    return LeaseAccess.toWrite(asked.permissionChecker(), asked.who(), leaseKeys);
+  private LeaseAccess writeAccess(GuardedRequest request) {
+    return LeaseAccess.toWrite(request.permissionChecker(), request.principal(), leaseKeys);
   }
 
   private static void ifAllowed(
-      Asked asked, CompletableFuture<Optional<AuthError>> check, Runnable then) {
+      GuardedRequest request, CompletableFuture<Optional<AuthError>> check, Runnable then) {
     var unused = check.whenComplete((refusal, failure) -> {
       if (failure != null) {
-        asked.sink().accept(leaseKeysUnknown(asked.request()));
+        request.sink().accept(leaseKeysUnknown(request.request()));
       } else if (refusal.isPresent()) {
-        asked.sink().accept(refused(asked.request(), refusal.get()));
+        request.sink().accept(refused(request.request(), refusal.get()));
       } else {
         then.run();
       }
@@ -171,47 +177,47 @@ final class AccessGuard {
   }
 
   /** One request renews many leases. Those without the permission must not make the others expire. */
-  private void keepAlive(Asked asked) {
-    List<Long> leases = asked.request().getLeaseKeepAlive().getIdsList();
-    var unused = writeAccess(asked).denied(leases).whenComplete((denied, failure) -> {
+  private void keepAlive(GuardedRequest request) {
+    List<Long> leases = request.request().getLeaseKeepAlive().getIdsList();
+    var unused = writeAccess(request).denied(leases).whenComplete((denied, failure) -> {
       if (failure != null) {
-        asked.sink().accept(leaseKeysUnknown(asked.request()));
+        request.sink().accept(leaseKeysUnknown(request.request()));
       } else if (!leases.isEmpty() && denied.containsAll(leases)) {
-        asked.sink().accept(refused(asked.request(), AuthError.PERMISSION_DENIED));
+        request.sink().accept(refused(request.request(), AuthError.PERMISSION_DENIED));
       } else {
-        Request.Builder allowed = asked.request().toBuilder();
+        Request.Builder allowed = request.request().toBuilder();
         allowed
             .getLeaseKeepAliveBuilder()
             .clearIds()
             .addAllIds(leases.stream().filter(lease -> !denied.contains(lease)).toList());
         regions.handle(
-            asked.envelope(),
+            request.envelope(),
             allowed.build(),
-            answer -> asked.sink().accept(withUnknown(answer, leases, denied)));
+            response -> request.sink().accept(withUnknown(response, leases, denied)));
       }
     });
   }
 
   /** Returns the response for all leases of a request, in which the omitted ones have an unknown time to live. */
-  private static Response withUnknown(Response answer, List<Long> leases, Set<Long> omitted) {
-    if (!answer.hasLeaseKeepAlive()) {
-      return answer;
+  private static Response withUnknown(Response response, List<Long> leases, Set<Long> omitted) {
+    if (!response.hasLeaseKeepAlive()) {
+      return response;
     }
-    Iterator<Long> renewed = answer.getLeaseKeepAlive().getTtlsList().iterator();
-    Response.Builder all = answer.toBuilder();
+    Iterator<Long> renewed = response.getLeaseKeepAlive().getTtlsList().iterator();
+    Response.Builder all = response.toBuilder();
     all.getLeaseKeepAliveBuilder().clearTtls();
     leases.forEach(lease ->
         all.getLeaseKeepAliveBuilder().addTtls(omitted.contains(lease) ? -1 : renewed.next()));
     return all.build();
   }
 
-  private static Response shown(Asked asked, Response answer) {
-    List<ByteString> keys = answer.getLeaseKeys().getKeysList();
-    return asked
+  private static Response shown(GuardedRequest request, Response response) {
+    List<ByteString> keys = response.getLeaseKeys().getKeysList();
+    return request
         .rules()
         .refusalToShow(keys.stream().map(Bytes::of).toList())
-        .map(refusal -> refused(asked.request(), refusal))
-        .orElse(answer);
+        .map(refusal -> refused(request.request(), refusal))
+        .orElse(response);
   }
 
   private static Response refused(Request request, AuthError why) {
@@ -231,18 +237,18 @@ final class AccessGuard {
         request, "the keys of the lease could not be read for the permission check; retry");
   }
 
-  private static Response unavailable(Request request, String why) {
+  private static Response unavailable(Request request, String reason) {
     return Response.newBuilder()
         .setRequestId(request.getRequestId())
-        .setRegionError(Wire.error(new RegionError.Unavailable(why)))
+        .setRegionError(Wire.error(new RegionError.Unavailable(reason)))
         .build();
   }
 
   // ------------------------------------------------------------------ Watches
 
   /** Returns the permission check for the watches of one stream. */
-  OfWatches ofWatches(Principal who) {
-    return new OfWatches(view, who);
+  OfWatches ofWatches(Principal principal) {
+    return new OfWatches(view, principal);
   }
 
   /**
@@ -251,12 +257,14 @@ final class AccessGuard {
    */
   static final class OfWatches {
     private final @Nullable AuthView view;
-    private final Principal who;
+    private final Principal principal;
+
+    @GuardedBy("this")
     private CompletableFuture<Boolean> before = CompletableFuture.completedFuture(true);
 
-    private OfWatches(@Nullable AuthView view, Principal who) {
+    private OfWatches(@Nullable AuthView view, Principal principal) {
       this.view = view;
-      this.who = who;
+      this.principal = principal;
     }
 
     /**
@@ -265,27 +273,27 @@ final class AccessGuard {
      *
      * @param unreachable receives the final status of the stream if PD does not respond
      */
-    void judged(
+    void checked(
         WatchRequest request,
         Consumer<Function<KeyRange, Optional<AuthError>>> then,
         Consumer<Status> unreachable) {
       AuthView rules = view;
-      if (rules == null || who.isSystem()) {
+      if (rules == null || principal.isSystem()) {
         then.accept(range -> Optional.empty());
         return;
       }
       CompletableFuture<PermissionChecker> permissionChecker = request.getCreatesCount() == 0
           ? CompletableFuture.completedFuture(new PermissionChecker(AuthImage.EMPTY))
           : rules.valid().map(CompletableFuture::completedFuture).orElseGet(rules::fresh);
-      CompletableFuture<Boolean> mine;
+      CompletableFuture<Boolean> own;
       synchronized (this) {
-        mine = before.thenCombine(permissionChecker, (done, known) -> {
-          then.accept(range -> known.refusalToRead(who, range));
+        own = before.thenCombine(permissionChecker, (done, known) -> {
+          then.accept(range -> known.refusalToRead(principal, range));
           return done;
         });
-        before = mine.exceptionally(failure -> false);
+        before = own.exceptionally(failure -> false);
       }
-      var unused = mine.whenComplete((done, failure) -> {
+      var unused = own.whenComplete((done, failure) -> {
         if (failure != null) {
           unreachable.accept(Status.UNAVAILABLE.withDescription(
               "the placement driver did not return users and roles; retry"));

@@ -17,17 +17,17 @@ final class CheckReports {
   private Map<RegionId, Long> reported = new HashMap<>();
 
   /** Adds the new results of the store's replicas, or all of them to a full heartbeat. */
-  void addTo(HeartbeatRequest.Builder beat, Collection<RegionHost> replicas) {
-    Map<RegionId, Long> before = beat.getFull() ? Map.of() : reported;
+  void addTo(HeartbeatRequest.Builder heartbeat, Collection<RegionHost> replicas) {
+    Map<RegionId, Long> before = heartbeat.getFull() ? Map.of() : reported;
     reported = new HashMap<>();
     for (RegionHost replica : replicas) {
       replica.checkResult().ifPresent(result -> {
         RegionId region = replica.descriptor().id();
         if (before.getOrDefault(region, 0L) == result.index()) {
           reported.put(region, result.index());
-        } else if (beat.getChecksCount() < PER_HEARTBEAT) {
+        } else if (heartbeat.getChecksCount() < PER_HEARTBEAT) {
           reported.put(region, result.index());
-          beat.addChecks(ReplicaCheck.newBuilder()
+          heartbeat.addChecks(ReplicaCheck.newBuilder()
               .setRegionId(region.value())
               .setReplicaId(replica.selfReplica())
               .setIndex(result.index())

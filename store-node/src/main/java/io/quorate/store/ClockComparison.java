@@ -31,7 +31,7 @@ final class ClockComparison {
    *
    * @param placementMillis PD's clock; 0 if the response does not contain it
    */
-  void heard(long placementMillis) {
+  void onHeartbeat(long placementMillis) {
     if (placementMillis == 0) {
       return;
     }

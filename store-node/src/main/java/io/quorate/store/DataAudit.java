@@ -24,7 +24,7 @@ final class DataAudit {
   }
 
   /** The way to the regions for the requests of one caller. */
-  RegionDispatch of(Principal who, RegionDispatch regions) {
+  RegionDispatch of(Principal principal, RegionDispatch regions) {
     if (!enabled) {
       return regions;
     }
@@ -33,9 +33,9 @@ final class DataAudit {
         regions.handle(envelope, request, sink);
         return;
       }
-      String user = who.kind() == Principal.Kind.USER
-          ? who.name()
-          : "(" + who.kind().name().toLowerCase(Locale.ROOT) + ")";
+      String user = principal.kind() == Principal.Kind.USER
+          ? principal.name()
+          : "(" + principal.kind().name().toLowerCase(Locale.ROOT) + ")";
       regions.handle(envelope, request, response -> {
         log.accept("user=" + user + " " + RequestText.of(request) + " result="
             + RequestText.result(response));

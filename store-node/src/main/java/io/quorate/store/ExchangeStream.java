@@ -65,8 +65,8 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private final Consumer<ExchangeStream> onEnd;
   private final Executor loop;
 
-  private final Runnable requestDrain = this::askForDrain;
-  private final ConcurrentLinkedQueue<Answer> ready = new ConcurrentLinkedQueue<>();
+  private final Runnable requestDrain = this::scheduleDrain;
+  private final ConcurrentLinkedQueue<QueuedResponse> ready = new ConcurrentLinkedQueue<>();
   /** Number of drain requests since the running drain last checked. Above 0, a drain is running or scheduled. */
   private final AtomicInteger drains = new AtomicInteger();
 
@@ -84,11 +84,11 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   /** Set while the client does not read. Accessed only by {@link #drain}. */
   private @Nullable UnreadAnswerTimeout unread;
 
-  private boolean greeted;
+  private boolean identitySent;
   private @Nullable Envelope envelope;
   private @Nullable Misdirected misdirected;
 
-  private record Answer(Response response, int requestBytes, int answerBytes) {}
+  private record QueuedResponse(Response response, int requestBytes, int responseBytes) {}
 
   ExchangeStream(
       ServerCallStreamObserver<ResponseBatch> call,
@@ -115,7 +115,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.onEnd = onEnd;
     this.loop = loopOfThisThread();
     call.disableAutoRequest();
-    call.setOnReadyHandler(this::askForDrain);
+    call.setOnReadyHandler(this::scheduleDrain);
     call.setOnCancelHandler(this::end);
     call.request(1);
   }
@@ -144,11 +144,11 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       }
     });
     readingPaused.set(true);
-    readOn();
+    requestNext();
   }
 
   /** Requests the client's next message, unless too many responses are waiting. */
-  private void readOn() {
+  private void requestNext() {
     if (backlogBytes.get() < limits.answerBacklogBytes()
         && readingPaused.compareAndSet(true, false)) {
       call.request(1);
@@ -172,12 +172,12 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
           .setCode(RefusalCode.REQUEST_TOO_LARGE)
           .setMessage(TOO_LARGE)
           .build();
-      finish(answerTo(request).setRefusal(tooLarge).build(), 0);
+      finish(responseSink(request).setRefusal(tooLarge).build(), 0);
     } else if (waiting > limits.streamRequests()) {
       refuse(
           request,
           busy("this stream already has " + limits.streamRequests() + " pending requests"));
-    } else if (!queuedBytes.take(bytes)) {
+    } else if (!queuedBytes.tryReserve(bytes)) {
       refuse(
           request,
           busy("this store already has " + queuedBytes.limit() + " bytes of pending requests"));
@@ -192,8 +192,8 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       TouchedRanges touched = new TouchedRanges(unguarded, from, request, ranges);
       if (!touched.isEmpty()) {
         touched.reserve(
-            reserved -> regions.handle(from, request, answer -> {
-              finish(answer, bytes);
+            reserved -> regions.handle(from, request, response -> {
+              finish(response, bytes);
               ranges.release(reserved);
             }),
             later -> refuseRanges(request, bytes, later));
@@ -202,19 +202,19 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     }
     long expected = request.hasRange() ? expectedBytes(request.getRange()) : 0;
     if (expected > 0 && !memory.tryReserve(expected)) {
-      queuedBytes.give(bytes);
+      queuedBytes.release(bytes);
       refuse(
           request, busy("this store already has " + memory.limit() + " bytes of queued responses"));
       return;
     }
-    regions.handle(from, request, answer -> {
-      finish(answer, bytes);
+    regions.handle(from, request, response -> {
+      finish(response, bytes);
       memory.release(expected);
     });
   }
 
   private void refuseRanges(Request request, int bytes, boolean later) {
-    queuedBytes.give(bytes);
+    queuedBytes.release(bytes);
     if (later) {
       refuse(
           request, busy("this store has " + ranges.limit() + " bytes of large ranges in progress"));
@@ -233,7 +233,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
             + " bytes of keys that fit into this store's memory (a share of --request-memory);"
             + " divide the range")
         .build();
-    finish(answerTo(request).setRefusal(tooMuch).build(), 0);
+    finish(responseSink(request).setRefusal(tooMuch).build(), 0);
   }
 
   private long expectedBytes(RangeRequest range) {
@@ -247,27 +247,28 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
         : range.getLimit() * KEY_BYTES;
   }
 
-  private static RegionError busy(String why) {
-    return new RegionError.ServerBusy(BUSY_RETRY_MILLIS, "etcdserver: too many requests: " + why);
+  private static RegionError busy(String reason) {
+    return new RegionError.ServerBusy(
+        BUSY_RETRY_MILLIS, "etcdserver: too many requests: " + reason);
   }
 
   private void refuse(Request request, RegionError error) {
-    finish(answerTo(request).setRegionError(Wire.error(error)).build(), 0);
+    finish(responseSink(request).setRegionError(Wire.error(error)).build(), 0);
   }
 
-  private static Response.Builder answerTo(Request request) {
+  private static Response.Builder responseSink(Request request) {
     return Response.newBuilder().setRequestId(request.getRequestId());
   }
 
   private void finish(Response response, int requestBytes) {
-    int answerBytes = response.getSerializedSize();
-    backlogBytes.addAndGet(answerBytes);
-    memory.add(answerBytes);
-    ready.add(new Answer(response, requestBytes, answerBytes));
+    int responseBytes = response.getSerializedSize();
+    backlogBytes.addAndGet(responseBytes);
+    memory.add(responseBytes);
+    ready.add(new QueuedResponse(response, requestBytes, responseBytes));
     BatchEnd.run(requestDrain);
   }
 
-  private void askForDrain() {
+  private void scheduleDrain() {
     if (drains.getAndIncrement() == 0) {
       try {
         loop.execute(this::drain);
@@ -298,31 +299,31 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     releaseWritten();
     while (!ready.isEmpty() && (ended || call.isReady())) {
       ResponseBatch.Builder batch = ResponseBatch.newBuilder();
-      int answers = 0;
-      long answerBytes = 0;
+      int responseCount = 0;
+      long responseBytes = 0;
       long requestBytes = 0;
-      while (answerBytes < limits.answerBytes()) {
-        Answer answer = ready.poll();
-        if (answer == null) {
+      while (responseBytes < limits.answerBytes()) {
+        QueuedResponse response = ready.poll();
+        if (response == null) {
           break;
         }
-        batch.addResponses(answer.response);
-        answers++;
-        answerBytes += answer.answerBytes;
-        requestBytes += answer.requestBytes;
+        batch.addResponses(response.response);
+        responseCount++;
+        responseBytes += response.responseBytes;
+        requestBytes += response.requestBytes;
       }
-      sent += answers;
-      inFlight.addAndGet(-answers);
-      backlogBytes.addAndGet(-answerBytes);
-      queuedBytes.give(requestBytes);
-      unwritten += answerBytes;
+      sent += responseCount;
+      inFlight.addAndGet(-responseCount);
+      backlogBytes.addAndGet(-responseBytes);
+      queuedBytes.release(requestBytes);
+      unwritten += responseBytes;
       if (!ended) {
-        counters.sent().count(answers);
-        call.onNext(greet(batch).setBusy(storeIsBusy.getAsBoolean()).build());
+        counters.sent().count(responseCount);
+        call.onNext(addIdentity(batch).setBusy(storeIsBusy.getAsBoolean()).build());
       }
     }
     releaseWritten();
-    readOn();
+    requestNext();
     if ((halfClosed || closing) && !ended && inFlight.get() == 0) {
       end();
       if (last.isOk()) {
@@ -349,9 +350,9 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   }
 
   /** Adds the store's identity to the first response of the stream. */
-  private ResponseBatch.Builder greet(ResponseBatch.Builder batch) {
-    if (!greeted) {
-      greeted = true;
+  private ResponseBatch.Builder addIdentity(ResponseBatch.Builder batch) {
+    if (!identitySent) {
+      identitySent = true;
       StoreIdentity self = check.identity();
       batch.setEnvelope(Envelope.newBuilder()
           .setClusterId(self.clusterId())
@@ -370,13 +371,13 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   @Override
   public void onCompleted() {
     halfClosed = true;
-    askForDrain();
+    scheduleDrain();
   }
 
   /** Refuses new requests, and ends the stream when all pending ones have a response. */
   void closeWhenIdle() {
     closing = true;
-    askForDrain();
+    scheduleDrain();
   }
 
   /** Same as {@link #closeWhenIdle}, with an error status, so that the client can authenticate again. */
@@ -388,6 +389,6 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private void end() {
     ended = true;
     onEnd.accept(this);
-    askForDrain();
+    scheduleDrain();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.api.Internal;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
@@ -27,7 +28,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A process that serves etcd's API without data of its own: a port with a gateway. Start and close it on the same
  * thread.
+ *
+ * @hidden
  */
+@Internal
 public final class GatewayNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayNode.class);
   private static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
@@ -104,7 +108,7 @@ public final class GatewayNode implements AutoCloseable {
     }
 
     public Setup {
-      advertise.ifPresent(told -> StoreAddresses.requireReachable("--advertise", told));
+      advertise.ifPresent(advertised -> StoreAddresses.requireReachable("--advertise", advertised));
       if (advertise.isEmpty() && listen.isWildcard()) {
         throw new IllegalArgumentException("clients cannot connect to " + listen
             + ": set --advertise to the HOST:PORT at which clients reach this gateway");

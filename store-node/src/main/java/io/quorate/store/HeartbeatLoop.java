@@ -57,8 +57,8 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final IdleProcessors processors;
   private final CommitLatency latency;
   private final DiskUseLoop disk;
-  private final Consumer<HeartbeatResponse> onAnswer;
-  private final Consumer<String> onDisbelief;
+  private final Consumer<HeartbeatResponse> onResponse;
+  private final Consumer<String> onAuthFailure;
   private final ScheduledExecutorService thread;
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("sending a heartbeat failed", LOG::error);
@@ -69,18 +69,18 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private volatile boolean stopping;
 
   private volatile @Nullable HeartbeatStream stream;
-  private volatile long answeredNanos = System.nanoTime();
+  private volatile long respondedNanos = System.nanoTime();
 
   /**
    * Maximum number of removed regions, and of corrupt replicas, in one heartbeat. Later heartbeats contain the rest.
    */
-  private static final int NAMED_PER_BEAT = 256;
+  private static final int REGIONS_PER_HEARTBEAT = 256;
 
   // Confined to the thread.
   private final HeartbeatSchedule plan;
   private final RemovedReplicaTracker removedReplicaTracker = new RemovedReplicaTracker();
   private final CheckReports checkReports = new CheckReports();
-  private final Map<RegionId, Told> told = new HashMap<>();
+  private final Map<RegionId, Reported> reported = new HashMap<>();
 
   /** Last reported health of the other replicas, by region. */
   private final Map<RegionId, ReplicaHealth> health = new HashMap<>();
@@ -92,11 +92,11 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   /** Confined to the stream, which delivers one response at a time. */
   private final ClockComparison clock;
 
-  private record Told(RegionStats stats, long atNanos) {}
+  private record Reported(RegionStats stats, long atNanos) {}
 
   /**
-   * @param onAnswer receives each response without error; must not block
-   * @param onDisbelief receives PD's message when it does not accept this store's authentication; must not block
+   * @param onResponse receives each response without error; must not block
+   * @param onAuthFailure receives PD's message when it does not accept this store's authentication; must not block
    */
   HeartbeatLoop(
       StoreConfig config,
@@ -107,8 +107,8 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       RecoveryOrders recovery,
       CommitLatency latency,
       IdleProcessors processors,
-      Consumer<HeartbeatResponse> onAnswer,
-      Consumer<String> onDisbelief) {
+      Consumer<HeartbeatResponse> onResponse,
+      Consumer<String> onAuthFailure) {
     this.config = config;
     this.self = self;
     this.engine = engine;
@@ -118,8 +118,8 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.processors = processors;
     this.latency = latency;
     this.disk = new DiskUseLoop(self.store(), engine.database());
-    this.onAnswer = onAnswer;
-    this.onDisbelief = onDisbelief;
+    this.onResponse = onResponse;
+    this.onAuthFailure = onAuthFailure;
     this.clock = new ClockComparison(config.key(), System::currentTimeMillis);
     this.plan = new HeartbeatSchedule(config.regionBeat().toNanos());
     this.thread = Executors.newSingleThreadScheduledExecutor(
@@ -135,8 +135,8 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     disk.start(config.storeBeat());
     stream = placement.heartbeatStream(config.keepAlive().timeout(), this);
     long period = config.storeBeat().toNanos();
-    var unused =
-        thread.scheduleWithFixedDelay(this::beatOrSayWhyNot, period, period, TimeUnit.NANOSECONDS);
+    var unused = thread.scheduleWithFixedDelay(
+        this::sendHeartbeatOrLog, period, period, TimeUnit.NANOSECONDS);
   }
 
   /** Reports a region whose leadership or descriptor has changed. Thread-safe. */
@@ -146,7 +146,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   /** Sends a full heartbeat with all replicas and led regions. Thread-safe. */
-  void beatFull() {
+  void sendFullHeartbeat() {
     full = true;
     wake();
   }
@@ -159,14 +159,14 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
 
   /** Returns the time since the leading PD last responded, or since the start. Thread-safe. */
   Duration placementSilence() {
-    return Duration.ofNanos(System.nanoTime() - answeredNanos);
+    return Duration.ofNanos(System.nanoTime() - respondedNanos);
   }
 
   /** Sends a heartbeat now. Thread-safe. */
   void wake() {
     if (woken.compareAndSet(false, true)) {
       try {
-        thread.execute(this::beatOrSayWhyNot);
+        thread.execute(this::sendHeartbeatOrLog);
       } catch (RejectedExecutionException e) {
         LOG.debug("heartbeat task rejected: store is stopping");
       }
@@ -175,17 +175,17 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
 
   @Override
   public void opened() {
-    beatFull();
+    sendFullHeartbeat();
   }
 
   @Override
   public void answered(HeartbeatResponse response) {
     addresses.learn(response.getStoresList());
-    clock.heard(response.getClockMs());
+    clock.onHeartbeat(response.getClockMs());
     if (response.getError().getCode() == PlacementError.Code.OK) {
-      answeredNanos = System.nanoTime();
+      respondedNanos = System.nanoTime();
       disk.setFeatureLevel(response.getFeatureLevel());
-      onAnswer.accept(response);
+      onResponse.accept(response);
     } else {
       LOG.error(
           "PD rejected a heartbeat: store={} cause={}",
@@ -198,56 +198,56 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   @Override
-  public void broken(String why) {
-    LOG.info("PD heartbeat stream closed: store={} cause={}", self.store(), why);
+  public void broken(String reason) {
+    LOG.info("PD heartbeat stream closed: store={} cause={}", self.store(), reason);
   }
 
   @Override
-  public void disbelieved(String why) {
-    onDisbelief.accept(why);
+  public void disbelieved(String reason) {
+    onAuthFailure.accept(reason);
   }
 
-  private void beatOrSayWhyNot() {
+  private void sendHeartbeatOrLog() {
     try {
-      beat();
+      sendHeartbeat();
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed heartbeat must not stop the loop.
       failures.failed(e);
     }
   }
 
-  private void beat() {
+  private void sendHeartbeat() {
     woken.set(false);
     HeartbeatStream to = stream;
     if (to == null) {
       return;
     }
-    HeartbeatRequest.Builder beat = HeartbeatRequest.newBuilder();
+    HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder();
     Map<RegionId, Long> held = engine.held();
     if (full) {
       full = false;
       plan.forget();
       versions.clear();
-      beat.setFull(true);
-      removedReplicaTracker.tellAll(held.keySet());
+      heartbeat.setFull(true);
+      removedReplicaTracker.markAllReported(held.keySet());
       held.forEach(
-          (region, replica) -> beat.addHeldRegions(region.value()).addHeldReplicas(replica));
+          (region, replica) -> heartbeat.addHeldRegions(region.value()).addHeldReplicas(replica));
     }
-    List<RegionId> news = new ArrayList<>();
+    List<RegionId> changes = new ArrayList<>();
     for (RegionId id; (id = changed.poll()) != null; ) {
-      news.add(id);
+      changes.add(id);
     }
     List<RegionHost> led = engine.led();
     led.stream()
-        .filter(this::hasNews)
-        .forEach(region -> news.add(region.descriptor().id()));
-    plan.changed(news);
+        .filter(this::hasChanges)
+        .forEach(region -> changes.add(region.descriptor().id()));
+    plan.changed(changes);
     long now = System.nanoTime();
     List<RegionId> leading = ids(led);
     Set<RegionId> stillLed = Set.copyOf(leading);
-    told.keySet().stream()
+    reported.keySet().stream()
         .filter(region -> !stillLed.contains(region))
-        .forEach(region -> beat.addLostRegions(region.value()));
+        .forEach(region -> heartbeat.addLostRegions(region.value()));
     forgetAllBut(stillLed);
     for (RegionId id : plan.due(leading, now)) {
       engine.region(id).ifPresent(region -> {
@@ -255,24 +255,25 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         // own.
         Leadership leadership = region.leadership();
         if (leadership.leading()) {
-          beat.addRegions(regionBeat(region, leadership.term(), now));
+          heartbeat.addRegions(regionHeartbeat(region, leadership.term(), now));
         }
       });
     }
-    beat.setStore(stats(led.size(), held));
+    heartbeat.setStore(stats(led.size(), held));
     engine.damaged().entrySet().stream()
-        .limit(NAMED_PER_BEAT)
-        .forEach(damaged -> beat.addDamaged(DamagedReplica.newBuilder()
-            .setRegionId(damaged.getKey().value())
-            .setReplicaId(damaged.getValue())));
-    recovery.addReports(beat);
-    checkReports.addTo(beat, engine.regions());
+        .limit(REGIONS_PER_HEARTBEAT)
+        .forEach(corrupt -> heartbeat.addDamaged(DamagedReplica.newBuilder()
+            .setRegionId(corrupt.getKey().value())
+            .setReplicaId(corrupt.getValue())));
+    recovery.addReports(heartbeat);
+    checkReports.addTo(heartbeat, engine.regions());
     // After the removed regions were selected: a region created during this heartbeat is not in
     // {@code held}.
-    beat.getRegionsList()
-        .forEach(
-            region -> removedReplicaTracker.tell(new RegionId(region.getRegion().getRegionId())));
-    to.send(beat);
+    heartbeat
+        .getRegionsList()
+        .forEach(region ->
+            removedReplicaTracker.markReported(new RegionId(region.getRegion().getRegionId())));
+    to.send(heartbeat);
   }
 
   /**
@@ -280,13 +281,13 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
    * values.
    */
   private void forgetAllBut(Set<RegionId> leading) {
-    told.keySet().retainAll(leading);
+    reported.keySet().retainAll(leading);
     health.keySet().retainAll(leading);
     checked.keySet().retainAll(leading);
     versions.keySet().retainAll(leading);
   }
 
-  private boolean hasNews(RegionHost region) {
+  private boolean hasChanges(RegionHost region) {
     RegionId id = region.descriptor().id();
     return !health.getOrDefault(id, ReplicaHealth.GOOD).equals(region.health())
         || region
@@ -299,27 +300,30 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     return regions.stream().map(region -> region.descriptor().id()).toList();
   }
 
-  private RegionHeartbeat regionBeat(RegionHost region, long term, long now) {
+  private RegionHeartbeat regionHeartbeat(RegionHost region, long term, long now) {
     RegionStats stats = region.stats();
-    Told before = told.put(region.descriptor().id(), new Told(stats, now));
-    RegionHeartbeat.Builder beat = RegionHeartbeat.newBuilder()
+    Reported before = reported.put(region.descriptor().id(), new Reported(stats, now));
+    RegionHeartbeat.Builder heartbeat = RegionHeartbeat.newBuilder()
         .setRegion(Wire.region(region.descriptor()))
         .setTerm(term)
         .setApproximateBytes(region.approximateBytes())
         .setApproximateKeys(region.approximateKeys())
         .setAppliedIndex(region.appliedIndex());
-    addBorn(region, beat);
+    addSplitRegions(region, heartbeat);
     ReplicaHealth replicas = region.health();
-    beat.addAllDownReplicas(replicas.down()).addAllPendingReplicas(replicas.pending());
+    heartbeat.addAllDownReplicas(replicas.down()).addAllPendingReplicas(replicas.pending());
     health.put(region.descriptor().id(), replicas);
     region
         .mergeState()
         .ended()
-        .forEach(ended -> beat.addEndedRegions(ended.region().value()));
-    region.descriptor().peerOn(self.store()).ifPresent(peer -> beat.setLeader(Wire.peer(peer)));
+        .forEach(ended -> heartbeat.addEndedRegions(ended.region().value()));
+    region
+        .descriptor()
+        .peerOn(self.store())
+        .ifPresent(peer -> heartbeat.setLeader(Wire.peer(peer)));
     region.lastCheck().ifPresent(check -> {
       checked.put(region.descriptor().id(), check.sum().index());
-      beat.setCheck(RegionCheck.newBuilder()
+      heartbeat.setCheck(RegionCheck.newBuilder()
           .setIndex(check.sum().index())
           .setRevision(check.sum().revision())
           .setSum(check.sum().sum())
@@ -327,29 +331,30 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
           .setAtMs(check.atMillis()));
     });
     if (before != null) {
-      beat.setWrittenBytes(stats.writtenBytes() - before.stats.writtenBytes())
+      heartbeat
+          .setWrittenBytes(stats.writtenBytes() - before.stats.writtenBytes())
           .setWrittenKeys(stats.writtenKeys() - before.stats.writtenKeys())
           .setReadBytes(stats.readBytes() - before.stats.readBytes())
           .setReadKeys(stats.readKeys() - before.stats.readKeys())
           .setIntervalMs((int) TimeUnit.NANOSECONDS.toMillis(now - before.atNanos));
     }
-    return beat.build();
+    return heartbeat.build();
   }
 
   /**
    * Adds the regions that were split off since the last report of this store. If there was no report, adds those of the
    * last split.
    */
-  private void addBorn(RegionHost region, RegionHeartbeat.Builder beat) {
-    long now = beat.getRegion().getEpoch().getVersion();
-    Long told = versions.put(region.descriptor().id(), now);
-    if (told == null || told != now) {
-      region.cutOff().stream()
-          .filter(born -> born.epoch().version() > (told == null ? now - 1 : told))
-          .forEach(born -> {
-            beat.addBorn(Wire.region(born));
-            if (partsByLoad.remove(born.id())) {
-              beat.setSplitByLoad(true);
+  private void addSplitRegions(RegionHost region, RegionHeartbeat.Builder heartbeat) {
+    long now = heartbeat.getRegion().getEpoch().getVersion();
+    Long reported = versions.put(region.descriptor().id(), now);
+    if (reported == null || reported != now) {
+      region.splitChildren().stream()
+          .filter(child -> child.epoch().version() > (reported == null ? now - 1 : reported))
+          .forEach(child -> {
+            heartbeat.addBorn(Wire.region(child));
+            if (partsByLoad.remove(child.id())) {
+              heartbeat.setSplitByLoad(true);
             }
           });
     }
@@ -363,7 +368,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .setLeaderCount(leaders)
         .setHighestRevision(engine.highestRevision());
     removedReplicaTracker
-        .next(held.keySet(), NAMED_PER_BEAT)
+        .next(held.keySet(), REGIONS_PER_HEARTBEAT)
         .forEach(region -> stats.addTombstones(region.value()));
     CleaningProgress history = engine.history().progress();
     stats.setHistory(StoreHistory.newBuilder()

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class HeartbeatSchedule {
   private final long slowNanos;
-  private final Map<RegionId, Long> toldAt = new HashMap<>();
+  private final Map<RegionId, Long> reportedAt = new HashMap<>();
   private final Set<RegionId> changed = new HashSet<>();
 
   HeartbeatSchedule(long slowNanos) {
@@ -27,23 +27,23 @@ final class HeartbeatSchedule {
 
   /** Reports all regions again, since a new stream may lead to another PD. */
   void forget() {
-    toldAt.clear();
+    reportedAt.clear();
   }
 
   /** Selects from the currently led regions and marks them as reported. */
   List<RegionId> due(Collection<RegionId> led, long nowNanos) {
     List<RegionId> due = led.stream()
-        .filter(region -> changed.contains(region) || isSlowBeatDue(region, nowNanos))
+        .filter(region -> changed.contains(region) || isSlowHeartbeatDue(region, nowNanos))
         .sorted()
         .toList();
-    toldAt.keySet().retainAll(Set.copyOf(led));
-    due.forEach(region -> toldAt.put(region, nowNanos));
+    reportedAt.keySet().retainAll(Set.copyOf(led));
+    due.forEach(region -> reportedAt.put(region, nowNanos));
     changed.clear();
     return due;
   }
 
-  private boolean isSlowBeatDue(RegionId region, long nowNanos) {
-    Long told = toldAt.get(region);
-    return told == null || nowNanos - told >= slowNanos;
+  private boolean isSlowHeartbeatDue(RegionId region, long nowNanos) {
+    Long reported = reportedAt.get(region);
+    return reported == null || nowNanos - reported >= slowNanos;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 import java.util.OptionalDouble;
@@ -14,8 +15,13 @@ final class IdleProcessors {
   private static final double BUSY_LOAD = 2.0 / 3;
 
   private final OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+
+  @GuardedBy("this")
   private OptionalDouble idle = OptionalDouble.empty();
+
+  @GuardedBy("this")
   private long measuredNanos = System.nanoTime();
+
   private volatile boolean busy;
 
   /** Returns whether the last measurement found a shortage of processor time. Never blocks. */

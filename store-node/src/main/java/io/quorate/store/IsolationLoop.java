@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 final class IsolationLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IsolationLoop.class);
-  private static final int STORES_ASKED_MAX = 16;
+  private static final int STORES_REQUESTED_MAX = 16;
   private static final int HANDOVERS_MAX = 64;
-  private static final long ANSWER_MILLIS_MAX = 1_000;
+  private static final long RESPONSE_MILLIS_MAX = 1_000;
 
   private final StoreId self;
   private final StoreEngine engine;
@@ -105,12 +105,12 @@ final class IsolationLoop implements AutoCloseable {
       return;
     }
     List<RegionHost> led = engine.led().stream().limit(HANDOVERS_MAX).toList();
-    Map<StoreId, Duration> others = ask(led.stream()
+    Map<StoreId, Duration> others = probePeers(led.stream()
         .flatMap(region -> region.descriptor().peers().stream())
         .map(Peer::store)
         .filter(store -> !store.equals(self))
         .distinct()
-        .limit(STORES_ASKED_MAX)
+        .limit(STORES_REQUESTED_MAX)
         .collect(Collectors.toSet()));
     // Read again: PD may have responded while the other stores were contacted.
     Duration silence = placementSilence.get();
@@ -141,40 +141,40 @@ final class IsolationLoop implements AutoCloseable {
    * Returns the responses that arrived in time. A store of an older version refuses this request and counts as not
    * responding.
    */
-  private Map<StoreId, Duration> ask(Set<StoreId> stores) {
-    Map<StoreId, Duration> answers = new ConcurrentHashMap<>();
-    List<CompletableFuture<Void>> asked = new ArrayList<>();
+  private Map<StoreId, Duration> probePeers(Set<StoreId> stores) {
+    Map<StoreId, Duration> responses = new ConcurrentHashMap<>();
+    List<CompletableFuture<Void>> pending = new ArrayList<>();
     List<LoopChannel> opened = new ArrayList<>();
     try {
       for (StoreId store : stores) {
         addresses.address(store.value()).ifPresent(address -> {
           LoopChannel channel = channels.open(Endpoint.parse(address));
           opened.add(channel);
-          asked.add(ask(channel).thenAccept(silence -> answers.put(store, silence)));
+          pending.add(probePeers(channel).thenAccept(silence -> responses.put(store, silence)));
         });
       }
-      CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+      CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
           .handle((done, failure) -> null)
           .join();
     } finally {
       opened.forEach(LoopChannel::close);
     }
-    return Map.copyOf(answers);
+    return Map.copyOf(responses);
   }
 
-  private static CompletableFuture<Duration> ask(LoopChannel channel) {
-    CompletableFuture<Duration> answer = new CompletableFuture<>();
+  private static CompletableFuture<Duration> probePeers(LoopChannel channel) {
+    CompletableFuture<Duration> reply = new CompletableFuture<>();
     PeerStatusGrpc.newStub(channel.channel())
-        .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
         .placementSilence(PlacementSilenceRequest.getDefaultInstance(), new StreamObserver<>() {
           @Override
           public void onNext(PlacementSilenceResponse response) {
-            answer.complete(Duration.ofMillis(response.getSilentMs()));
+            reply.complete(Duration.ofMillis(response.getSilentMs()));
           }
 
           @Override
           public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
+            reply.completeExceptionally(failure);
           }
 
           @Override
@@ -182,7 +182,7 @@ final class IsolationLoop implements AutoCloseable {
             // The response arrived before.
           }
         });
-    return answer;
+    return reply;
   }
 
   @Override

@@ -22,9 +22,9 @@ record IsolationRule(Duration isolatedAfter) {
   private static final int HEARTBEATS_MIN = 4;
 
   /** Returns the rule for a store with this heartbeat interval. At least four heartbeats must have no response. */
-  static IsolationRule of(Duration answerTimeout, Duration heartbeatInterval) {
+  static IsolationRule of(Duration responseTimeout, Duration heartbeatInterval) {
     Duration least = heartbeatInterval.multipliedBy(HEARTBEATS_MIN);
-    return new IsolationRule(answerTimeout.compareTo(least) < 0 ? least : answerTimeout);
+    return new IsolationRule(responseTimeout.compareTo(least) < 0 ? least : responseTimeout);
   }
 
   boolean isIsolated(Duration silence) {

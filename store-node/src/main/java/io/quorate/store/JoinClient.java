@@ -60,10 +60,11 @@ final class JoinClient {
     }
     placement.identify(
         identity.joined() ? identity.clusterId() : cluster, self.id().value(), self.incarnation());
-    long begun = System.nanoTime();
-    JoinStoreResponse answer = repeat(
-        deadline, () -> placement.joinStore(self, Duration.ofNanos(System.nanoTime() - begun)));
-    StoreIdentity joined = identity.joined(answer.getClusterId(), new StoreId(answer.getStoreId()));
+    long startedAt = System.nanoTime();
+    JoinStoreResponse response = repeat(
+        deadline, () -> placement.joinStore(self, Duration.ofNanos(System.nanoTime() - startedAt)));
+    StoreIdentity joined =
+        identity.joined(response.getClusterId(), new StoreId(response.getStoreId()));
     placement.identify(joined.clusterId(), joined.store().value(), joined.incarnation());
     return joined;
   }
@@ -73,7 +74,7 @@ final class JoinClient {
    * attempt.
    */
   static void announce(PlacementClient placement, StoreDescriptor self) {
-    var unused = placement.joinStore(self).whenComplete((answer, failure) -> {
+    var unused = placement.joinStore(self).whenComplete((response, failure) -> {
       if (failure == null) {
         LOG.info("store registered with PD again: store={}", self.id());
       } else {
@@ -85,15 +86,15 @@ final class JoinClient {
     });
   }
 
-  private interface Question<T> {
-    CompletableFuture<T> ask();
+  private interface Query<T> {
+    CompletableFuture<T> request();
   }
 
-  private <T> T repeat(long deadline, Question<T> question) {
+  private <T> T repeat(long deadline, Query<T> query) {
     Duration pause = PAUSE_MIN;
     while (true) {
       try {
-        return question.ask().join();
+        return query.request().join();
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof PlacementException failure)) {
           throw e;

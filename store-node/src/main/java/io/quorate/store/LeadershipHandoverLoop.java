@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 final class LeadershipHandoverLoop {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandoverLoop.class);
   private static final int AT_ONCE = 64;
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
-  private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   private final StoreEngine engine;
   private final StoreId self;
@@ -38,15 +38,15 @@ final class LeadershipHandoverLoop {
    * Returns when every region led here has another leader, or after the timeout. Also returns when one attempt
    * transfers no leadership, since the other stores may be stopping, too.
    */
-  void run(Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
+  void run(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     List<RegionHost> left =
         engine.led().stream().filter(region -> target(region, 0).isPresent()).toList();
     for (int attempt = 0; !left.isEmpty(); attempt++) {
       List<RegionHost> now = left.subList(0, Math.min(AT_ONCE, left.size()));
       int turn = attempt;
-      now.stream().filter(RegionHost::leading).forEach(region -> ask(region, turn));
-      awaitHandedOver(now, Math.min(deadline, System.nanoTime() + ASK_AGAIN.toNanos()));
+      now.stream().filter(RegionHost::leading).forEach(region -> request(region, turn));
+      awaitHandedOver(now, Math.min(deadline, System.nanoTime() + RETRY_INTERVAL.toNanos()));
       List<RegionHost> before = left;
       left = before.stream().filter(region -> !isHandedOver(region)).toList();
       if (left.size() == before.size() || System.nanoTime() - deadline >= 0) {
@@ -84,7 +84,7 @@ final class LeadershipHandoverLoop {
     return Optional.of(others.get((int) (index % others.size())));
   }
 
-  private void ask(RegionHost region, int turn) {
+  private void request(RegionHost region, int turn) {
     target(region, turn).ifPresent(peer -> {
       var unused = region.transferLeadership(peer).exceptionally(failure -> {
         LOG.debug(
@@ -100,7 +100,7 @@ final class LeadershipHandoverLoop {
   private void awaitHandedOver(List<RegionHost> regions, long deadline) {
     while (!regions.stream().allMatch(this::isHandedOver) && System.nanoTime() - deadline < 0) {
       new CompletableFuture<Void>()
-          .completeOnTimeout(null, LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
+          .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     }
   }

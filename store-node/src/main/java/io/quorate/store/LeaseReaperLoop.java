@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
@@ -38,7 +39,7 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   /** Maximum number of concurrent revocations. */
   private static final int MAX_RUNNING = 256;
   /** Interval of the scans, in addition to those after a wake-up. */
-  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  private static final Duration SCAN_INTERVAL = Duration.ofMillis(250);
   /** Delay before a revocation is retried that failed or is still recorded. */
   private static final Duration PAUSE = Duration.ofMillis(500);
   /** Timeout of one request to a region. */
@@ -50,7 +51,11 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("lease scan failed", LOG::error);
   private final AtomicBoolean woken = new AtomicBoolean();
+
+  @GuardedBy("this")
   private @Nullable QuorateClient client;
+
+  @GuardedBy("this")
   private boolean closed;
 
   // Confined to the thread.
@@ -70,14 +75,14 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   void start() {
     engine.leases().connect(this, this::wake);
     var unused = thread.scheduleWithFixedDelay(
-        this::lookGuarded, LOOK_EVERY.toNanos(), LOOK_EVERY.toNanos(), TimeUnit.NANOSECONDS);
+        this::scanOrLog, SCAN_INTERVAL.toNanos(), SCAN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void wake() {
     if (woken.compareAndSet(false, true)) {
       run(() -> {
         woken.set(false);
-        lookGuarded();
+        scanOrLog();
       });
     }
   }
@@ -103,16 +108,16 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     return open;
   }
 
-  private void lookGuarded() {
+  private void scanOrLog() {
     try {
-      look();
+      scan();
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed scan must not stop the loop.
       failures.failed(e);
     }
   }
 
-  private void look() {
+  private void scan() {
     long now = System.nanoTime();
     Set<Identity> seen = new HashSet<>();
     for (RegionHost region : engine.led()) {
@@ -129,7 +134,7 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     pausedUntil.keySet().retainAll(seen);
   }
 
-  private void begin(RegionHost home, LeaseRecord lease, Identity identity) {
+  private void begin(RegionHost ownerRegion, LeaseRecord lease, Identity identity) {
     running.add(identity);
     var unused = client()
         .leasePeers()
@@ -139,7 +144,7 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
           running.remove(identity);
           pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
           if (failure == null) {
-            home.finishRevoke(lease.id(), lease.grantRevision());
+            ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
           } else {
             LOG.info(
                 "deleting the keys of a lease is incomplete, retrying: lease={} cause={}",
@@ -147,7 +152,7 @@ final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
                 String.valueOf(failure.getMessage()));
           }
           if (full) {
-            lookGuarded();
+            scanOrLog();
           }
         }));
   }

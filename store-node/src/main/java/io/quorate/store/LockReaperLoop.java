@@ -33,7 +33,7 @@ final class LockReaperLoop implements AutoCloseable {
   /** Maximum number of transactions to resolve at the same time. */
   private static final int MAX_RUNNING = 64;
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  private static final Duration SCAN_INTERVAL = Duration.ofMillis(250);
   /** Delay before the next check of a transaction that is live or could not be checked. */
   private static final Duration PAUSE = Duration.ofMillis(500);
   /** Timeout of all requests for one transaction. */
@@ -61,19 +61,19 @@ final class LockReaperLoop implements AutoCloseable {
 
   void start() {
     var unused = thread.scheduleWithFixedDelay(
-        this::lookGuarded, LOOK_EVERY.toNanos(), LOOK_EVERY.toNanos(), TimeUnit.NANOSECONDS);
+        this::scanOrLog, SCAN_INTERVAL.toNanos(), SCAN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private void lookGuarded() {
+  private void scanOrLog() {
     try {
-      look(System.nanoTime());
+      scan(System.nanoTime());
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed scan must not stop the loop.
       failures.failed(e);
     }
   }
 
-  private void look(long now) {
+  private void scan(long now) {
     pausedUntil.values().removeIf(until -> now - until >= 0);
     for (RegionHost region : engine.led()) {
       for (TxnLoop.Overdue one : region.txns().overdue(MAX_RUNNING)) {

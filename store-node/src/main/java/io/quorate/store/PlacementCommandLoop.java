@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PlacementCommandLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementCommandLoop.class);
-  private static final int WAITING_ANSWERS_MAX = 4;
+  private static final int WAITING_RESPONSES_MAX = 4;
   private static final int CLOSE_SECONDS = 5;
 
   private final StoreId self;
@@ -55,7 +55,7 @@ final class PlacementCommandLoop implements AutoCloseable {
         1,
         0,
         TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(WAITING_ANSWERS_MAX),
+        new ArrayBlockingQueue<>(WAITING_RESPONSES_MAX),
         DaemonThreads.named("store-" + self + "-orders"));
   }
 
@@ -65,7 +65,7 @@ final class PlacementCommandLoop implements AutoCloseable {
     }
     try {
       executor.execute(() -> {
-        orders.forEach(this::obey);
+        orders.forEach(this::execute);
         onDone.run();
       });
     } catch (RejectedExecutionException e) {
@@ -73,7 +73,7 @@ final class PlacementCommandLoop implements AutoCloseable {
     }
   }
 
-  private void obey(PlacementCommand order) {
+  private void execute(PlacementCommand order) {
     try {
       switch (order.getKindCase()) {
         case CREATE -> create(order.getCreate());

@@ -67,12 +67,12 @@ final class PlacementOracle implements Oracle {
   public CompletableFuture<OracleState> current(List<String> traces) {
     long seen = memory.newest().revision();
     CompletableFuture<OracleState> result = new CompletableFuture<>();
-    var unused = client.current(traces).whenComplete((answer, failure) -> {
-      if (answer == null) {
+    var unused = client.current(traces).whenComplete((response, failure) -> {
+      if (response == null) {
         result.completeExceptionally(new OracleException(message(failure)));
         return;
       }
-      OracleState state = state(answer);
+      OracleState state = state(response);
       settle(result, state, memory.acceptCurrent(state, seen));
     });
     return result;
@@ -96,11 +96,11 @@ final class PlacementOracle implements Oracle {
     return memory.newest();
   }
 
-  private static <T> void settle(CompletableFuture<T> result, T answer, Optional<String> stale) {
+  private static <T> void settle(CompletableFuture<T> result, T response, Optional<String> stale) {
     if (stale.isPresent()) {
       result.completeExceptionally(new OracleException(stale.get()));
     } else {
-      result.complete(answer);
+      result.complete(response);
     }
   }
 
@@ -108,12 +108,12 @@ final class PlacementOracle implements Oracle {
     return "the revision oracle did not respond: " + failure.getMessage();
   }
 
-  private static OracleState state(io.quorate.client.placement.OracleState answer) {
+  private static OracleState state(io.quorate.client.placement.OracleState response) {
     return new OracleState(
-        answer.revision(),
-        answer.compacted(),
-        answer.authRevision(),
-        answer.featureLevel(),
-        answer.term());
+        response.revision(),
+        response.compacted(),
+        response.authRevision(),
+        response.featureLevel(),
+        response.term());
   }
 }

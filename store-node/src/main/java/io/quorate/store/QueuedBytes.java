@@ -16,7 +16,7 @@ final class QueuedBytes {
    * Reserves the bytes. Fails if the limit was already reached or there is not enough memory. A single request may
    * exceed the limit.
    */
-  boolean take(long bytes) {
+  boolean tryReserve(long bytes) {
     return memory.used() < limit && memory.tryReserve(bytes);
   }
 
@@ -24,7 +24,7 @@ final class QueuedBytes {
     return Math.min(limit, memory.limit());
   }
 
-  void give(long bytes) {
+  void release(long bytes) {
     memory.release(bytes);
   }
 

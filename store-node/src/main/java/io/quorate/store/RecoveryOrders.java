@@ -20,15 +20,15 @@ final class RecoveryOrders {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryOrders.class);
 
   /** Maximum number of replicas reported in one heartbeat. Later heartbeats report the rest. */
-  private static final int REPORTED_PER_BEAT = 500;
+  private static final int REPORTED_PER_HEARTBEAT = 500;
 
   /** Maximum number of regions that wait to be reported. PD requests the others again. */
-  private static final int ASKED_MAX = 10_000;
+  private static final int REQUESTED_MAX = 10_000;
 
   private final MajorityRecovery recovery;
   private final Runnable onUnknown;
   private final Consumer<String> onGivenUp;
-  private final Set<RegionId> asked = ConcurrentHashMap.newKeySet();
+  private final Set<RegionId> requested = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the executor of one store.
@@ -53,8 +53,8 @@ final class RecoveryOrders {
 
   void report(PlacementCommand.ReportReplicas order) {
     for (long region : order.getRegionIdsList()) {
-      if (asked.size() < ASKED_MAX) {
-        asked.add(new RegionId(region));
+      if (requested.size() < REQUESTED_MAX) {
+        requested.add(new RegionId(region));
       }
     }
   }
@@ -73,12 +73,12 @@ final class RecoveryOrders {
   }
 
   /** Adds the reports that PD has requested. */
-  void addReports(HeartbeatRequest.Builder beat) {
-    Iterator<RegionId> regions = asked.iterator();
-    for (int i = 0; i < REPORTED_PER_BEAT && regions.hasNext(); i++) {
+  void addReports(HeartbeatRequest.Builder heartbeat) {
+    Iterator<RegionId> regions = requested.iterator();
+    for (int i = 0; i < REPORTED_PER_HEARTBEAT && regions.hasNext(); i++) {
       RegionId region = regions.next();
       regions.remove();
-      beat.addReports(report(region));
+      heartbeat.addReports(report(region));
     }
   }
 

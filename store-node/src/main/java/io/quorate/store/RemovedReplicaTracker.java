@@ -13,31 +13,31 @@ import java.util.TreeSet;
  * <p>Owner and thread: {@link HeartbeatLoop}.
  */
 final class RemovedReplicaTracker {
-  private final Set<RegionId> believed = new TreeSet<>();
+  private final Set<RegionId> reported = new TreeSet<>();
 
   /** Records a full heartbeat with all regions on this store. */
-  void tellAll(Collection<RegionId> held) {
-    believed.clear();
-    believed.addAll(held);
+  void markAllReported(Collection<RegionId> held) {
+    reported.clear();
+    reported.addAll(held);
   }
 
   /** Records that a region was reported to PD. */
-  void tell(RegionId region) {
-    believed.add(region);
+  void markReported(RegionId region) {
+    reported.add(region);
   }
 
   /** Returns the reported regions that were removed since, up to {@code max}. Later calls return the rest. */
   List<RegionId> next(Set<RegionId> held, int max) {
-    List<RegionId> gone = new ArrayList<>();
-    for (RegionId region : believed) {
-      if (gone.size() == max) {
+    List<RegionId> removed = new ArrayList<>();
+    for (RegionId region : reported) {
+      if (removed.size() == max) {
         break;
       }
       if (!held.contains(region)) {
-        gone.add(region);
+        removed.add(region);
       }
     }
-    believed.removeAll(gone);
-    return gone;
+    reported.removeAll(removed);
+    return removed;
   }
 }

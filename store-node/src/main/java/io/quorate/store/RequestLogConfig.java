@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Api;
 import io.quorate.trace.RequestTracer;
 import java.time.Duration;
 
@@ -10,6 +11,7 @@ import java.time.Duration;
  * @param writes whether each write is logged with its user
  * @param tracer makes a span of each request that its client traces
  */
+@Api
 public record RequestLogConfig(Duration slow, boolean writes, RequestTracer tracer) {
   public RequestLogConfig {
     if (slow.isNegative()) {

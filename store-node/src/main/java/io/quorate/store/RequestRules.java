@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 final class RequestRules {
   private final CallerAccess access;
 
-  RequestRules(PermissionChecker permissionChecker, Principal who) {
-    this.access = new CallerAccess(permissionChecker, who);
+  RequestRules(PermissionChecker permissionChecker, Principal principal) {
+    this.access = new CallerAccess(permissionChecker, principal);
   }
 
   Optional<AuthError> refusal(Request request) {

@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.region.serve.call.StageTimes;
@@ -23,8 +24,13 @@ final class SlowLog {
   private final LongSupplier clock;
   private final Consumer<String> log;
 
+  @GuardedBy("this")
   private long windowBegan;
+
+  @GuardedBy("this")
   private int lines;
+
+  @GuardedBy("this")
   private long suppressed;
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Api;
 import io.quorate.region.split.SplitLimits;
 import java.time.Duration;
 
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param maxVersions maximum number of versions to scan in one check of a region's data
  * @param timeout timeout of each step of a split
  */
+@Api
 public record SplitConfig(
     SplitLimits limits,
     Duration sizeEvery,

@@ -70,7 +70,7 @@ final class SplitLoop implements AutoCloseable {
   private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
   private final Map<RegionId, LoadHistory> loads = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
-  private long loadLookedAt;
+  private long loadCheckedAt;
 
   /**
    * Creates the loop.
@@ -93,23 +93,23 @@ final class SplitLoop implements AutoCloseable {
   void start() {
     long sizes = config.sizeEvery().toNanos();
     long loadEvery = config.loadEvery().toNanos();
-    loadLookedAt = System.nanoTime();
+    loadCheckedAt = System.nanoTime();
     var unused = thread.scheduleWithFixedDelay(
-        () -> guarded(this::lookAtSizes), sizes, sizes, TimeUnit.NANOSECONDS);
+        () -> guarded(this::checkSizes), sizes, sizes, TimeUnit.NANOSECONDS);
     var unusedToo = thread.scheduleWithFixedDelay(
-        () -> guarded(this::lookAtLoad), loadEvery, loadEvery, TimeUnit.NANOSECONDS);
+        () -> guarded(this::checkLoad), loadEvery, loadEvery, TimeUnit.NANOSECONDS);
   }
 
-  private void guarded(Runnable look) {
+  private void guarded(Runnable check) {
     try {
-      look.run();
+      check.run();
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed check must not stop the loop.
       failures.failed(e);
     }
   }
 
-  private void lookAtSizes() {
+  private void checkSizes() {
     List<RegionHost> led = engine.led();
     sizes.keySet().retainAll(ids(led));
     for (RegionHost region : led) {
@@ -137,10 +137,10 @@ final class SplitLoop implements AutoCloseable {
     return regions.stream().map(region -> region.descriptor().id()).collect(Collectors.toSet());
   }
 
-  private void lookAtLoad() {
+  private void checkLoad() {
     long now = System.nanoTime();
-    double seconds = (now - loadLookedAt) / 1e9;
-    loadLookedAt = now;
+    double seconds = (now - loadCheckedAt) / 1e9;
+    loadCheckedAt = now;
     // Drops the parts of splits that failed, or that another leader has reported.
     partsByLoad.retainAll(engine.held().keySet());
     List<RegionHost> led = engine.led();
@@ -221,13 +221,13 @@ final class SplitLoop implements AutoCloseable {
 
   /** Returns the parts; none if the region was not split. */
   private List<RegionDescriptor> split(
-      RegionHost region, RegionEpoch epoch, List<Bytes> keys, String why) {
+      RegionHost region, RegionEpoch epoch, List<Bytes> keys, String reason) {
     RegionDescriptor now = region.descriptor();
     if (!now.epoch().equals(epoch) || !region.leading()) {
       LOG.info(
           "region not split, the region changed: region={} reason={} epoch={}",
           now.id(),
-          why,
+          reason,
           now.epoch());
       return List.of();
     }
@@ -237,9 +237,9 @@ final class SplitLoop implements AutoCloseable {
               "splitting region: region={} epoch={} reason={} split_keys={}",
               now.id(),
               epoch,
-              why,
+              reason,
               keys.size());
-          if (why.equals(LOAD)) {
+          if (reason.equals(LOAD)) {
             // Before the split, since the next heartbeat reports it.
             ids.forEach(id -> partsByLoad.add(new RegionId(id.getRegionId())));
           }

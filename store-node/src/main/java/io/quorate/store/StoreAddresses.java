@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Internal;
 import io.quorate.model.HostPort;
 import java.util.Optional;
 
@@ -10,15 +11,18 @@ import java.util.Optional;
  * @param peer address for other stores; port 0 selects any free one
  * @param advertisedClient address that clients use; if empty, the listener's address
  * @param advertisedPeer address that other stores use; if empty, the listener's address
+ *
+ * @hidden
  */
+@Internal
 public record StoreAddresses(
     HostPort client,
     HostPort peer,
     Optional<HostPort> advertisedClient,
     Optional<HostPort> advertisedPeer) {
   public StoreAddresses {
-    advertisedClient.ifPresent(told -> requireReachable("--advertise", told));
-    advertisedPeer.ifPresent(told -> requireReachable("--peer-advertise", told));
+    advertisedClient.ifPresent(advertised -> requireReachable("--advertise", advertised));
+    advertisedPeer.ifPresent(advertised -> requireReachable("--peer-advertise", advertised));
     if (advertisedClient.isEmpty() && client.isWildcard()) {
       throw new IllegalArgumentException("other processes cannot connect to " + client
           + ": set --advertise to the HOST:PORT at which clients reach this store");
@@ -33,10 +37,10 @@ public record StoreAddresses(
     }
   }
 
-  static void requireReachable(String option, HostPort told) {
-    if (told.isWildcard()) {
-      throw new IllegalArgumentException("other processes cannot connect to " + told + ": set "
-          + option + " to an address at which other processes reach this machine");
+  static void requireReachable(String option, HostPort advertised) {
+    if (advertised.isWildcard()) {
+      throw new IllegalArgumentException("other processes cannot connect to " + advertised
+          + ": set " + option + " to an address at which other processes reach this machine");
     }
   }
 

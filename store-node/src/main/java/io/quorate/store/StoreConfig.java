@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Api;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.model.KeepAlive;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
  * @param space how much of the disk stays free
  * @param requestLog what is logged and traced of requests
  */
+@Api
 public record StoreConfig(
     StoreAddresses addresses,
     List<Endpoint> pd,
@@ -93,8 +95,8 @@ public record StoreConfig(
       Map<String, String> labels,
       Duration pdTimeout,
       Duration shutdownTimeout,
-      Duration storeBeat,
-      Duration regionBeat,
+      Duration storeHeartbeatInterval,
+      Duration regionHeartbeatInterval,
       Duration oracleTimeout,
       RaftTimings raft,
       long cacheBytes,
@@ -110,8 +112,8 @@ public record StoreConfig(
         labels,
         pdTimeout,
         shutdownTimeout,
-        storeBeat,
-        regionBeat,
+        storeHeartbeatInterval,
+        regionHeartbeatInterval,
         oracleTimeout,
         raft,
         cacheBytes,
@@ -188,8 +190,8 @@ public record StoreConfig(
   /** How often PD is told of the store, and of each region that it leads. */
   public StoreConfig withHeartbeats(Duration ofStore, Duration ofRegions) {
     return with(builder -> {
-      builder.storeBeat = ofStore;
-      builder.regionBeat = ofRegions;
+      builder.storeHeartbeatInterval = ofStore;
+      builder.regionHeartbeatInterval = ofRegions;
     });
   }
 
@@ -256,8 +258,8 @@ public record StoreConfig(
     private Map<String, String> labels = StoreConfig.this.labels;
     private Duration pdTimeout = StoreConfig.this.pdTimeout;
     private Duration shutdownTimeout = StoreConfig.this.shutdownTimeout;
-    private Duration storeBeat = StoreConfig.this.storeBeat;
-    private Duration regionBeat = StoreConfig.this.regionBeat;
+    private Duration storeHeartbeatInterval = StoreConfig.this.storeBeat;
+    private Duration regionHeartbeatInterval = StoreConfig.this.regionBeat;
     private RaftTimings raft = StoreConfig.this.raft;
     private long cacheBytes = StoreConfig.this.cacheBytes;
     private StoreLimits limits = StoreConfig.this.limits;
@@ -279,8 +281,8 @@ public record StoreConfig(
           labels,
           pdTimeout,
           shutdownTimeout,
-          storeBeat,
-          regionBeat,
+          storeHeartbeatInterval,
+          regionHeartbeatInterval,
           oracleTimeout,
           raft,
           cacheBytes,

@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Internal;
 import io.quorate.model.StoreId;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -12,7 +13,10 @@ import java.util.zip.CRC32C;
  * @param clusterId id of its cluster; 0 before it has joined
  * @param store id assigned by PD; {@link StoreId#NONE} before it has joined
  * @param incarnation random number of the data directory; never 0
+ *
+ * @hidden
  */
+@Internal
 public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
   private static final String HEAD =
       "# Identity of a Quorate store. Not to be edited, copied or removed.\n";
@@ -64,7 +68,7 @@ public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
     }
     int end = text.indexOf("checksum=");
     if (end < 0 || !checksum(text.substring(0, end)).equals(fields.get("checksum"))) {
-      throw damaged(file);
+      throw corruption(file);
     }
     try {
       return new StoreIdentity(
@@ -72,11 +76,11 @@ public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
           new StoreId(Long.parseLong(fields.getOrDefault("store", ""))),
           Long.parseUnsignedLong(fields.getOrDefault("incarnation", ""), 16));
     } catch (NumberFormatException e) {
-      throw damaged(file);
+      throw corruption(file);
     }
   }
 
-  private static StoreStartException damaged(String file) {
+  private static StoreStartException corruption(String file) {
     return new StoreStartException(
         file
             + " is corrupt (checksum mismatch): retire this store and start a new one with an empty directory");

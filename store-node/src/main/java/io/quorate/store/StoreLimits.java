@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Api;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.Spool;
 import io.quorate.model.Protocol;
@@ -19,6 +20,7 @@ import java.time.Duration;
  * @param memoryBytes memory for all requests, see {@link RequestMemory}; 0: the default part of the heap
  * @param memoryWait how long a request may wait for memory before it is refused
  */
+@Api
 public record StoreLimits(
     int requestBytes,
     int messageBytes,
@@ -50,15 +52,15 @@ public record StoreLimits(
       int messageBytes,
       int streamRequests,
       long queuedBytes,
-      int answerBytes,
-      long answerBacklogBytes) {
+      int responseBytes,
+      long responseBacklogBytes) {
     this(
         requestBytes,
         messageBytes,
         streamRequests,
         queuedBytes,
-        answerBytes,
-        answerBacklogBytes,
+        responseBytes,
+        responseBacklogBytes,
         0,
         RequestMemory.DEFAULT_PATIENCE);
   }

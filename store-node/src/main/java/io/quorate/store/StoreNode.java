@@ -1,8 +1,10 @@
 package io.quorate.store;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.api.Api;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
@@ -44,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * One store process. Starts its components and stops them in reverse order.
  * <p>Start and close block the owner's thread. Everything else runs on the components' threads.
  */
+@Api
 public final class StoreNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
 
@@ -51,7 +54,10 @@ public final class StoreNode implements AutoCloseable {
   private static final Duration STREAM_END_GRACE = Duration.ofMillis(200);
 
   private final StoreConfig config;
+
+  @GuardedBy("this")
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
   private final LateHttp http = new LateHttp();
   private final IdleProcessors processors = new IdleProcessors();
   /** Event loops of the client port, and of the store's own client. */
@@ -66,9 +72,11 @@ public final class StoreNode implements AutoCloseable {
   private final StoreService exchange;
   private final WatchService watches;
   private final InProcessStoreServer own;
-  private final HeartbeatLoop beats;
+  private final HeartbeatLoop heartbeatLoop;
   private final StoreHealth health;
   private final StoreSpace space;
+
+  @GuardedBy("this")
   private boolean closed;
 
   /** Passes region changes to the heartbeats. Regions start before the heartbeats exist. */
@@ -168,11 +176,11 @@ public final class StoreNode implements AutoCloseable {
     own = new InProcessStoreServer(config.key(), List.of(exchange, watches));
     opened.push(own);
     StoreMetrics.bind(metrics, engine, exchange, watches);
-    beats = startServing(placement, addresses, announcer, metrics, opened);
-    StoreMetrics.bind(metrics, channels, beats::placementSilence);
-    peers.serve(new PeerStatusService(beats::placementSilence));
+    heartbeatLoop = startServing(placement, addresses, announcer, metrics, opened);
+    StoreMetrics.bind(metrics, channels, heartbeatLoop::placementSilence);
+    peers.serve(new PeerStatusService(heartbeatLoop::placementSilence));
     opened.push(IsolationLoop.start(
-        config, identity.store(), engine, addresses, channels, beats::placementSilence));
+        config, identity.store(), engine, addresses, channels, heartbeatLoop::placementSilence));
     parts.addAll(opened);
     logReady();
   }
@@ -278,15 +286,15 @@ public final class StoreNode implements AutoCloseable {
         recovery,
         new CommitLatency(metrics),
         processors,
-        answer -> {
-          space.heard(answer.getFullStoresList());
-          engine.history().target(answer.getFloor());
-          orders[0].take(answer.getOrdersList());
+        response -> {
+          space.setFullStores(response.getFullStoresList());
+          engine.history().target(response.getFloor());
+          orders[0].take(response.getOrdersList());
         },
-        this::stopIfItCannotAsk);
+        this::stopIfClusterKeyIsMissing);
     SplitLoop splits = new SplitLoop(config.split(), engine, placement, heartbeats.partsByLoad());
-    orders[0] =
-        new PlacementCommandLoop(identity.store(), engine, splits, recovery, heartbeats::beatFull);
+    orders[0] = new PlacementCommandLoop(
+        identity.store(), engine, splits, recovery, heartbeats::sendFullHeartbeat);
     opened.push(heartbeats);
     opened.push(splits);
     LeaseReaperLoop leases = new LeaseReaperLoop(engine, () -> QuorateClient.open(self()));
@@ -311,11 +319,11 @@ public final class StoreNode implements AutoCloseable {
    * Stops the store if the cluster has a key and this store has none. It could not authenticate callers, while the
    * other processes do.
    */
-  private void stopIfItCannotAsk(String why) {
+  private void stopIfClusterKeyIsMissing(String reason) {
     if (config.key().isEmpty()) {
       health.fail(
           "the placement drivers use a cluster key and this store has none, set --cluster-key: "
-              + why);
+              + reason);
     }
   }
 
@@ -416,7 +424,7 @@ public final class StoreNode implements AutoCloseable {
       return;
     }
     closed = true;
-    long begun = System.nanoTime();
+    long startedAt = System.nanoTime();
     if (engine.database().hasFailed()) {
       // The store can neither answer nor transfer a leadership: its log takes no entry.
       disconnectPeers();
@@ -428,11 +436,11 @@ public final class StoreNode implements AutoCloseable {
     LOG.info(
         "store stopped: store={} elapsed_ms={}",
         identity.store(),
-        (System.nanoTime() - begun) / 1_000_000);
+        (System.nanoTime() - startedAt) / 1_000_000);
   }
 
   private void endGracefully() {
-    beats.stopping();
+    heartbeatLoop.stopping();
     new LeadershipHandoverLoop(engine, identity.store())
         .run(config.shutdownTimeout().dividedBy(2));
     exchange.closeWhenIdle();

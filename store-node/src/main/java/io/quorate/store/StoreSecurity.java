@@ -1,5 +1,6 @@
 package io.quorate.store;
 
+import io.quorate.api.Internal;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TlsConfig;
 import java.util.Optional;
@@ -10,7 +11,10 @@ import java.util.Optional;
  * @param clients configuration of the client port
  * @param peers configuration of the peer port
  * @param outbound configuration of the connections to other stores and placement drivers
+ *
+ * @hidden
  */
+@Internal
 public record StoreSecurity(
     Optional<ListenerTls> clients, Optional<ListenerTls> peers, Optional<TlsConfig> outbound) {
   public static StoreSecurity plaintext() {

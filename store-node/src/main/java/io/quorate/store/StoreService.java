@@ -47,11 +47,12 @@ final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   }
 
   @Override
-  public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> answers) {
-    var call = (ServerCallStreamObserver<ResponseBatch>) answers;
-    ExchangeStream[] made = new ExchangeStream[1];
-    RegionDispatch regions = guard.of(Callers.current(), why -> made[0].endWhenIdle(why.status()));
-    made[0] = new ExchangeStream(
+  public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
+    var call = (ServerCallStreamObserver<ResponseBatch>) responseObserver;
+    ExchangeStream[] created = new ExchangeStream[1];
+    RegionDispatch regions =
+        guard.of(Callers.current(), why -> created[0].endWhenIdle(why.status()));
+    created[0] = new ExchangeStream(
         call,
         check,
         regions,
@@ -62,8 +63,8 @@ final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         counters,
         busy,
         streams::remove);
-    streams.add(made[0]);
-    return made[0];
+    streams.add(created[0]);
+    return created[0];
   }
 
   /** Refuses new requests. Each stream ends when its pending requests have a response. */

@@ -48,7 +48,7 @@ final class StoreSpace implements AutoCloseable {
   }
 
   /** Sets the stores without free disk space, as reported by PD. */
-  void heard(List<Long> stores) {
+  void setFullStores(List<Long> stores) {
     gate.setStores(stores.stream().map(StoreId::new).toList());
   }
 

@@ -118,11 +118,11 @@ final class TouchedRanges {
         .clearRepeated()
         .setRange(next)
         .build();
-    regions.handle(from, read, answer -> {
-      long bytes = bytes(answer, next);
+    regions.handle(from, read, response -> {
+      long bytes = bytes(response, next);
       if (memory.tryGrow(bytes)) {
         reserved += bytes;
-        rest(answer, next);
+        rest(response, next);
         reserve(fits, refused);
       } else {
         boolean later = reserved + bytes <= memory.limit();
@@ -133,15 +133,15 @@ final class TouchedRanges {
   }
 
   /** Returns the size of a page. A failed read counts as 0, since the request itself will fail in the same way. */
-  private static long bytes(Response answer, RangeRequest range) {
-    RangeResponse found = answer.getRange();
+  private static long bytes(Response response, RangeRequest range) {
+    RangeResponse found = response.getRange();
     return range.getCountOnly()
         ? found.getCount() * KEY_BYTES
         : found.getSerializedSize() + found.getKvsCount() * KEY_BYTES;
   }
 
-  private void rest(Response answer, RangeRequest range) {
-    RangeResponse page = answer.getRange();
+  private void rest(Response response, RangeRequest range) {
+    RangeResponse page = response.getRange();
     long limit = range.getLimit();
     if (!page.getMore() || page.getKvsCount() == 0 || (limit > 0 && page.getKvsCount() >= limit)) {
       return;

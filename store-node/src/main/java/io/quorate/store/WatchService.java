@@ -38,8 +38,8 @@ final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
   }
 
   @Override
-  public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponseBatch> answers) {
-    var call = (ServerCallStreamObserver<WatchResponseBatch>) answers;
+  public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponseBatch> responseObserver) {
+    var call = (ServerCallStreamObserver<WatchResponseBatch>) responseObserver;
     WatchStream stream =
         new WatchStream(call, check, guard.ofWatches(Callers.current()), regions, streams::remove);
     streams.add(stream);

@@ -48,9 +48,9 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   // Accessed by one watch thread at a time.
   private WatchResponseBatch.Builder batch = WatchResponseBatch.newBuilder();
   private int batchBytes;
-  private boolean greeted;
+  private boolean envelopeSent;
   /** Error message if the client's authentication is no longer valid; otherwise empty. */
-  private String stranger = "";
+  private String authFailure = "";
 
   WatchStream(
       ServerCallStreamObserver<WatchResponseBatch> call,
@@ -64,7 +64,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     this.onEnd = onEnd;
     this.connection = regions.apply(this);
     call.setOnReadyHandler(connection::wake);
-    call.setOnCancelHandler(this::gone);
+    call.setOnCancelHandler(this::onCancelled);
   }
 
   @Override
@@ -77,11 +77,11 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
       }
       known = true;
     }
-    guard.judged(request, judged -> obey(request, judged), this::end);
+    guard.checked(request, evaluated -> execute(request, evaluated), this::end);
   }
 
   /** Executes a message. The guard calls this in the order of arrival, even if a permission check had to wait. */
-  private void obey(WatchRequest request, Function<KeyRange, Optional<AuthError>> refusal) {
+  private void execute(WatchRequest request, Function<KeyRange, Optional<AuthError>> refusal) {
     for (WatchCreate create : request.getCreatesList()) {
       Optional<AuthError> denied = refusal.apply(Wire.range(create.getRange()));
       if (denied.isPresent()) {
@@ -124,8 +124,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public void send(WatchResponse message) {
-    if (message.hasRefused() && AccessGuard.isStranger(message.getRefused())) {
-      stranger = message.getRefused().getMessage();
+    if (message.hasRefused() && AccessGuard.isAuthFailure(message.getRefused())) {
+      authFailure = message.getRefused().getMessage();
     }
     batch.addResponses(message);
     batchBytes += message.getSerializedSize();
@@ -139,8 +139,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     if (batch.getResponsesCount() == 0) {
       return;
     }
-    if (!greeted) {
-      greeted = true;
+    if (!envelopeSent) {
+      envelopeSent = true;
       StoreIdentity self = check.identity();
       batch.setEnvelope(Envelope.newBuilder()
           .setClusterId(self.clusterId())
@@ -160,17 +160,17 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     } catch (RuntimeException e) {
       // A transport error concerns only this stream. It must not reach the threads of the regions.
       LOG.warn("watch stream failed: cause={}", e.toString());
-      gone();
+      onCancelled();
     }
-    if (!stranger.isEmpty()) {
+    if (!authFailure.isEmpty()) {
       // End the stream, so that the client can authenticate again.
-      end(Status.UNAUTHENTICATED.withDescription(stranger));
+      end(Status.UNAUTHENTICATED.withDescription(authFailure));
     }
   }
 
   @Override
   public void onError(Throwable failure) {
-    gone();
+    onCancelled();
   }
 
   @Override
@@ -178,7 +178,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     end(Status.OK);
   }
 
-  private void gone() {
+  private void onCancelled() {
     if (ended.compareAndSet(false, true)) {
       leave();
     }

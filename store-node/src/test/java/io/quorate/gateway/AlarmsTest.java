@@ -42,17 +42,19 @@ class AlarmsTest {
   void aRequestNamesMemberAndKind() {
     List<AlarmMember> raised = List.of(TWO, FIVE);
     AlarmRequest all = AlarmRequest.getDefaultInstance();
-    assertThat(Alarms.answer(all, raised)).isEqualTo(raised);
-    assertThat(Alarms.answer(all.toBuilder().setMemberID(5).build(), raised)).containsExactly(FIVE);
-    assertThat(Alarms.answer(all.toBuilder().setAlarm(AlarmType.CORRUPT).build(), raised))
+    assertThat(Alarms.affectedAlarms(all, raised)).isEqualTo(raised);
+    assertThat(Alarms.affectedAlarms(all.toBuilder().setMemberID(5).build(), raised))
+        .containsExactly(FIVE);
+    assertThat(Alarms.affectedAlarms(all.toBuilder().setAlarm(AlarmType.CORRUPT).build(), raised))
         .isEmpty();
     AlarmRequest disarm = AlarmRequest.newBuilder()
         .setAction(AlarmAction.DEACTIVATE)
         .setMemberID(2)
         .setAlarm(AlarmType.NOSPACE)
         .build();
-    assertThat(Alarms.answer(disarm, raised)).containsExactly(TWO);
-    assertThat(Alarms.answer(disarm.toBuilder().setAction(AlarmAction.ACTIVATE).build(), raised))
+    assertThat(Alarms.affectedAlarms(disarm, raised)).containsExactly(TWO);
+    assertThat(Alarms.affectedAlarms(
+            disarm.toBuilder().setAction(AlarmAction.ACTIVATE).build(), raised))
         .isEmpty();
     assertThat(Alarms.text(TWO)).isEqualTo("memberID:2 alarm:NOSPACE ");
   }

@@ -9,16 +9,16 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class EtcdErrorsTest {
-  private static String told(QuorateException failure) {
+  private static String describe(QuorateException failure) {
     Status status = EtcdErrors.of(new CompletionException(failure)).getStatus();
     return status.getCode() + " " + status.getDescription();
   }
 
   @Test
-  void tooMuchAtOnceIsToldApartFromSilence() {
-    assertThat(told(new UnavailableException("queues are full", /* busy= */ true)))
+  void overloadIsDistinguishedFromSilence() {
+    assertThat(describe(new UnavailableException("queues are full", /* busy= */ true)))
         .isEqualTo("RESOURCE_EXHAUSTED etcdserver: too many requests");
-    assertThat(told(new UnavailableException("nobody answers")))
+    assertThat(describe(new UnavailableException("nobody answers")))
         .isEqualTo("UNAVAILABLE etcdserver: request timed out");
   }
 }

@@ -54,7 +54,7 @@ class EtcdRulesTest {
   }
 
   @Test
-  void whoWaitsInALineNeedsToWriteHisOwnKeyOnly() {
+  void lockWaiterNeedsWriteAccessOnlyToItsOwnKey() {
     Message campaign =
         CampaignRequest.newBuilder().setName(DEPLOY).setLease(0x1f).build();
     assertThat(lock(0x1f)).isEmpty();
@@ -63,7 +63,7 @@ class EtcdRulesTest {
   }
 
   @Test
-  void withoutALeaseHisKeyCouldBeAnyOfTheName() {
+  void withoutALeaseTheWholePrefixNeedsPermission() {
     assertThat(lock(0)).contains(AuthError.PERMISSION_DENIED);
   }
 }

@@ -146,20 +146,20 @@ class EtcdWatchStreamSimulation {
     }
 
     private void act() {
-      int lot = random.nextInt(200);
-      if (lot < 16) {
+      int draw = random.nextInt(200);
+      if (draw < 16) {
         write();
-      } else if (lot < 130 && !sdkWatches.isEmpty()) {
+      } else if (draw < 130 && !sdkWatches.isEmpty()) {
         sdkWatches.get(random.nextInt(sdkWatches.size())).deliver();
-      } else if (lot < 170) {
+      } else if (draw < 170) {
         runNext(disk);
-      } else if (lot < 184) {
+      } else if (draw < 184) {
         runNext(oracle);
-      } else if (lot < 193) {
+      } else if (draw < 193) {
         setReady(random.nextInt(4) > 0);
-      } else if (lot < 197) {
+      } else if (draw < 197) {
         requestProgress();
-      } else if (lot < 198) {
+      } else if (draw < 198) {
         runNext(timers);
       } else if (watches.size() < count) {
         create();

@@ -27,7 +27,7 @@ class KvRequestsTest {
   }
 
   @Test
-  void keysAreNamedAsEtcdDoes() {
+  void keyRangesFollowEtcdsConventions() {
     assertThat(KvRequests.range(utf8("a"), ByteString.EMPTY))
         .isEqualTo(KeyRange.single(Bytes.utf8("a")));
     assertThat(KvRequests.range(utf8("a"), utf8("c")))
@@ -48,7 +48,7 @@ class KvRequestsTest {
   }
 
   @Test
-  void numbersBelowZeroAskForNothingSpecial() {
+  void negativeNumbersMeanDefaults() {
     RangeOptions options = KvRequests.options(
         RangeRequest.newBuilder().setLimit(-1).setRevision(-7).build());
     assertThat(options.limit()).isZero();

@@ -217,7 +217,7 @@ class ClientPortTest {
   }
 
   @Test
-  void stoppingPortAnswersTheRunningRequest() throws Exception {
+  void stoppingPortCompletesTheRunningRequest() throws Exception {
     serve();
     try (Socket socket = connect()) {
       StreamObserver<PutResponse> put = sendPut(socket);
@@ -235,7 +235,7 @@ class ClientPortTest {
   }
 
   @Test
-  void stoppedPortEndsAConnectionWhoseRequestIsNotAnsweredInTime() throws Exception {
+  void stoppedPortClosesAConnectionWhoseRequestTimesOut() throws Exception {
     serve();
     try (Socket socket = connect()) {
       var unused = sendPut(socket);

@@ -13,15 +13,15 @@ class ClockComparisonTest {
 
   @Test
   void aDifferenceIsReportedOnceAndWhenItIsOver() {
-    clock.heard(NOW - 4_000);
-    clock.heard(0);
+    clock.onHeartbeat(NOW - 4_000);
+    clock.onHeartbeat(0);
     assertThat(clock.reported()).isZero();
-    clock.heard(NOW + 600_000);
-    clock.heard(NOW + 601_000);
+    clock.onHeartbeat(NOW + 600_000);
+    clock.onHeartbeat(NOW + 601_000);
     assertThat(clock.reported()).isEqualTo(Duration.ofMinutes(-10));
-    clock.heard(NOW + 700_000);
+    clock.onHeartbeat(NOW + 700_000);
     assertThat(clock.reported()).isEqualTo(Duration.ofSeconds(-700));
-    clock.heard(NOW + 1_000);
+    clock.onHeartbeat(NOW + 1_000);
     assertThat(clock.reported()).isZero();
   }
 }

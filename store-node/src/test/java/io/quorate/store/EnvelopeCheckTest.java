@@ -24,7 +24,7 @@ class EnvelopeCheckTest {
   }
 
   @Test
-  void eachMismatchIsNamed() {
+  void eachMismatchIsReported() {
     assertThat(refusal(Envelope.Builder::clear)).contains("no envelope");
     assertThat(refusal(envelope -> envelope.setProtocolVersion(Protocol.VERSION + 1)))
         .contains("protocol version");

@@ -13,7 +13,7 @@ class HeartbeatScheduleTest {
   private final HeartbeatSchedule plan = new HeartbeatSchedule(100);
 
   @Test
-  void regionIsToldWhenFirstLedAndThenSlowly() {
+  void regionIsReportedOnElectionAndThenPeriodically() {
     assertThat(plan.due(List.of(ONE), 0)).containsExactly(ONE);
     assertThat(plan.due(List.of(ONE, TWO), 50)).containsExactly(TWO);
     assertThat(plan.due(List.of(ONE, TWO), 99)).isEmpty();
@@ -22,7 +22,7 @@ class HeartbeatScheduleTest {
   }
 
   @Test
-  void changeIsToldAtOnce() {
+  void changeIsReportedImmediately() {
     plan.due(List.of(ONE, TWO), 0);
     plan.changed(List.of(TWO));
     assertThat(plan.due(List.of(ONE, TWO), 1)).containsExactly(TWO);
@@ -30,20 +30,20 @@ class HeartbeatScheduleTest {
   }
 
   @Test
-  void regionThatIsNotLedIsNotTold() {
+  void followerRegionIsNotReported() {
     plan.changed(List.of(ONE));
     assertThat(plan.due(List.of(), 0)).isEmpty();
   }
 
   @Test
-  void regionLedAgainIsToldAtOnce() {
+  void reelectedRegionIsReportedImmediately() {
     plan.due(List.of(ONE), 0);
     plan.due(List.of(), 1);
     assertThat(plan.due(List.of(ONE), 2)).containsExactly(ONE);
   }
 
   @Test
-  void newStreamHearsEverything() {
+  void newStreamReportsAllRegions() {
     plan.due(List.of(ONE, TWO), 0);
     plan.forget();
     assertThat(plan.due(List.of(ONE, TWO), 1)).containsExactly(ONE, TWO);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * Tests the services of a store for clients in the same process. No server listens on the port that represents them.
  */
 class InProcessStoreServerTest {
-  private static final String NOBODY = "127.0.0.1:1";
+  private static final String ANONYMOUS = "127.0.0.1:1";
 
   private final StoreService exchange = new StoreService(
       new EnvelopeCheck(new StoreIdentity(5, new StoreId(2), 77)),
@@ -39,18 +39,18 @@ class InProcessStoreServerTest {
           Optional.empty()),
       StoreLimits.defaults());
 
-  private CompletableFuture<ResponseBatch> ask(Channel channel) {
-    CompletableFuture<ResponseBatch> answer = new CompletableFuture<>();
+  private CompletableFuture<ResponseBatch> request(Channel channel) {
+    CompletableFuture<ResponseBatch> response = new CompletableFuture<>();
     StoreServiceGrpc.newStub(channel)
         .exchange(new StreamObserver<>() {
           @Override
           public void onNext(ResponseBatch batch) {
-            answer.complete(batch);
+            response.complete(batch);
           }
 
           @Override
           public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
+            response.completeExceptionally(failure);
           }
 
           @Override
@@ -63,21 +63,21 @@ class InProcessStoreServerTest {
                 .setToStore(2))
             .addRequests(Request.newBuilder().setRequestId(8).setRegionId(1))
             .build());
-    return answer;
+    return response;
   }
 
   @Test
-  void whatIsAskedOfTheOwnPortNeedsNoSocket() throws Exception {
-    try (InProcessStoreServer door = new InProcessStoreServer(Optional.empty(), List.of(exchange));
-        ChannelFactory channels =
-            new ChannelFactory(TransportConfig.defaults().withOwn(door.port(NOBODY)), "test-io")) {
-      ResponseBatch answer =
-          ask(channels.open(Endpoint.parse(NOBODY)).channel()).get(60, TimeUnit.SECONDS);
-      assertThat(answer.getResponses(0).getRequestId()).isEqualTo(8);
+  void requestsToTheOwnPortNeedNoSocket() throws Exception {
+    try (InProcessStoreServer server =
+            new InProcessStoreServer(Optional.empty(), List.of(exchange));
+        ChannelFactory channels = new ChannelFactory(
+            TransportConfig.defaults().withOwn(server.port(ANONYMOUS)), "test-io")) {
+      ResponseBatch response =
+          request(channels.open(Endpoint.parse(ANONYMOUS)).channel()).get(60, TimeUnit.SECONDS);
+      assertThat(response.getResponses(0).getRequestId()).isEqualTo(8);
 
-      CompletableFuture<Status.Code> elsewhere = ask(channels
-              .open(Endpoint.parse("127.0.0.1:2"))
-              .channel())
+      CompletableFuture<Status.Code> elsewhere = request(
+              channels.open(Endpoint.parse("127.0.0.1:2")).channel())
           .handle((unexpected, failure) -> Status.fromThrowable(failure).getCode());
       assertThat(elsewhere.get(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.UNAVAILABLE);
     }

@@ -38,19 +38,19 @@ class IsolationRuleTest {
   }
 
   @Test
-  void aStoreThatPdAnswersTakesOver() {
+  void storeConnectedToPdTakesOver() {
     Map<StoreId, Duration> others = Map.of(new StoreId(2), LONG, new StoreId(3), SHORT);
     assertThat(successor(LONG, others, ReplicaHealth.GOOD)).contains(3L);
   }
 
   @Test
-  void leadershipStaysWhilePdAnswersHere() {
+  void leadershipStaysWhilePdIsReachable() {
     Map<StoreId, Duration> others = Map.of(new StoreId(2), SHORT, new StoreId(3), SHORT);
     assertThat(successor(SHORT, others, ReplicaHealth.GOOD)).isEmpty();
   }
 
   @Test
-  void leadershipStaysWhenNoAnswerCameFromOtherStores() {
+  void leadershipStaysWithoutResponsesFromOtherStores() {
     assertThat(successor(LONG, Map.of(), ReplicaHealth.GOOD)).isEmpty();
   }
 

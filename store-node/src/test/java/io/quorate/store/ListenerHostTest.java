@@ -17,7 +17,7 @@ import io.quorate.proto.Envelope;
 import io.quorate.proto.RequestBatch;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import io.quorate.testing.SilentProxy;
 import java.time.Duration;
 import java.util.List;
@@ -66,7 +66,7 @@ class ListenerHostTest {
     StoreServiceGrpc.newStub(channel)
         .exchange(new StreamObserver<>() {
           @Override
-          public void onNext(ResponseBatch answers) {}
+          public void onNext(ResponseBatch responses) {}
 
           @Override
           public void onError(Throwable failure) {
@@ -87,11 +87,11 @@ class ListenerHostTest {
   /** Closes each stream after the first message. */
   private static final class EndingService extends StoreServiceGrpc.StoreServiceImplBase {
     @Override
-    public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> answers) {
+    public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
       return new StreamObserver<>() {
         @Override
         public void onNext(RequestBatch batch) {
-          answers.onCompleted();
+          responseObserver.onCompleted();
         }
 
         @Override
@@ -109,8 +109,8 @@ class ListenerHostTest {
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
 
     @Override
-    public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> answers) {
-      ((ServerCallStreamObserver<ResponseBatch>) answers)
+    public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
+      ((ServerCallStreamObserver<ResponseBatch>) responseObserver)
           .setOnCancelHandler(() -> cancelled.complete(null));
       return new StreamObserver<>() {
         @Override
@@ -137,7 +137,7 @@ class ListenerHostTest {
           .usePlaintext()
           .build();
       StoreServiceGrpc.newStub(client)
-          .exchange(new HeardAnswers<>())
+          .exchange(new ReceivedResponses<>())
           .onNext(RequestBatch.getDefaultInstance());
       service.begun.get(60, TimeUnit.SECONDS);
       // Probes that the client answers end nothing.
@@ -149,7 +149,7 @@ class ListenerHostTest {
   }
 
   @Test
-  void earlyCallerIsToldToComeAgain() throws Exception {
+  void earlyCallerGetsARetryableError() throws Exception {
     Status early = exchange();
     assertThat(early.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     assertThat(early.getDescription()).contains("this store is starting");

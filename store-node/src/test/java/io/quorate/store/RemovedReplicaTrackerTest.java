@@ -17,9 +17,9 @@ class RemovedReplicaTrackerTest {
   }
 
   @Test
-  void onlyWhatWasToldAndWentIsTold() {
-    removedReplicaTracker.tellAll(regions(1, 3));
-    removedReplicaTracker.tell(new RegionId(9));
+  void onlyReportedReplicasAreReportedAsRemoved() {
+    removedReplicaTracker.markAllReported(regions(1, 3));
+    removedReplicaTracker.markReported(new RegionId(9));
     assertThat(removedReplicaTracker.next(Set.copyOf(regions(1, 9)), 10)).isEmpty();
     assertThat(removedReplicaTracker.next(Set.of(new RegionId(1)), 10))
         .containsExactly(new RegionId(2), new RegionId(3), new RegionId(9));
@@ -27,8 +27,8 @@ class RemovedReplicaTrackerTest {
   }
 
   @Test
-  void oneBeatTellsNoMoreThanTheLimitAndTheNextOnesTheRest() {
-    removedReplicaTracker.tellAll(regions(1, 10));
+  void heartbeatIsLimitedAndLaterOnesReportTheRest() {
+    removedReplicaTracker.markAllReported(regions(1, 10));
     assertThat(removedReplicaTracker.next(Set.of(), 4)).isEqualTo(regions(1, 4));
     assertThat(removedReplicaTracker.next(Set.of(), 4)).isEqualTo(regions(5, 8));
     assertThat(removedReplicaTracker.next(Set.of(), 4)).isEqualTo(regions(9, 10));
@@ -36,17 +36,17 @@ class RemovedReplicaTrackerTest {
   }
 
   @Test
-  void oneThatCameBackIsTold() {
-    removedReplicaTracker.tellAll(regions(1, 1));
+  void readdedReplicaIsReported() {
+    removedReplicaTracker.markAllReported(regions(1, 1));
     assertThat(removedReplicaTracker.next(Set.of(), 4)).isEqualTo(regions(1, 1));
-    removedReplicaTracker.tell(new RegionId(1));
+    removedReplicaTracker.markReported(new RegionId(1));
     assertThat(removedReplicaTracker.next(Set.of(), 4)).isEqualTo(regions(1, 1));
   }
 
   @Test
-  void aNewStreamIsToldNothingOfWhatWentBefore() {
-    removedReplicaTracker.tellAll(regions(1, 5));
-    removedReplicaTracker.tellAll(regions(4, 5));
+  void newStreamDoesNotReportEarlierRemovals() {
+    removedReplicaTracker.markAllReported(regions(1, 5));
+    removedReplicaTracker.markAllReported(regions(4, 5));
     assertThat(removedReplicaTracker.next(Set.of(), 10)).isEqualTo(regions(4, 5));
   }
 }

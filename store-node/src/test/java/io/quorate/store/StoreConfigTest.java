@@ -52,7 +52,7 @@ class StoreConfigTest {
   }
 
   @Test
-  void nonsenseIsRefusedInWordsForTheUser() {
+  void invalidInputIsRefusedWithAClearMessage() {
     assertThatThrownBy(
             () -> StoreConfig.defaults(StoreAddresses.loopback(), List.of(), Path.of("d")))
         .hasMessageContaining("--pd HOST:PORT");
@@ -69,19 +69,19 @@ class StoreConfigTest {
   }
 
   @Test
-  void wildcardNeedsAnAddressToTellOthers() {
+  void wildcardNeedsAnAdvertisedAddress() {
     HostPort all = HostPort.parse("0.0.0.0:2379");
     HostPort peer = HostPort.parse("10.0.0.1:2380");
     assertThatThrownBy(() -> StoreAddresses.of(all, peer)).hasMessageContaining("--advertise");
-    StoreAddresses told =
+    StoreAddresses advertised =
         new StoreAddresses(all, peer, Optional.of(HostPort.parse("db1:2379")), Optional.empty());
     assertThatThrownBy(() -> StoreAddresses.of(peer, HostPort.parse("[::0]:2380")))
         .hasMessageContaining("--peer-advertise");
     assertThatThrownBy(
             () -> new StoreAddresses(peer, peer.withPort(1), Optional.of(all), Optional.empty()))
         .hasMessageContaining("--advertise to an address");
-    assertThat(told.announcedClient(2379)).hasToString("db1:2379");
-    assertThat(told.announcedPeer(2380)).hasToString("10.0.0.1:2380");
+    assertThat(advertised.announcedClient(2379)).hasToString("db1:2379");
+    assertThat(advertised.announcedPeer(2380)).hasToString("10.0.0.1:2380");
   }
 
   @Test

@@ -24,7 +24,7 @@ class StoreHealthTest {
   Path directory;
 
   @Test
-  void failedDiskIsToldAndStaysTold() {
+  void diskFailureIsReportedPermanently() {
     try (RaftDatabase database = open()) {
       StoreHealth health = new StoreHealth(database, Map::of);
       assertThat(health.failure()).isNotDone();
@@ -32,7 +32,7 @@ class StoreHealthTest {
         assertThatThrownBy(() -> database.write(batch)).isInstanceOf(IllegalStateException.class);
       }
       assertThat(health.failure())
-          .isCompletedWithValueMatching(why -> why.contains("write failed, the store stops"));
+          .isCompletedWithValueMatching(reason -> reason.contains("write failed, the store stops"));
       assertThat(new StoreHealth(database, Map::of).failure())
           .as("whoever asks late")
           .isCompleted();
@@ -40,7 +40,7 @@ class StoreHealthTest {
   }
 
   @Test
-  void stoppedRegionsAreNamedWhileTheStoreGoesOn() {
+  void stoppedRegionsAreReportedWhileTheStoreContinues() {
     Map<RegionId, String> stopped = new TreeMap<>();
     try (RaftDatabase database = open()) {
       StoreHealth health = new StoreHealth(database, () -> stopped);

@@ -38,7 +38,7 @@ class StoreIdentityStoreTest {
   }
 
   @Test
-  void secondOwnerIsRefusedUntilTheFirstIsGone() {
+  void secondOwnerIsRefusedUntilTheFirstCloses() {
     try (StoreIdentityStore first = StoreIdentityStore.open(directory)) {
       assertThat(first.read()).isEmpty();
       assertThatThrownBy(() -> StoreIdentityStore.open(directory))
@@ -75,7 +75,7 @@ class StoreIdentityStoreTest {
   }
 
   @Test
-  void damagedIdentityIsNotGuessedAt() {
+  void corruptIdentityIsNotGuessedAt() {
     String text = JOINED.encode().replace("store=7", "store=8");
     assertThatThrownBy(() -> StoreIdentity.decode(text, "identity"))
         .isInstanceOf(StoreStartException.class)
@@ -83,7 +83,7 @@ class StoreIdentityStoreTest {
   }
 
   @Test
-  void laterFormatAndOtherKindAreNamed() {
+  void newerFormatAndWrongKindAreReported() {
     assertThatThrownBy(
             () -> StoreIdentity.decode(JOINED.encode().replace("format=1", "format=9"), "identity"))
         .hasMessageContaining("format 9");

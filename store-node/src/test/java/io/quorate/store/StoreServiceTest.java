@@ -51,18 +51,18 @@ class StoreServiceTest {
     @Override
     public void handle(Envelope envelope, Request request, Consumer<Response> sink) {
       if (request.getRegionId() == 1) {
-        sink.accept(answer(request.getRequestId()));
+        sink.accept(respond(request.getRequestId()));
       } else {
         held.put(request.getRequestId(), sink);
       }
     }
 
-    void answerAll() {
-      held.forEach((id, sink) -> sink.accept(answer(id)));
+    void respondToAll() {
+      held.forEach((id, sink) -> sink.accept(respond(id)));
       held.clear();
     }
 
-    private static Response answer(long id) {
+    private static Response respond(long id) {
       return Response.newBuilder()
           .setRequestId(id)
           .setGet(GetResponse.getDefaultInstance())
@@ -126,9 +126,9 @@ class StoreServiceTest {
   }
 
   @Test
-  void answersOfOneBatchComeBackInOneBatch() {
+  void responsesOfOneBatchReturnInOneBatch() {
     send(envelope(), 1, LongStream.range(0, 8));
-    assertThat(awaitAnswers(8))
+    assertThat(awaitResponses(8))
         .extracting(Response::getRequestId)
         .containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L);
     assertThat(batches).hasSize(1);
@@ -138,10 +138,10 @@ class StoreServiceTest {
   @Test
   void eachMessageReportsWhetherTheStoreIsBusy() {
     send(envelope(), 1, LongStream.of(1));
-    awaitAnswers(1);
+    awaitResponses(1);
     busy.set(true);
     send(envelope(), 1, LongStream.of(2));
-    awaitAnswers(2);
+    awaitResponses(2);
     assertThat(batches).extracting(ResponseBatch::getBusy).containsExactly(false, true);
   }
 
@@ -149,30 +149,30 @@ class StoreServiceTest {
   void slowRequestDoesNotHoldUpOthers() {
     send(envelope(), 9, LongStream.of(1));
     send(envelope(), 1, LongStream.of(2));
-    assertThat(awaitAnswers(1)).extracting(Response::getRequestId).containsExactly(2L);
-    regions.answerAll();
-    awaitAnswers(2);
+    assertThat(awaitResponses(1)).extracting(Response::getRequestId).containsExactly(2L);
+    regions.respondToAll();
+    awaitResponses(2);
   }
 
   @Test
   void messageForAnotherClusterReachesNoRegion() {
     send(envelope().setClusterId(6), 9, LongStream.of(1, 2));
-    assertThat(awaitAnswers(2)).allMatch(answer -> answer.getRegionError().hasMisdirected());
+    assertThat(awaitResponses(2)).allMatch(response -> response.getRegionError().hasMisdirected());
     assertThat(regions.held).isEmpty();
   }
 
   @Test
   void requestsBeyondTheStreamsLimitAreBusy() {
     send(envelope(), 9, LongStream.range(0, 10));
-    assertThat(awaitAnswers(2)).allMatch(answer -> answer.getRegionError().hasServerBusy());
-    regions.answerAll();
-    awaitAnswers(10);
+    assertThat(awaitResponses(2)).allMatch(response -> response.getRegionError().hasServerBusy());
+    regions.respondToAll();
+    awaitResponses(10);
     send(envelope(), 1, LongStream.of(20));
-    assertThat(awaitAnswers(11).get(10).hasGet()).isTrue();
+    assertThat(awaitResponses(11).get(10).hasGet()).isTrue();
   }
 
   @Test
-  void oversizedRequestIsRefusedInEtcdsWords() {
+  void oversizedRequestIsRefusedWithEtcdsMessage() {
     Request large = Request.newBuilder()
         .setRequestId(1)
         .setRegionId(9)
@@ -180,32 +180,32 @@ class StoreServiceTest {
         .build();
     stream.onNext(
         RequestBatch.newBuilder().setEnvelope(envelope()).addRequests(large).build());
-    Response answer = awaitAnswers(1).get(0);
-    assertThat(answer.getRefusal().getCode()).isEqualTo(RefusalCode.REQUEST_TOO_LARGE);
-    assertThat(answer.getRefusal().getMessage()).isEqualTo("etcdserver: request is too large");
+    Response response = awaitResponses(1).get(0);
+    assertThat(response.getRefusal().getCode()).isEqualTo(RefusalCode.REQUEST_TOO_LARGE);
+    assertThat(response.getRefusal().getMessage()).isEqualTo("etcdserver: request is too large");
   }
 
   @Test
-  void closingAnswersWhatIsInWorkAndThenEndsTheStream() {
+  void closeCompletesRunningRequestsAndThenEndsTheStream() {
     send(envelope(), 9, LongStream.of(1));
     Awaitility.await().until(() -> regions.held.size() == 1);
     service.closeWhenIdle();
     send(envelope(), 1, LongStream.of(2));
-    assertThat(awaitAnswers(1).get(0).getRegionError().hasUnavailable()).isTrue();
+    assertThat(awaitResponses(1).get(0).getRegionError().hasUnavailable()).isTrue();
     assertThat(completed).isFalse();
-    regions.answerAll();
-    awaitAnswers(2);
+    regions.respondToAll();
+    awaitResponses(2);
     Awaitility.await().untilTrue(completed);
   }
 
   @Test
-  void streamThatBreaksGivesBackWhatItHeld() {
+  void brokenStreamReleasesItsMemory() {
     send(envelope(), 9, LongStream.range(0, 4));
     Awaitility.await().until(() -> regions.held.size() == 4);
     assertThat(service.queuedRequestBytes()).isPositive();
     channel.shutdownNow();
     Awaitility.await().until(() -> service.openStreams() == 0);
-    regions.answerAll();
+    regions.respondToAll();
     Awaitility.await().until(() -> service.queuedRequestBytes() == 0);
   }
 
@@ -225,12 +225,12 @@ class StoreServiceTest {
     stream.onNext(batch.build());
   }
 
-  private List<Response> awaitAnswers(int count) {
-    Awaitility.await().until(() -> answers().size() >= count);
-    return answers();
+  private List<Response> awaitResponses(int count) {
+    Awaitility.await().until(() -> responses().size() >= count);
+    return responses();
   }
 
-  private List<Response> answers() {
+  private List<Response> responses() {
     return batches.stream().flatMap(batch -> batch.getResponsesList().stream()).toList();
   }
 }

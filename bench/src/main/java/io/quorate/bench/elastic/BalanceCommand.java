@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 public final class BalanceCommand implements Callable<Integer> {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Mixin
   private BenchTarget target = new BenchTarget();
@@ -50,24 +50,24 @@ public final class BalanceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    long began = System.nanoTime();
+    long startedAt = System.nanoTime();
     try (QuorateClient client = target.open()) {
       while (true) {
-        Balance balance = look(client.placement());
+        Balance balance = check(client.placement());
         boolean even = balance.shares().size() >= stores && balance.isWithin(within / 100);
-        long waited = System.nanoTime() - began;
+        long waited = System.nanoTime() - startedAt;
         if (even || waited >= wait.toNanos()) {
           System.out.println(balance);
           System.out.printf(
               "%s after %d s%n", even ? "balanced" : "not balanced", waited / 1_000_000_000);
           return even ? 0 : 1;
         }
-        Thread.sleep(LOOK_AGAIN.toMillis());
+        Thread.sleep(POLL_INTERVAL.toMillis());
       }
     }
   }
 
-  private static Balance look(PlacementClient placement) {
+  private static Balance check(PlacementClient placement) {
     List<Long> up = placement.listStores().join().stream()
         .filter(store -> store.getStore().getState() == StoreState.UP)
         .map(store -> store.getStore().getStoreId())

@@ -161,16 +161,16 @@ public final class DisturbCommand implements Callable<Integer> {
       }
       List<Located> regions =
           client.placement().lookup(KeyRange.single(key), 1).join().regions();
-      List<Peer> heirs = regions.stream()
+      List<Peer> successors = regions.stream()
           .flatMap(region -> region.region().peers().stream()
               .filter(peer -> region.leader().filter(peer::equals).isEmpty()))
           .toList();
-      return heirs.isEmpty()
+      return successors.isEmpty()
           ? Optional.empty()
           : admin
               .transferLeader(
                   regions.get(0).region().id(),
-                  heirs.get(random.nextInt(heirs.size())).store())
+                  successors.get(random.nextInt(successors.size())).store())
               .join()
               .stream()
               .findFirst();

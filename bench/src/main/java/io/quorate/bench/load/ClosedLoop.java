@@ -47,7 +47,7 @@ public final class ClosedLoop {
   private final CountDownLatch running;
   private final Recorder recorder = new Recorder(3);
   private final AtomicLong errors = new AtomicLong();
-  private final AtomicBoolean failureSaid = new AtomicBoolean();
+  private final AtomicBoolean failureLogged = new AtomicBoolean();
   private volatile boolean stopped;
 
   public ClosedLoop(Request request, Mode mode, int clients) {
@@ -112,7 +112,7 @@ public final class ClosedLoop {
   private void runWaiting(SplittableRandom random) {
     while (!stopped) {
       long start = System.nanoTime();
-      Throwable failure = start(random).handle((answer, failed) -> failed).join();
+      Throwable failure = start(random).handle((response, failed) -> failed).join();
       finish(start, failure);
       if (failure != null) {
         CompletableFuture.runAsync(() -> {}, AFTER_FAILURE).join();
@@ -127,9 +127,9 @@ public final class ClosedLoop {
   private void runAsync(SplittableRandom random) {
     while (!stopped) {
       long start = System.nanoTime();
-      CompletableFuture<?> answer = start(random);
-      if (!answer.isDone() || answer.isCompletedExceptionally()) {
-        var unused = answer.whenComplete((value, failure) -> {
+      CompletableFuture<?> response = start(random);
+      if (!response.isDone() || response.isCompletedExceptionally()) {
+        var unused = response.whenComplete((value, failure) -> {
           finish(start, failure);
           if (failure == null) {
             runAsync(random);
@@ -158,7 +158,7 @@ public final class ClosedLoop {
       return;
     }
     errors.incrementAndGet();
-    if (failureSaid.compareAndSet(false, true)) {
+    if (failureLogged.compareAndSet(false, true)) {
       LOG.warn("request failed, further failures are only counted: cause={}", failure.toString());
     }
   }

@@ -32,12 +32,12 @@ record KeyFillLoop(
         nextTick = tick(nextTick);
       }
       nextTick = tick(nextTick);
-      long began = System.nanoTime();
+      long startedAt = System.nanoTime();
       var unused = client
           .put(key.apply(number), value.apply(number))
           .whenComplete((done, failure) -> {
             if (failure == null) {
-              series.done(System.nanoTime() - began);
+              series.done(System.nanoTime() - startedAt);
             } else {
               series.failed();
               if (failures.getAndIncrement() < FAILURES_SHOWN) {

@@ -158,10 +158,11 @@ public final class LoadCommand implements Callable<Integer> {
 
   private int fill(QuorateClient client) throws Exception {
     Path file = series == null ? Files.createTempFile("quorate-load", ".jsonl") : series;
-    try (Series noted = new Series(file)) {
-      long failed =
-          new KeyFillLoop(client, LoadCommand::key, this::distinctValue, noted, inFlight).run(keys);
-      System.out.println(noted.summary());
+    try (Series recorded = new Series(file)) {
+      long failed = new KeyFillLoop(
+              client, LoadCommand::key, this::distinctValue, recorded, inFlight)
+          .run(keys);
+      System.out.println(recorded.summary());
       return failed == 0 ? 0 : 1;
     } finally {
       if (series == null) {

@@ -31,7 +31,7 @@ public record ProcessCost(long cpuMillis, long residentBytes) {
         cpu += (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS;
         resident += Long.parseLong(Files.readString(folder.resolve("statm")).split(" ", -1)[1])
             * PAGE_BYTES;
-      } catch (IOException gone) {
+      } catch (IOException missing) {
         // The process has ended.
       }
     }

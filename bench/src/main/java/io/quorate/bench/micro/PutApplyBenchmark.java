@@ -38,13 +38,27 @@ public class PutApplyBenchmark {
     }
 
     @Override
-    public long floor() {
+    public long gcSafePoint() {
       return 0;
     }
 
+    /** @deprecated use {@link #gcSafePoint} */
+    @Deprecated
+    @Override
+    public long floor() {
+      return gcSafePoint();
+    }
+
+    @Override
+    public long lastRevision() {
+      return 5;
+    }
+
+    /** @deprecated use {@link #lastRevision} */
+    @Deprecated
     @Override
     public long lastStamp() {
-      return 5;
+      return lastRevision();
     }
 
     @Override

@@ -36,8 +36,8 @@ public class RoutingBenchmark {
   public void fill() {
     List<Route> routes = new ArrayList<>();
     for (int i = 0; i < regions; i++) {
-      KeyRange range =
-          KeyRange.of(i == 0 ? Bytes.EMPTY : cut(i), i == regions - 1 ? Bytes.EMPTY : cut(i + 1));
+      KeyRange range = KeyRange.of(
+          i == 0 ? Bytes.EMPTY : splitKey(i), i == regions - 1 ? Bytes.EMPTY : splitKey(i + 1));
       Peer peer = Peer.voter(1, i + 1);
       routes.add(Route.of(
           new RegionDescriptor(new RegionId(i + 1), range, RegionEpoch.FIRST, List.of(peer)),
@@ -45,10 +45,10 @@ public class RoutingBenchmark {
           1));
     }
     table = RoutingTable.EMPTY.with(routes);
-    key = cut(regions / 3).concat(Bytes.utf8("x"));
+    key = splitKey(regions / 3).concat(Bytes.utf8("x"));
   }
 
-  private static Bytes cut(int number) {
+  private static Bytes splitKey(int number) {
     return Bytes.utf8(String.format(Locale.ROOT, "user%08d", number));
   }
 

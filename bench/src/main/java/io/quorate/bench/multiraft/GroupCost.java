@@ -37,17 +37,13 @@ public record GroupCost(
    * Parameters of a measurement.
    *
    * @param election election timeout
-   * @param electionPatience maximum time to wait for all leaders
+   * @param electionTimeout maximum time to wait for all leaders
    * @param idle how long to measure the idle groups
    * @param writing how long to measure writes, after a warm-up of the same length; zero: no writes
    * @param inFlight number of concurrent proposals over all groups
    */
   public record Plan(
-      Duration election,
-      Duration electionPatience,
-      Duration idle,
-      Duration writing,
-      int inFlight) {}
+      Duration election, Duration electionTimeout, Duration idle, Duration writing, int inFlight) {}
 
   /** Measures in this JVM. Memory and threads are only accurate for the first call in a JVM. */
   public static GroupCost measure(int groups, Path folder, Plan plan) throws Exception {
@@ -56,7 +52,7 @@ public record GroupCost(
       trio.start(groups);
       double startSeconds = secondsSince(start);
       long started = System.nanoTime();
-      List<ReplicatedLog<Long>> leaders = awaitLeaders(trio, plan.electionPatience());
+      List<ReplicatedLog<Long>> leaders = awaitLeaders(trio, plan.electionTimeout());
       double electSeconds = secondsSince(started);
       // Collect garbage from the start, which idle groups do not use.
       System.gc();
@@ -80,9 +76,9 @@ public record GroupCost(
     }
   }
 
-  private static List<ReplicatedLog<Long>> awaitLeaders(RaftTrio trio, Duration patience)
+  private static List<ReplicatedLog<Long>> awaitLeaders(RaftTrio trio, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       List<Optional<ReplicatedLog<Long>>> leaders = trio.leaders();
       if (leaders.stream().allMatch(Optional::isPresent)) {
@@ -91,7 +87,7 @@ public record GroupCost(
       if (System.nanoTime() > deadline) {
         long missing = leaders.stream().filter(Optional::isEmpty).count();
         throw new IllegalStateException(
-            missing + " of " + leaders.size() + " groups have no leader after " + patience);
+            missing + " of " + leaders.size() + " groups have no leader after " + timeout);
       }
       Thread.sleep(POLL_MILLIS);
     }

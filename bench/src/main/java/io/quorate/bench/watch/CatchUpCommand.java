@@ -103,20 +103,20 @@ public final class CatchUpCommand implements Callable<Integer> {
   private void overwrite(QuorateClient client) throws InterruptedException {
     Random random = new Random(1);
     byte[] noise = new byte[valueBytes];
-    Semaphore room = new Semaphore(inFlight);
+    Semaphore permits = new Semaphore(inFlight);
     AtomicLong failed = new AtomicLong();
     for (long i = 0; i < revisions; i++) {
-      room.acquire();
+      permits.acquire();
       random.nextBytes(noise);
       int number = i < keys ? (int) i : random.nextInt(keys);
       var unused = client.put(key(number), Bytes.copyOf(noise)).whenComplete((put, failure) -> {
         if (failure != null) {
           failed.incrementAndGet();
         }
-        room.release();
+        permits.release();
       });
     }
-    room.acquire(inFlight);
+    permits.acquire(inFlight);
     System.out.println(JSON.createObjectNode()
         .put("phase", "overwrite")
         .put("puts", revisions)
@@ -148,14 +148,14 @@ public final class CatchUpCommand implements Callable<Integer> {
 
   /** Measures from its creation on. */
   private final class Meter {
-    private final long began = System.nanoTime();
+    private final long startedAt = System.nanoTime();
     private final ProcessCost before = ProcessCost.of(pids);
     private final long readBefore = readBytes();
 
     void print(String phase, long items) {
       ObjectNode line = JSON.createObjectNode();
       line.put("phase", phase).put("items", items);
-      line.put("ms", (System.nanoTime() - began) / 1_000_000);
+      line.put("ms", (System.nanoTime() - startedAt) / 1_000_000);
       line.put("serverCpuMs", ProcessCost.of(pids).since(before).cpuMillis());
       line.put("serverReadBytes", readBytes() - readBefore);
       System.out.println(line);
@@ -172,7 +172,7 @@ public final class CatchUpCommand implements Callable<Integer> {
             read += Long.parseLong(line.substring("rchar: ".length()));
           }
         }
-      } catch (NoSuchFileException gone) {
+      } catch (NoSuchFileException missing) {
         // The process has ended.
       } catch (IOException e) {
         throw new UncheckedIOException(e);

@@ -30,7 +30,7 @@ final class FanOut {
   static final int HEAD_BYTES = 2 * Long.BYTES;
 
   private static final int KEYS = 1000;
-  private static final long LOOK_NANOS = 10_000_000;
+  private static final long POLL_NANOS = 10_000_000;
   /** Delay after the watches are opened, before the idle measurement. */
   private static final long SETTLE_NANOS = 2_000_000_000L;
 
@@ -41,27 +41,29 @@ final class FanOut {
    * @param stalled number of additional watchers that never consume their events
    * @param inFlight maximum number of puts that not all watchers have received
    */
-  record Shape(int watchers, int stalled, int inFlight, int valueBytes, WatchOptions options) {}
+  record Parameters(
+      int watchers, int stalled, int inFlight, int valueBytes, WatchOptions options) {}
 
   private final QuorateClient writer;
   private final List<QuorateClient> clients;
-  private final Shape shape;
+  private final Parameters parameters;
   private final List<Long> pids;
   private final Bytes prefix =
       Bytes.utf8("bench-watch/" + Long.toHexString(System.nanoTime()) + "/");
-  private final Map<Long, AtomicInteger> unheard = new ConcurrentHashMap<>();
-  private final Semaphore room;
+  private final Map<Long, AtomicInteger> undelivered = new ConcurrentHashMap<>();
+  private final Semaphore permits;
   private final Recorder latency = new Recorder(3);
   private final AtomicLong events = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
   private volatile boolean over;
 
-  FanOut(QuorateClient writer, List<QuorateClient> clients, Shape shape, List<Long> pids) {
+  FanOut(
+      QuorateClient writer, List<QuorateClient> clients, Parameters parameters, List<Long> pids) {
     this.writer = writer;
     this.clients = clients;
-    this.shape = shape;
+    this.parameters = parameters;
     this.pids = pids;
-    this.room = new Semaphore(shape.inFlight());
+    this.permits = new Semaphore(parameters.inFlight());
   }
 
   FanOutResult run(Duration warmUp, Duration measured) throws InterruptedException {
@@ -79,24 +81,24 @@ final class FanOut {
       Histogram unused = latency.getIntervalHistogram();
       long eventsBefore = events.get();
       ProcessCost before = ProcessCost.of(pids);
-      long began = System.nanoTime();
+      long startedAt = System.nanoTime();
       park(measured);
-      long told = events.get() - eventsBefore;
-      double seconds = (System.nanoTime() - began) / 1e9;
+      long reported = events.get() - eventsBefore;
+      double seconds = (System.nanoTime() - startedAt) / 1e9;
       ProcessCost cost = ProcessCost.of(pids).since(before);
-      Histogram heard = latency.getIntervalHistogram();
+      Histogram received = latency.getIntervalHistogram();
       over = true;
       putting.join();
       return new FanOutResult(
-          shape.watchers(),
-          shape.inFlight(),
-          told,
+          parameters.watchers(),
+          parameters.inFlight(),
+          reported,
           failed.get(),
           seconds,
-          heard,
+          received,
           cost,
-          (idle.residentBytes() - bare.residentBytes()) / shape.watchers(),
-          (ownIdle - ownBare) / shape.watchers());
+          (idle.residentBytes() - bare.residentBytes()) / parameters.watchers(),
+          (ownIdle - ownBare) / parameters.watchers());
     } finally {
       watches.forEach(Watch::close);
     }
@@ -111,29 +113,30 @@ final class FanOut {
 
   private void open(List<Watch> watches) {
     KeyRange range = KeyRange.prefix(prefix);
-    for (int i = 0; i < shape.watchers(); i++) {
-      watches.add(clients.get(i % clients.size()).watch(range, shape.options(), this::heard));
+    for (int i = 0; i < parameters.watchers(); i++) {
+      watches.add(
+          clients.get(i % clients.size()).watch(range, parameters.options(), this::onUpdate));
     }
-    for (int i = 0; i < shape.stalled(); i++) {
+    for (int i = 0; i < parameters.stalled(); i++) {
       watches.add(clients
           .get(i % clients.size())
-          .watch(range, shape.options(), update -> {}, /* demand= */ 1)
+          .watch(range, parameters.options(), update -> {}, /* demand= */ 1)
           .watch());
     }
     watches.forEach(watch -> watch.started().join());
   }
 
-  private void heard(WatchUpdate update) {
+  private void onUpdate(WatchUpdate update) {
     long now = System.nanoTime();
     for (WatchEvent event : update.events()) {
       ByteBuffer head = event.kv().value().asReadOnlyBuffer();
       long number = head.getLong();
       latency.recordValue(Math.max(0, now - head.getLong()));
       events.incrementAndGet();
-      AtomicInteger left = unheard.get(number);
+      AtomicInteger left = undelivered.get(number);
       if (left != null && left.decrementAndGet() == 0) {
-        unheard.remove(number);
-        room.release();
+        undelivered.remove(number);
+        permits.release();
       }
     }
   }
@@ -141,7 +144,7 @@ final class FanOut {
   private void put() {
     for (long number = 0; !over; number++) {
       try {
-        if (!room.tryAcquire(1, java.util.concurrent.TimeUnit.SECONDS)) {
+        if (!permits.tryAcquire(1, java.util.concurrent.TimeUnit.SECONDS)) {
           number--;
           continue;
         }
@@ -149,16 +152,16 @@ final class FanOut {
         Thread.currentThread().interrupt();
         return;
       }
-      long mine = number;
-      unheard.put(mine, new AtomicInteger(shape.watchers()));
-      ByteBuffer value = ByteBuffer.allocate(shape.valueBytes());
-      value.putLong(mine).putLong(System.nanoTime());
-      Bytes key = prefix.concat(Bytes.utf8("key-" + mine % KEYS));
+      long own = number;
+      undelivered.put(own, new AtomicInteger(parameters.watchers()));
+      ByteBuffer value = ByteBuffer.allocate(parameters.valueBytes());
+      value.putLong(own).putLong(System.nanoTime());
+      Bytes key = prefix.concat(Bytes.utf8("key-" + own % KEYS));
       var unused = writer.put(key, Bytes.wrap(value.array())).whenComplete((done, failure) -> {
         if (failure != null) {
           failed.incrementAndGet();
-          if (unheard.remove(mine) != null) {
-            room.release();
+          if (undelivered.remove(own) != null) {
+            permits.release();
           }
         }
       });
@@ -168,7 +171,7 @@ final class FanOut {
   private static void park(Duration time) {
     long end = System.nanoTime() + time.toNanos();
     while (end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(Math.min(LOOK_NANOS, Math.max(1, end - System.nanoTime())));
+      LockSupport.parkNanos(Math.min(POLL_NANOS, Math.max(1, end - System.nanoTime())));
     }
   }
 }

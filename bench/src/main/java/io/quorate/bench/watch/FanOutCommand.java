@@ -77,9 +77,10 @@ public final class FanOutCommand implements Callable<Integer> {
         open.add(target.open());
       }
       for (int count : watchers) {
-        FanOut.Shape shape = new FanOut.Shape(count, stalled, inFlight, valueBytes, options);
+        FanOut.Parameters parameters =
+            new FanOut.Parameters(count, stalled, inFlight, valueBytes, options);
         FanOutResult result = new FanOut(
-                open.get(0), open.subList(1, open.size()), shape, measurement.pids())
+                open.get(0), open.subList(1, open.size()), parameters, measurement.pids())
             .run(measurement.warmUp(), measurement.time());
         System.out.println(measurement.json() ? result.toJson() : result);
       }

@@ -39,7 +39,7 @@ public final class LeaseLoadCommand implements Callable<Integer> {
   /** The client sends a keep-alive after one third of the time to live. */
   private static final int KEEP_ALIVES_PER_TTL = 3;
 
-  private static final long LOOK_NANOS = 200_000_000;
+  private static final long POLL_NANOS = 200_000_000;
 
   @Mixin
   private BenchTarget target = new BenchTarget();
@@ -111,35 +111,35 @@ public final class LeaseLoadCommand implements Callable<Integer> {
   private List<Session> grant(QuorateClient client, AtomicLong lost) throws InterruptedException {
     ConcurrentLinkedQueue<Session> granted = new ConcurrentLinkedQueue<>();
     AtomicLong failures = new AtomicLong();
-    Semaphore room = new Semaphore(inFlight);
+    Semaphore permits = new Semaphore(inFlight);
     Recorder latency = new Recorder(3);
     ProcessCost before = ProcessCost.of(pids);
-    long began = System.nanoTime();
+    long startedAt = System.nanoTime();
     for (int i = 0; i < leases; i++) {
-      room.acquire();
+      permits.acquire();
       int number = i;
       long sent = System.nanoTime();
-      CompletableFuture<Session> asked = client.leases().session(ttl);
+      CompletableFuture<Session> pending = client.leases().session(ttl);
       CompletableFuture<?> done = withKey
-          ? asked.thenCompose(session -> client.put(
+          ? pending.thenCompose(session -> client.put(
               Bytes.utf8("bench-lease/" + number),
               Bytes.utf8("v"),
               PutOptions.DEFAULT.withLease(session.id())))
-          : asked;
-      var unusedKept = asked.thenAccept(session -> {
+          : pending;
+      var unusedKept = pending.thenAccept(session -> {
         granted.add(session);
-        var unusedTold = session.lost().thenAccept(why -> lost.incrementAndGet());
+        var unusedCallback = session.lost().thenAccept(why -> lost.incrementAndGet());
       });
       var unusedEnd = done.whenComplete((session, failure) -> {
-        room.release();
+        permits.release();
         latency.recordValue(System.nanoTime() - sent);
         if (failure != null) {
           failures.incrementAndGet();
         }
       });
     }
-    room.acquire(inFlight);
-    double took = (System.nanoTime() - began) / 1e9;
+    permits.acquire(inFlight);
+    double took = (System.nanoTime() - startedAt) / 1e9;
     ProcessCost cost = ProcessCost.of(pids).since(before);
     ObjectNode line = line("grant", latency.getIntervalHistogram());
     line.put("leases", granted.size()).put("errors", failures.get()).put("seconds", took);
@@ -164,16 +164,16 @@ public final class LeaseLoadCommand implements Callable<Integer> {
     puts.begin();
     park(Duration.ofSeconds(Math.min(10, seconds)));
     System.out.println(line("foreground before", puts.take()));
-    long began = System.nanoTime();
+    long startedAt = System.nanoTime();
     sessions.forEach(Session::close);
     park(Duration.ofSeconds(ttl * 2 / 3));
     // From now on the first leases may expire.
     Histogram unused = puts.take();
     while (!keeper.leases().list().join().isEmpty()) {
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     ObjectNode line = line("foreground while all expire", puts.take());
-    line.put("allGoneAfterSeconds", (System.nanoTime() - began) / 1e9);
+    line.put("allGoneAfterSeconds", (System.nanoTime() - startedAt) / 1e9);
     System.out.println(line);
     puts.end();
   }

@@ -76,12 +76,12 @@ public final class OverwriteCommand implements Callable<Integer> {
   private final Recorder latency = new Recorder(3);
   private final AtomicLong done = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
-  private final long began = System.nanoTime();
+  private final long startedAt = System.nanoTime();
   private long longestSilence;
-  private long lastAnswer = began;
+  private long lastResponse = startedAt;
 
   // Used by the printing thread only.
-  private long printedAt = began;
+  private long printedAt = startedAt;
   private long printedDone;
 
   @Override
@@ -119,26 +119,26 @@ public final class OverwriteCommand implements Callable<Integer> {
   private void put(QuorateClient client) throws InterruptedException {
     Random random = new Random(1);
     byte[] noise = new byte[valueBytes];
-    Semaphore room = new Semaphore(inFlight);
+    Semaphore permits = new Semaphore(inFlight);
     for (long i = 0; i < overwrites; i++) {
-      room.acquire();
+      permits.acquire();
       random.nextBytes(noise);
       Bytes key = key(random.nextInt(keys));
       long sent = System.nanoTime();
       var unused = client.put(key, Bytes.copyOf(noise)).whenComplete((put, failure) -> {
-        answered(sent, failure == null);
-        room.release();
+        onResponse(sent, failure == null);
+        permits.release();
       });
     }
-    room.acquire(inFlight);
+    permits.acquire(inFlight);
   }
 
-  private synchronized void answered(long sent, boolean well) {
+  private synchronized void onResponse(long sent, boolean well) {
     long now = System.nanoTime();
     latency.recordValue(now - sent);
     if (well) {
-      longestSilence = Math.max(longestSilence, now - lastAnswer);
-      lastAnswer = now;
+      longestSilence = Math.max(longestSilence, now - lastResponse);
+      lastResponse = now;
       done.incrementAndGet();
     } else {
       failed.incrementAndGet();
@@ -158,7 +158,9 @@ public final class OverwriteCommand implements Callable<Integer> {
     long versions = keys + all - past.writtenAtCompacted();
     long retained = versions * (key(0).length() + valueBytes) * dirs.size();
     ObjectNode line = JSON.createObjectNode();
-    line.put("second", (now - began) / 1_000_000_000).put("done", all).put("errors", failed.get());
+    line.put("second", (now - startedAt) / 1_000_000_000)
+        .put("done", all)
+        .put("errors", failed.get());
     line.put("perSecond", Math.round((all - printedDone) * 1e9 / (now - printedAt)));
     line.put("p50us", part.getValueAtPercentile(50) / 1000);
     line.put("p99us", part.getValueAtPercentile(99) / 1000);
@@ -167,7 +169,7 @@ public final class OverwriteCommand implements Callable<Integer> {
     line.put("retainedBytes", retained).put("dataBytes", disk.data()).put("logBytes", disk.logs());
     line.put("dataPerRetained", Math.round(100.0 * disk.data() / Math.max(1, retained)) / 100.0);
     line.put("pastSame", past.same()).put("pastRefused", past.refusals());
-    line.put("pastUnanswered", past.unanswered())
+    line.put("pastUnanswered", past.failedReads())
         .put("pastWrong", past.violations().size());
     System.out.println(line);
     printedAt = now;

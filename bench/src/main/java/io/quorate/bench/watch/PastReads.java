@@ -50,7 +50,7 @@ final class PastReads implements AutoCloseable {
   private final List<Moment> refused = new ArrayList<>();
   private final AtomicLong same = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
-  private final AtomicLong unanswered = new AtomicLong();
+  private final AtomicLong failedReads = new AtomicLong();
   private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
   private final CountDownLatch over = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "past-reads");
@@ -80,8 +80,8 @@ final class PastReads implements AutoCloseable {
   }
 
   /** Returns the number of reads that failed for other reasons. They prove nothing. */
-  long unanswered() {
-    return unanswered.get();
+  long failedReads() {
+    return failedReads.get();
   }
 
   /** Returns the violations found. */
@@ -104,7 +104,7 @@ final class PastReads implements AutoCloseable {
           turn(turn);
         } catch (CompletionException e) {
           if (e.getCause() instanceof QuorateException) {
-            unanswered.incrementAndGet();
+            failedReads.incrementAndGet();
           } else {
             violated("unknown: unexpected failure of a read: " + e.getCause());
           }

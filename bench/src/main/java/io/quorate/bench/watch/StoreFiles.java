@@ -69,7 +69,7 @@ final class StoreFiles {
       reader.open(table.getPath());
       byte[] family = reader.getTableProperties().getColumnFamilyName();
       return RAFT_LOG.equals(new String(family, StandardCharsets.UTF_8));
-    } catch (RocksDBException gone) {
+    } catch (RocksDBException missing) {
       return false;
     }
   }

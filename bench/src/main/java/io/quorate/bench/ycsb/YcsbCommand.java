@@ -133,7 +133,7 @@ public final class YcsbCommand implements Callable<Integer> {
     Optional<String> named =
         Optional.ofNullable(placement).or(() -> Optional.ofNullable(System.getenv("QUORATE_PD")));
     String reachable = named.orElse(DEFAULT_PLACEMENT);
-    if (answers(reachable, named.isPresent() ? NAMED_SECONDS : DEFAULT_SECONDS)) {
+    if (responds(reachable, named.isPresent() ? NAMED_SECONDS : DEFAULT_SECONDS)) {
       return run(chosen, reachable, tls.properties());
     }
     if (named.isPresent()) {
@@ -201,7 +201,7 @@ public final class YcsbCommand implements Callable<Integer> {
     }
   }
 
-  private boolean answers(String reachable, long seconds) {
+  private boolean responds(String reachable, long seconds) {
     QuorateClient client =
         QuorateClient.open(ClientConfig.of(reachable).withTransport(tls.transport()));
     try {

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 /** Checks that a rehearsal succeeds. The launcher ignores failed rehearsals. */
 class RehearsalIT {
   @Test
-  void everyKindOfRequestIsAnswered() {
+  void everyKindOfRequestGetsAResponse() {
     assertThat(new CommandLine(new RehearsalCommand()).execute("--seconds", "2"))
         .isZero();
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Creates a backup under load, restores it into another cluster, and compares all keys. */
 class BackupIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
@@ -52,7 +52,7 @@ class BackupIT {
   }
 
   @Test
-  void whatWasThereAtItsRevisionIsThereAgainAsItWas() throws Exception {
+  void restoreReproducesTheDataAtItsRevision() throws Exception {
     Path backup = directory.resolve("backup");
     List<KeyValue> expected;
     List<Long> leases;
@@ -96,7 +96,7 @@ class BackupIT {
         writers.add(writer);
         writer.start();
       }
-      await().atMost(PATIENCE).until(() -> written.get() > 300);
+      await().atMost(TIMEOUT).until(() -> written.get() > 300);
       Thread compactor = new Thread(() -> {
         while (!over.get()) {
           long newest = client.snapshot().join().revision();
@@ -131,7 +131,7 @@ class BackupIT {
     try (EmbeddedCluster to =
         EmbeddedCluster.builder().stores(1).splitKeys(List.of(key(900))).start()) {
       QuorateClient client = to.client();
-      damagedIsRefused(client, backup);
+      corruptIsRefused(client, backup);
       RestoreLoop.Restored restored =
           new RestoreLoop(client, backup, 2, 0, false, text -> {}).run();
       assertThat(restored.keys()).isEqualTo(expected.size());
@@ -173,7 +173,7 @@ class BackupIT {
   }
 
   /** Checks that an incomplete or corrupt backup is rejected, and that nothing of it is restored. */
-  private void damagedIsRefused(QuorateClient client, Path backup) throws Exception {
+  private void corruptIsRefused(QuorateClient client, Path backup) throws Exception {
     Path copy = directory.resolve("copy");
     Files.createDirectories(copy);
     List<Path> files;
@@ -184,16 +184,16 @@ class BackupIT {
       Files.copy(file, copy.resolve(file.getFileName()));
     }
     for (Path file : files) {
-      Path damaged = copy.resolve(file.getFileName());
+      Path corrupt = copy.resolve(file.getFileName());
       byte[] bytes = Files.readAllBytes(file);
       bytes[bytes.length / 2] ^= 1;
-      Files.write(damaged, bytes);
+      Files.write(corrupt, bytes);
       refused(client, copy);
-      Files.write(damaged, java.util.Arrays.copyOf(Files.readAllBytes(file), bytes.length / 2));
+      Files.write(corrupt, java.util.Arrays.copyOf(Files.readAllBytes(file), bytes.length / 2));
       refused(client, copy);
-      Files.delete(damaged);
+      Files.delete(corrupt);
       refused(client, copy);
-      Files.copy(file, damaged);
+      Files.copy(file, corrupt);
     }
     assertThat(client.count(KeyRange.ALL).join()).isZero();
   }

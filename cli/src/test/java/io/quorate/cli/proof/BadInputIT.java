@@ -45,7 +45,7 @@ class BadInputIT {
   private static final int UNAVAILABLE = 3;
   private static final int REFUSED = 4;
   private static final int NOT_STARTED = 6;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   static Path directory;
@@ -96,7 +96,7 @@ class BadInputIT {
     CompletableFuture<String> err =
         CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));
     String out = text(process.getInputStream());
-    boolean ended = process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    boolean ended = process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (!ended) {
       process.destroyForcibly();
     }
@@ -104,7 +104,7 @@ class BadInputIT {
     // A process that waits for its cluster logs this. These lines are not errors.
     String errors = err.join()
         .lines()
-        .filter(told -> !told.matches("\\S+ \\S+ INFO .*"))
+        .filter(message -> !message.matches("\\S+ \\S+ INFO .*"))
         .collect(Collectors.joining("\n"));
     return new Ended(process.exitValue(), out, errors);
   }
@@ -118,15 +118,15 @@ class BadInputIT {
   }
 
   private static void refused(int exitCode, String words, String... arguments) {
-    judge(quorate(List.of(arguments)), exitCode, words);
+    evaluate(quorate(List.of(arguments)), exitCode, words);
   }
 
   private static void processRefused(int exitCode, String words, String... arguments)
       throws Exception {
-    judge(process(List.of(arguments)), exitCode, words);
+    evaluate(process(List.of(arguments)), exitCode, words);
   }
 
-  private static void judge(Ended ended, int exitCode, String words) {
+  private static void evaluate(Ended ended, int exitCode, String words) {
     assertThat(ended.err.lines())
         .as("%s", ended)
         .singleElement()
@@ -274,7 +274,7 @@ class BadInputIT {
   }
 
   @Test
-  void requestAboveTheLimitIsRefusedByTheClientAndByTheStoreAndHarmsNobody() {
+  void oversizedRequestIsRefusedByClientAndStoreWithoutSideEffects() {
     Bytes key = Bytes.utf8("large");
     Bytes large = Bytes.wrap(new byte[2 << 20]);
     ClientConfig careless = ClientConfig.of(cluster.pdAddresses()).withMaxRequestBytes(16 << 20);
@@ -293,7 +293,7 @@ class BadInputIT {
   }
 
   @Test
-  void clientOfAnotherClusterIsToldSo() {
+  void clientOfAnotherClusterGetsAClearError() {
     ClientConfig other = ClientConfig.of(cluster.pdAddresses())
         .withClusterId(0x5eed)
         .withTimeouts(Duration.ofSeconds(3), Duration.ofSeconds(1));

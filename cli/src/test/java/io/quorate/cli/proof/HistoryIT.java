@@ -3,7 +3,7 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.LocalClusterHost;
+import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
@@ -116,8 +116,8 @@ class HistoryIT {
   }
 
   /** Repeats a compaction whose response was lost. It may already be done. */
-  private void acknowledged(CompletableFuture<Void> asked, long revision) {
-    AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>(asked);
+  private void acknowledged(CompletableFuture<Void> pending, long revision) {
+    AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>(pending);
     await().atMost(SERVES_AGAIN).until(() -> {
       try {
         last.get().join();
@@ -143,7 +143,7 @@ class HistoryIT {
   }
 
   @Test
-  void whatIsRetainedNeverChangesAndWhatIsCompactedIsRefusedWhoeverIsKilled() throws Exception {
+  void retainedHistoryIsStableAndCompactedHistoryIsRefusedDespiteKills() throws Exception {
     AtomicBoolean over = new AtomicBoolean();
     AtomicLong written = new AtomicLong();
     List<Thread> writers = new ArrayList<>();
@@ -168,9 +168,9 @@ class HistoryIT {
         long revision = client.snapshot().join().revision();
         List<KeyValue> expected = readAgain(revision);
         assertThat(expected).isNotEmpty();
-        CompletableFuture<Void> asked = client.compact(revision);
+        CompletableFuture<Void> pending = client.compact(revision);
         if (random.nextBoolean()) {
-          acknowledged(asked, revision);
+          acknowledged(pending, revision);
           refusedBelow(revision, random);
         }
         // The kill happens at a random time between the start of the compaction and a late phase of
@@ -181,7 +181,7 @@ class HistoryIT {
             : List.of(cluster.stores().get(random.nextInt(3)));
         cluster.kill(struck);
         cluster.startMissing();
-        acknowledged(asked, revision);
+        acknowledged(pending, revision);
         for (int again = 0; again < 5; again++) {
           assertThat(readAgain(revision))
               .as("cycle %d, %s killed", cycle, struck)

@@ -2,8 +2,8 @@ package io.quorate.cli.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.ConsistencyCheckLoop;
-import io.quorate.cli.LocalClusterHost;
+import io.quorate.cli.admin.ConsistencyCheckLoop;
+import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * writes with unknown outcome after a kill.
  */
 class MergeIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final int WRITERS = 4;
   private static final int KEYS = 200;
@@ -82,7 +82,7 @@ class MergeIT {
         running.add(loops.submit(() -> write(client.blocking(), number)));
       }
       running.add(loops.submit(() -> readAll(client.blocking())));
-      Awaitility.await().atMost(PATIENCE).until(() -> acknowledged.size() == KEYS);
+      Awaitility.await().atMost(TIMEOUT).until(() -> acknowledged.size() == KEYS);
 
       reshapeUntil(client, MERGES_IN_PEACE);
       assertThat(errors).as("in peace").isEmpty();
@@ -94,7 +94,7 @@ class MergeIT {
       for (int kill = 0; kill < KILLS; kill++) {
         int store = kill % 3 + 1;
         String victim = cluster.stores().get(store - 1);
-        Awaitility.await().atMost(PATIENCE).until(() -> Traffic.bypassedBytes(basePort, store) > 0);
+        Awaitility.await().atMost(TIMEOUT).until(() -> Traffic.bypassedBytes(basePort, store) > 0);
         order(client);
         cluster.kill(List.of(victim));
         for (int i = 0; i < 5; i++) {
@@ -130,7 +130,7 @@ class MergeIT {
     for (long value = 1; !over.get(); value++) {
       for (int i = writer; i < KEYS && !over.get(); i += WRITERS) {
         String key = String.format("k%03d", i);
-        long begun = System.nanoTime();
+        long startedAt = System.nanoTime();
         try {
           client.put(Bytes.utf8(key), Bytes.utf8(Long.toString(value)));
           acknowledged.put(key, value);
@@ -141,7 +141,7 @@ class MergeIT {
         } catch (QuorateException e) {
           errors.add("put of " + key + ": " + e);
         }
-        slowestNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
+        slowestNanos.accumulateAndGet(System.nanoTime() - startedAt, Math::max);
       }
     }
   }
@@ -180,7 +180,7 @@ class MergeIT {
   }
 
   private void reshapeUntil(QuorateClient client, int merges) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (merged.size() < merges) {
       assertThat(System.nanoTime()).as("merged in time: %s", merged).isLessThan(deadline);
       order(client);
@@ -234,15 +234,15 @@ class MergeIT {
   /** Some regions may still be changing. Repeats the comparison until it has covered all current regions. */
   private static void replicasAreEqual(QuorateClient client) {
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .ignoreExceptions()
         .untilAsserted(() -> {
-          ConsistencyCheckLoop.Told told =
-              ConsistencyCheckLoop.begin(client.placement()).run(List.of(), 0, PATIENCE);
-          assertThat(told.silent()).isEmpty();
+          ConsistencyCheckLoop.Results reported =
+              ConsistencyCheckLoop.begin(client.placement()).run(List.of(), 0, TIMEOUT);
+          assertThat(reported.silent()).isEmpty();
           assertThat(map(client)).allSatisfy(region -> {
-            assertThat(told.regions())
+            assertThat(reported.regions())
                 .anyMatch(
                     compared -> compared.region().id().equals(region.region().id()));
             assertThat(region.down()).isEmpty();

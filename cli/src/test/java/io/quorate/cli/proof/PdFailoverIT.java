@@ -2,11 +2,11 @@ package io.quorate.cli.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.LocalClusterHost;
-import io.quorate.soak.Fault;
-import io.quorate.soak.LoadKeys;
+import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.soak.RoundReport;
 import io.quorate.soak.SoakLoop;
+import io.quorate.soak.fault.Fault;
+import io.quorate.soak.load.LoadKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ class PdFailoverIT {
   void writesResumeAndNoRevisionRepeatsWhenTheLeaderIsKilledAndTheNextOnePaused() {
     Fault[] faults = {Fault.KILL_PD_LEADER, Fault.PAUSE_PD_LEADER, Fault.PAUSE_PD_LEADER};
     RoundReport report = soak.round(1, List.of(faults));
-    Traffic.judge(report, faults);
+    Traffic.evaluate(report, faults);
     assertThat(report.directAsks())
         .as("revisions told by the very member asked: %s", report)
         .isGreaterThan(20);

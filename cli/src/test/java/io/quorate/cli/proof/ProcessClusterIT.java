@@ -2,11 +2,11 @@ package io.quorate.cli.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.LocalClusterHost;
-import io.quorate.soak.Fault;
-import io.quorate.soak.LoadKeys;
+import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.soak.RoundReport;
 import io.quorate.soak.SoakLoop;
+import io.quorate.soak.fault.Fault;
+import io.quorate.soak.load.LoadKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,11 +46,11 @@ class ProcessClusterIT {
   }
 
   private void survives(long seed, Fault... faults) {
-    Traffic.judge(soak.round(seed, List.of(faults)), faults);
+    Traffic.evaluate(soak.round(seed, List.of(faults)), faults);
   }
 
   @Test
-  void killedLeaderLosesNoAcknowledgedWriteAndComesBack() {
+  void killedLeaderLosesNoAcknowledgedWriteAndRejoins() {
     survives(1, Fault.KILL_STORE, Fault.KILL_STORE);
   }
 
@@ -60,10 +60,10 @@ class ProcessClusterIT {
   }
 
   @Test
-  void leaderPausedPastItsElectionAnswersNoStaleReadWhenItWakes() throws IOException {
+  void leaderPausedPastAnElectionServesNoStaleRead() throws IOException {
     Fault[] faults = {Fault.PAUSE_STORE, Fault.PAUSE_STORE};
     RoundReport report = soak.round(3, List.of(faults));
-    Traffic.judge(report, faults);
+    Traffic.evaluate(report, faults);
     assertThat(report.directReads())
         .as("reads answered by the store that was asked")
         .isGreaterThan(20);

@@ -3,8 +3,8 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.LocalClusterHost;
 import io.quorate.cli.Quorate;
+import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RecoveryIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @TempDir
   static Path directory;
@@ -98,7 +98,7 @@ class RecoveryIT {
 
   private void putBoth(String value) {
     for (String key : List.of("a", "z")) {
-      await().atMost(PATIENCE).until(() -> quorate("put", key, value).isDone());
+      await().atMost(TIMEOUT).until(() -> quorate("put", key, value).isDone());
     }
   }
 
@@ -123,7 +123,7 @@ class RecoveryIT {
   /** Waits until all regions have three replicas, none of them on that store. */
   private void awaitRepairWithout(long store) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(quorate("region", "list").out().lines().skip(1))
             .isNotEmpty()
             .allMatch(region -> region.split("/r", -1).length == 4)
@@ -134,14 +134,14 @@ class RecoveryIT {
    * A transaction whose coordinator ended before it had committed its second key, a lease with keys in both regions, and a merge that
    * has just begun. The consistency check shows that every store has the writes.
    */
-  private void leaveWorkUnderWay() {
+  private void leaveWorkInProgress() {
     ClientConfig config = ClientConfig.of(cluster.pdAddresses());
     try (QuorateClient client = QuorateClient.open(config);
-        QuorateClient mortal = QuorateClient.open(config
+        QuorateClient crashing = QuorateClient.open(config
             .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofSeconds(60)))
             .withCommitSteps(step -> !(step instanceof CommitStep.Commit)))) {
       long lease = client.leases().grant(20).join().id();
-      mortal
+      crashing
           .blocking()
           .txn()
           .then(
@@ -169,7 +169,7 @@ class RecoveryIT {
     long old = id("store-3");
     lose("store-3");
     cluster.startMissing();
-    await().atMost(PATIENCE).until(() -> id("store-3") > 3);
+    await().atMost(TIMEOUT).until(() -> id("store-3") > 3);
     awaitRepairWithout(old);
     bothAre("1");
   }
@@ -182,7 +182,7 @@ class RecoveryIT {
     configure(cluster.pds(), "rebuild=first");
     cluster.startMissing();
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> quorate("recover", "pd", "--finish").err(),
             refusal -> refusal.contains(
@@ -190,10 +190,10 @@ class RecoveryIT {
     assertThat(quorate("recover", "pd").out())
         .contains("warning: users and roles are lost", "--finish --without-authentication");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() ->
             quorate("recover", "pd", "--finish", "--without-authentication").isDone());
-    await().atMost(PATIENCE).untilAsserted(() -> bothAre("2"));
+    await().atMost(TIMEOUT).untilAsserted(() -> bothAre("2"));
     putBoth("3");
     bothAre("3");
     assertThat(quorate("recover", "pd").err()).contains("no rebuild is in progress");
@@ -207,13 +207,13 @@ class RecoveryIT {
     assertThat(quorate("recover", "regions", "--accept-data-loss", "--lost-stores", "" + survivor)
             .err())
         .contains("sent a heartbeat");
-    leaveWorkUnderWay();
+    leaveWorkInProgress();
     lose("store-1", "store-2");
-    await().atMost(PATIENCE).until(() -> quorate("recover", "show").out().contains("RECOVERABLE"));
+    await().atMost(TIMEOUT).until(() -> quorate("recover", "show").out().contains("RECOVERABLE"));
     assertThat(quorate("recover", "regions", "--lost-stores", lost).out())
         .contains("nothing was changed");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> quorate("recover", "regions", "--lost-stores", lost, "--accept-data-loss")
             .isDone());
     bothAre("3");
@@ -221,11 +221,11 @@ class RecoveryIT {
     assertThat(quorate("get", "z/txn").out()).isEqualTo("all\n");
     putBoth("4");
     cluster.startMissing();
-    await().atMost(PATIENCE).until(() -> id("store-1") > survivor && id("store-2") > survivor);
+    await().atMost(TIMEOUT).until(() -> id("store-1") > survivor && id("store-2") > survivor);
     awaitRepairWithout(0);
     bothAre("4");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(List.of(
                 quorate("get", "a/leased").out(), quorate("get", "z/leased").out()))
             .containsOnly(""));

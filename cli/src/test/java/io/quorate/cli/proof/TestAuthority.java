@@ -100,9 +100,9 @@ final class TestAuthority {
         store.toString()));
     line.addAll(more);
     Process keytool = new ProcessBuilder(line).redirectErrorStream(true).start();
-    String told = new String(keytool.getInputStream().readAllBytes(), US_ASCII);
+    String message = new String(keytool.getInputStream().readAllBytes(), US_ASCII);
     if (!keytool.waitFor(60, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
-      throw new IllegalStateException("keytool: " + told);
+      throw new IllegalStateException("keytool: " + message);
     }
   }
 

@@ -36,7 +36,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.health.HealthGrpc;
-import io.quorate.testing.HeardAnswers;
+import io.quorate.testing.ReceivedResponses;
 import io.quorate.testing.SilentProxy;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -71,7 +71,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TlsIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   /** Start of an HTTP/2 connection, with empty settings. */
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.ISO_8859_1);
@@ -87,7 +87,7 @@ class TlsIT {
   private Path trust;
   private Path clusterKey;
   private TestAuthority authority;
-  private TestAuthority stranger;
+  private TestAuthority foreign;
   private String pd;
   private int base;
 
@@ -96,8 +96,8 @@ class TlsIT {
     authority = new TestAuthority(directory.resolve("authority"));
     authority.sign("node");
     authority.sign("client");
-    stranger = new TestAuthority(directory.resolve("stranger"));
-    stranger.sign("client");
+    foreign = new TestAuthority(directory.resolve("stranger"));
+    foreign.sign("client");
     trust = Files.copy(authority.file("ca.pem"), directory.resolve("trust.pem"));
     clusterKey = Files.writeString(directory.resolve("cluster.key"), "0123456789".repeat(4));
     base = FreeBase.port();
@@ -129,7 +129,7 @@ class TlsIT {
           address(10 * (store - 1) + 3));
     }
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> quorate(line("put", "first", "1", trusted())).exitCode == 0);
   }
 
@@ -230,12 +230,12 @@ class TlsIT {
   }
 
   @Test
-  void plaintextClientIsTold() {
+  void plaintextClientGetsAClearError() {
     refused(UNAVAILABLE, "the server seems to require TLS", List.of());
   }
 
   @Test
-  void clientWithoutCertificateIsTold() {
+  void clientWithoutCertificateGetsAClearError() {
     refused(
         UNAVAILABLE,
         "the server requires a client certificate signed by its authorities",
@@ -243,14 +243,14 @@ class TlsIT {
   }
 
   @Test
-  void clientWithCertificateOfAnotherAuthorityIsTold() {
+  void certificateOfAnotherAuthorityGetsAClearError() {
     refused(
         UNAVAILABLE,
         "the server requires a client certificate signed by its authorities",
         List.of(
             "--cacert=" + authority.file("ca.pem"),
-            "--cert=" + stranger.file("client.pem"),
-            "--key=" + stranger.file("client-key.pem")));
+            "--cert=" + foreign.file("client.pem"),
+            "--key=" + foreign.file("client-key.pem")));
   }
 
   @Test
@@ -258,11 +258,11 @@ class TlsIT {
     refused(
         UNAVAILABLE,
         "not signed by a trusted authority",
-        List.of("--cacert=" + stranger.file("ca.pem")));
+        List.of("--cacert=" + foreign.file("ca.pem")));
   }
 
   @Test
-  void filesThatAreMissingOrSomethingElseAreNamed() throws Exception {
+  void missingOrForeignFilesAreReported() throws Exception {
     Path diary = Files.writeString(directory.resolve("diary.txt"), "dear");
     refused(USAGE, "no-such-file", List.of("--cacert=no-such-file"));
     refused(USAGE, "diary.txt", List.of("--cacert=" + diary));
@@ -270,7 +270,7 @@ class TlsIT {
   }
 
   @Test
-  void plaintextStoreIsTold() {
+  void plaintextStoreGetsAClearError() {
     Ended ended = quorate(List.of(
         "store",
         "run",
@@ -338,7 +338,7 @@ class TlsIT {
         authority.file("node-key.pem"),
         StandardCopyOption.REPLACE_EXISTING);
     for (int port : ports) {
-      Awaitility.await().atMost(PATIENCE).until(() -> shown(port).contains("CN=renewed"));
+      Awaitility.await().atMost(TIMEOUT).until(() -> shown(port).contains("CN=renewed"));
     }
     assertThat(quorate(line("put", "renewed", "1", trusted())).out).startsWith("OK, revision ");
   }
@@ -412,9 +412,9 @@ class TlsIT {
   }
 
   private void byEtcdsApi(ManagedChannel alice) throws Exception {
-    PutRequest mine = PutRequest.newBuilder().setKey(utf8("a/2")).build();
+    PutRequest own = PutRequest.newBuilder().setKey(utf8("a/2")).build();
     PutRequest other = PutRequest.newBuilder().setKey(utf8("b")).build();
-    var unused = KVGrpc.newBlockingStub(alice).put(mine);
+    var unused = KVGrpc.newBlockingStub(alice).put(own);
     assertThatThrownBy(() -> KVGrpc.newBlockingStub(alice).put(other))
         .hasMessage("PERMISSION_DENIED: " + DENIED);
     assertThatThrownBy(() -> KVGrpc.newBlockingStub(alice)
@@ -438,19 +438,19 @@ class TlsIT {
         .getToken();
     var byRoot = KVGrpc.newBlockingStub(with(alice, root)).put(other);
     assertThat(byRoot.hasHeader()).isTrue();
-    assertThatThrownBy(() -> KVGrpc.newBlockingStub(with(alice, "none")).put(mine))
+    assertThatThrownBy(() -> KVGrpc.newBlockingStub(with(alice, "none")).put(own))
         .hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
-    HeardAnswers<WatchResponse> heard = new HeardAnswers<>();
-    StreamObserver<WatchRequest> watches = WatchGrpc.newStub(alice).watch(heard);
+    ReceivedResponses<WatchResponse> received = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> watches = WatchGrpc.newStub(alice).watch(received);
     for (String key : List.of("b", "a/2")) {
       watches.onNext(WatchRequest.newBuilder()
           .setCreateRequest(WatchCreateRequest.newBuilder().setKey(utf8(key)))
           .build());
     }
-    assertThat(heard.next())
+    assertThat(received.next())
         .extracting(WatchResponse::getCanceled, WatchResponse::getCancelReason)
         .containsExactly(true, DENIED);
-    assertThat(heard.next())
+    assertThat(received.next())
         .extracting(WatchResponse::getCreated, WatchResponse::getCanceled)
         .containsExactly(true, false);
     watches.onCompleted();
@@ -476,9 +476,10 @@ class TlsIT {
     HttpRequest.Builder range = HttpRequest.newBuilder(
             URI.create("https://" + address(0) + "/v3/kv/range"))
         .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YS8x\"}"));
-    HttpResponse<String> nobody = client.send(range.build(), HttpResponse.BodyHandlers.ofString());
-    assertThat(nobody.statusCode()).isEqualTo(400);
-    assertThat(nobody.body()).contains("etcdserver: user name is empty");
+    HttpResponse<String> anonymous =
+        client.send(range.build(), HttpResponse.BodyHandlers.ofString());
+    assertThat(anonymous.statusCode()).isEqualTo(400);
+    assertThat(anonymous.body()).contains("etcdserver: user name is empty");
     HttpRequest login = HttpRequest.newBuilder(
             URI.create("https://" + address(0) + "/v3/auth/authenticate"))
         .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"root\",\"password\":\"r00t\"}"))
@@ -498,44 +499,46 @@ class TlsIT {
    * Checks clients, stores and placement drivers. A certificate is accepted only while its authority is in the file.
    */
   @Test
-  void authoritiesAreReadAnewWithoutARestart() throws Exception {
+  void authoritiesAreReadAgainWithoutARestart() throws Exception {
     List<Integer> ports = List.of(0, 1, 2);
-    List<String> strange = List.of(
+    List<String> unexpected = List.of(
         "--cacert=" + authority.file("ca.pem"),
-        "--cert=" + stranger.file("client.pem"),
-        "--key=" + stranger.file("client-key.pem"));
+        "--cert=" + foreign.file("client.pem"),
+        "--key=" + foreign.file("client-key.pem"));
     for (int port : ports) {
-      assertThat(takes(port, stranger)).as("port %s before", port).isFalse();
+      assertThat(takes(port, foreign)).as("port %s before", port).isFalse();
       assertThat(takes(port, authority)).as("port %s before", port).isTrue();
     }
     String old = Files.readString(trust);
-    Files.writeString(trust, old + Files.readString(stranger.file("ca.pem")));
+    Files.writeString(trust, old + Files.readString(foreign.file("ca.pem")));
     for (int port : ports) {
-      Awaitility.await().atMost(PATIENCE).until(() -> takes(port, stranger));
+      Awaitility.await().atMost(TIMEOUT).until(() -> takes(port, foreign));
     }
     Awaitility.await()
-        .atMost(PATIENCE)
-        .until(() -> quorate(line("put", "stranger", "1", strange)).exitCode == 0);
+        .atMost(TIMEOUT)
+        .until(() -> quorate(line("put", "stranger", "1", unexpected)).exitCode == 0);
     Files.writeString(trust, old);
     for (int port : ports) {
-      Awaitility.await().atMost(PATIENCE).until(() -> !takes(port, stranger));
+      Awaitility.await().atMost(TIMEOUT).until(() -> !takes(port, foreign));
       assertThat(takes(port, authority)).as("port %s after", port).isTrue();
     }
     refused(
-        UNAVAILABLE, "the server requires a client certificate signed by its authorities", strange);
+        UNAVAILABLE,
+        "the server requires a client certificate signed by its authorities",
+        unexpected);
   }
 
   /** Checks the same for the connecting side, with several channels of one factory. */
   @Test
-  void whoConnectsReadsItsAuthoritiesAnew() throws Exception {
-    Path mine = Files.copy(stranger.file("ca.pem"), directory.resolve("client-trust.pem"));
-    TransportConfig transport = TransportConfig.defaults().withTls(tls(mine, "client"));
+  void clientReloadsItsAuthorities() throws Exception {
+    Path own = Files.copy(foreign.file("ca.pem"), directory.resolve("client-trust.pem"));
+    TransportConfig transport = TransportConfig.defaults().withTls(tls(own, "client"));
     Endpoint store = Endpoint.parse(address(0));
     try (ChannelFactory channels = new ChannelFactory(transport, "test-io")) {
       assertThatThrownBy(() -> healthOf(channels.open(store))).hasMessageContaining("UNAVAILABLE");
-      Files.writeString(mine, Files.readString(authority.file("ca.pem")));
+      Files.writeString(own, Files.readString(authority.file("ca.pem")));
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .until(() -> healthOf(channels.open(store)) == HealthCheckResponse.ServingStatus.SERVING);
     }
@@ -569,7 +572,7 @@ class TlsIT {
 
   private static HealthCheckResponse.ServingStatus healthOf(LoopChannel to) {
     return HealthGrpc.newBlockingStub(to.channel())
-        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .check(HealthCheckRequest.getDefaultInstance())
         .getStatus();
   }
@@ -581,7 +584,7 @@ class TlsIT {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setApplicationProtocols(new String[] {"h2"});
       socket.setSSLParameters(parameters);
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket.startHandshake();
       socket.getOutputStream().write(PREFACE);
       return socket.getInputStream().read() >= 0;

@@ -3,8 +3,8 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.PortPlan;
-import io.quorate.soak.Fault;
 import io.quorate.soak.RoundReport;
+import io.quorate.soak.fault.Fault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -34,7 +34,7 @@ final class Traffic {
     }
   }
 
-  static void judge(RoundReport report, Fault... faults) {
+  static void evaluate(RoundReport report, Fault... faults) {
     System.out.println(report.counts() + " " + report.strikes());
     assertThat(report.violations()).isEmpty();
     assertThat(report.strikes()).extracting(RoundReport.Strike::fault).containsExactly(faults);

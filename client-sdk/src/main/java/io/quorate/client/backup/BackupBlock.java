@@ -1,5 +1,6 @@
 package io.quorate.client.backup;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 import java.nio.BufferUnderflowException;
@@ -11,7 +12,10 @@ import java.util.zip.CRC32C;
 /**
  * File format for keys in backups. A file is a sequence of blocks {@code length ‖ keys ‖ CRC-32C of both}. A key is
  * {@code length ‖ key ‖ length ‖ value ‖ create ‖ mod ‖ version ‖ lease}. If the highest bit of the first length is set, a time to live follows. Numbers are big-endian. Pure.
+ *
+ * @hidden
  */
+@Internal
 public final class BackupBlock {
   private static final byte[] MAGIC = {'Q', 'U', 'O', 'R', 'A', 'T', 'E', 1};
 

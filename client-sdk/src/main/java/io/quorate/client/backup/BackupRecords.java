@@ -1,6 +1,7 @@
 package io.quorate.client.backup;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.api.Internal;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
@@ -9,7 +10,10 @@ import io.quorate.proto.AuthRules;
 /**
  * Leases, users and roles in the form of keys, so that they are stored in a {@link BackupBlock}. Such a record has an
  * empty key, which no user key has, and its kind in place of the version. Pure.
+ *
+ * @hidden
  */
+@Internal
 public final class BackupRecords {
   private static final long LEASE = -2;
   private static final long AUTH = -3;

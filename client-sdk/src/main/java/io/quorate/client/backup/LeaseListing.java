@@ -1,5 +1,6 @@
 package io.quorate.client.backup;
 
+import io.quorate.api.Internal;
 import io.quorate.client.lease.LeaseClient;
 import java.util.Collections;
 import java.util.List;
@@ -7,7 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads the leases of a cluster for a backup or snapshot. Stateless. Never blocks. */
+/**
+ * Reads the leases of a cluster for a backup or snapshot. Stateless. Never blocks.
+ *
+ * @hidden
+ */
+@Internal
 public final class LeaseListing {
   private static final int AT_ONCE = 256;
 

@@ -1,5 +1,6 @@
 package io.quorate.client.backup;
 
+import io.quorate.api.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -8,7 +9,10 @@ import java.util.Arrays;
  * 512 bytes, SHA-256 of everything before it. The blocks contain {@link BackupRecords}, which version 1 lacks, and then
  * the keys in their order. etcd's tools expect the padding and the checksum (etcdctl snapshot save only checks the
  * length). Pure.
+ *
+ * @hidden
  */
+@Internal
 public final class SnapshotFile {
   private static final byte[] MAGIC = {'Q', 'U', 'O', 'R', 'S', 'N', 'A', 2};
 

@@ -32,7 +32,7 @@ final class BatchJoiner {
   }
 
   /** Returns whether the next batch of the feed can be added: changes are never joined to the copy before them. */
-  boolean hasRoom(ChangeSinkOptions options) {
+  boolean hasCapacity(ChangeSinkOptions options) {
     return copied.size() + changes.size() < options.batchKeys()
         && bytes < options.batchBytes()
         && (copied.isEmpty() || !checkpoint.isCopied());

@@ -235,8 +235,8 @@ public final class ChangeFeed implements ChangeSource {
     }
 
     @Override
-    public void onEnd(Throwable why) {
-      signals.add(new Signal(null, why));
+    public void onEnd(Throwable cause) {
+      signals.add(new Signal(null, cause));
     }
   }
 }

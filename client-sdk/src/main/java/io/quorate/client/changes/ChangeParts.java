@@ -34,7 +34,7 @@ public final class ChangeParts {
     List<KeyRange> parts = new ArrayList<>();
     Bytes from = range.start();
     for (Bytes end :
-        cuts(new ArrayList<>(sizes.keySet()), new ArrayList<>(sizes.values()), count)) {
+        boundaries(new ArrayList<>(sizes.keySet()), new ArrayList<>(sizes.values()), count)) {
       parts.add(KeyRange.of(from, end));
       from = end;
     }
@@ -42,20 +42,20 @@ public final class ChangeParts {
     return parts;
   }
 
-  private static List<Bytes> cuts(List<Bytes> starts, List<Long> sizes, int count) {
-    List<Bytes> cuts = new ArrayList<>();
+  private static List<Bytes> boundaries(List<Bytes> starts, List<Long> sizes, int count) {
+    List<Bytes> splitKeys = new ArrayList<>();
     int parts = Math.min(count, starts.size());
     long left = sizes.stream().mapToLong(Long::longValue).sum();
     long part = 0;
     for (int i = 0; i < starts.size() && parts > 1; i++) {
       if (i > 0 && (part >= left / parts || starts.size() - i < parts)) {
-        cuts.add(starts.get(i));
+        splitKeys.add(starts.get(i));
         left -= part;
         part = 0;
         parts--;
       }
       part += sizes.get(i);
     }
-    return cuts;
+    return splitKeys;
   }
 }

@@ -205,7 +205,7 @@ public final class ChangeSinkLoop {
     }
     BatchJoiner batches = new BatchJoiner(first);
     long deadlineNanos = System.nanoTime() + options.linger().toNanos();
-    while (batches.hasRoom(options)) {
+    while (batches.hasCapacity(options)) {
       Optional<ChangeBatch> next =
           feed.poll(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
       if (next.isEmpty()) {

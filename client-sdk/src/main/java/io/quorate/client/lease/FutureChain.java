@@ -24,11 +24,11 @@ final class FutureChain {
         result.completeExceptionally(e);
         return;
       }
-      var ignored = next.whenComplete((end, trouble) -> {
-        if (trouble == null) {
+      var ignored = next.whenComplete((end, cause) -> {
+        if (cause == null) {
           result.complete(end);
         } else {
-          result.completeExceptionally(Futures.cause(trouble));
+          result.completeExceptionally(Futures.cause(cause));
         }
       });
     });

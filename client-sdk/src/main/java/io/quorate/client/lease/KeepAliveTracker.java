@@ -26,7 +26,7 @@ final class KeepAliveTracker {
     final long id;
     long provenUntil;
     long nextAt;
-    boolean asked;
+    boolean requested;
     boolean ended;
 
     Kept(long id) {
@@ -41,7 +41,7 @@ final class KeepAliveTracker {
       new PriorityQueue<>(Comparator.comparingLong(Timer::at));
 
   /** Leases that need a keep-alive now, and leases that may have expired. */
-  record Due(List<Long> ask, List<Long> unproven) {}
+  record Due(List<Long> due, List<Long> unproven) {}
 
   private static long nanos(long ttlSeconds) {
     return Math.min(ttlSeconds, MAX_TTL_SECONDS) * SECOND;
@@ -58,7 +58,7 @@ final class KeepAliveTracker {
   }
 
   private void proven(Kept kept, long ttlSeconds, long sentAt) {
-    kept.asked = false;
+    kept.requested = false;
     kept.provenUntil = Math.max(kept.provenUntil, sentAt + nanos(ttlSeconds));
     kept.nextAt = sentAt + nanos(ttlSeconds) / PARTS;
     timers.add(new Timer(kept.nextAt, kept));
@@ -67,16 +67,16 @@ final class KeepAliveTracker {
   /** Handles a successful keep-alive that was sent at the given time. */
   void renewed(long id, long ttlSeconds, long sentAt) {
     Kept kept = leases.get(id);
-    if (kept != null && kept.asked) {
+    if (kept != null && kept.requested) {
       proven(kept, ttlSeconds, sentAt);
     }
   }
 
   /** Handles a keep-alive without a usable response. */
-  void unanswered(long id, long now) {
+  void onNoResponse(long id, long now) {
     Kept kept = leases.get(id);
-    if (kept != null && kept.asked) {
-      kept.asked = false;
+    if (kept != null && kept.requested) {
+      kept.requested = false;
       kept.nextAt = now + RETRY;
       timers.add(new Timer(Math.min(kept.nextAt, kept.provenUntil), kept));
     }
@@ -104,9 +104,9 @@ final class KeepAliveTracker {
 
   /** Returns the leases that are due now, and removes those that may have expired. */
   Due due(long now, int most) {
-    List<Long> ask = new ArrayList<>();
+    List<Long> due = new ArrayList<>();
     List<Long> unproven = new ArrayList<>();
-    while (!timers.isEmpty() && timers.element().at() <= now && ask.size() < most) {
+    while (!timers.isEmpty() && timers.element().at() <= now && due.size() < most) {
       Kept kept = timers.remove().lease();
       if (kept.ended) {
         continue;
@@ -114,13 +114,13 @@ final class KeepAliveTracker {
       if (kept.provenUntil <= now) {
         remove(kept.id);
         unproven.add(kept.id);
-      } else if (!kept.asked && kept.nextAt <= now) {
-        kept.asked = true;
-        ask.add(kept.id);
+      } else if (!kept.requested && kept.nextAt <= now) {
+        kept.requested = true;
+        due.add(kept.id);
         // Check for expiry at this time, whatever the result of the keep-alive is.
         timers.add(new Timer(kept.provenUntil, kept));
       }
     }
-    return new Due(ask, unproven);
+    return new Due(due, unproven);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Api;
+
 /**
  * A granted lease.
  *
@@ -8,4 +10,5 @@ package io.quorate.client.lease;
  *     last acknowledged keep-alive
  * @param revision revision of the grant
  */
+@Api
 public record Lease(long id, long ttlSeconds, long revision) {}

@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.Request;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to regions for the classes of this package. Implemented by the client that owns them. Thread-safe,
  * never blocks.
+ *
+ * @hidden
  */
+@Internal
 public interface LeaseCalls {
   /**
    * One request with the conversion of its response.
@@ -40,7 +44,7 @@ public interface LeaseCalls {
       Function<Response, T> result) {}
 
   /** Sends a request. The future may complete on an I/O thread, at the latest after the timeout. */
-  <T> CompletableFuture<T> call(Ask<T> ask, Duration timeout);
+  <T> CompletableFuture<T> call(Ask<T> request, Duration timeout);
 
   /** Splits a range into one part per region, by the current routes. */
   CompletableFuture<List<KeyRange>> parts(KeyRange range, Duration timeout);

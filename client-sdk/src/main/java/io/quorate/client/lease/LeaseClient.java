@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Api;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RefusedException;
 import io.quorate.concurrent.Futures;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Grants, renews and revokes leases. Keys under a lease are deleted when it expires or is revoked. They can be in any
  * regions. Thread-safe. Futures complete on the client's callback threads.
  */
+@Api
 public final class LeaseClient {
   private static final int PAGE = 5000;
   private static final int PARALLEL_REGIONS = 16;
@@ -114,7 +116,7 @@ public final class LeaseClient {
   private CompletableFuture<Void> revoke(long id, long deadline, boolean again) {
     LeaseRevokeRequest body = LeaseRevokeRequest.newBuilder().setId(id).build();
     long left = Math.max(1, deadline - System.nanoTime());
-    LeaseCalls.Ask<LeaseResponse> ask = new LeaseCalls.Ask<>(
+    LeaseCalls.Ask<LeaseResponse> call = new LeaseCalls.Ask<>(
         LeaseKeys.of(id),
         null,
         true,
@@ -122,7 +124,7 @@ public final class LeaseClient {
         request -> request.setLeaseRevoke(body),
         Response.BodyCase.LEASE,
         Response::getLease);
-    return FutureChain.of(calls.call(ask, Duration.ofNanos(left)), done -> done(), failure -> {
+    return FutureChain.of(calls.call(call, Duration.ofNanos(left)), done -> done(), failure -> {
       if (again && code(failure) == RefusalCode.LEASE_NOT_FOUND) {
         return done();
       }
@@ -241,12 +243,12 @@ public final class LeaseClient {
    * Reads all regions of a range one after the other, page by page. A region that was split meanwhile is read in parts.
    */
   private <T> CompletableFuture<List<T>> pages(
-      KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> ask) {
-    return pages(range, ask, System.nanoTime() + calls.timeout().toNanos());
+      KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory) {
+    return pages(range, requestFactory, System.nanoTime() + calls.timeout().toNanos());
   }
 
   private <T> CompletableFuture<List<T>> pages(
-      KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> ask, long deadline) {
+      KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory, long deadline) {
     Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     return calls.parts(range, left).thenCompose(parts -> {
       CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
@@ -255,7 +257,7 @@ public final class LeaseClient {
         all = all.thenCompose(before -> {
           CompletableFuture<List<T>> next = CompletableFuture.completedFuture(before);
           for (KeyRange part : some) {
-            next = next.thenCombine(part(part, ask, deadline), LeaseClient::joined);
+            next = next.thenCombine(part(part, requestFactory, deadline), LeaseClient::joined);
           }
           return next;
         });
@@ -265,16 +267,16 @@ public final class LeaseClient {
   }
 
   private <T> CompletableFuture<List<T>> part(
-      KeyRange part, Function<KeyRange, LeaseCalls.Ask<Page<T>>> ask, long deadline) {
+      KeyRange part, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory, long deadline) {
     Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     return FutureChain.of(
-        calls.call(ask.apply(part), left),
+        calls.call(requestFactory.apply(part), left),
         page -> page.next().isEmpty()
             ? CompletableFuture.completedFuture(page.items())
-            : part(KeyRange.of(page.next(), part.end()), ask, deadline)
+            : part(KeyRange.of(page.next(), part.end()), requestFactory, deadline)
                 .thenApply(more -> joined(page.items(), more)),
         failure -> code(failure) == RefusalCode.SPANS_REGIONS && deadline - System.nanoTime() > 0
-            ? pages(part, ask, deadline)
+            ? pages(part, requestFactory, deadline)
             : CompletableFuture.failedFuture(failure));
   }
 
@@ -325,7 +327,9 @@ public final class LeaseClient {
   private CompletableFuture<Long> keepAliveOnce(long id, long remaining, long deadline) {
     long left = deadline - System.nanoTime();
     return calls
-        .call(LeaseKeeper.ask(List.of(id), remaining), Duration.ofNanos(Math.max(1, left)))
+        .call(
+            LeaseKeeper.keepAliveRequest(List.of(id), remaining),
+            Duration.ofNanos(Math.max(1, left)))
         .thenCompose(response -> {
           if (response.getRemaining() != remaining) {
             throw new IllegalStateException("a store cannot hold leases: upgrade all stores");

@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.LeaseKeepAliveRequest;
@@ -28,13 +29,17 @@ final class LeaseKeeper {
   /** Maximum number of leases per timer tick. */
   private static final int MAX_DUE = 20_000;
 
-  private static final Duration MIN_PATIENCE = Duration.ofMillis(300);
-  private static final Duration MAX_PATIENCE = Duration.ofSeconds(3);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
 
   private final LeaseCalls calls;
-  private final KeepAliveTracker book = new KeepAliveTracker();
-  private final Map<Long, CompletableFuture<LeaseLoss>> told = new ConcurrentHashMap<>();
+  private final KeepAliveTracker keepAlives = new KeepAliveTracker();
+  private final Map<Long, CompletableFuture<LeaseLoss>> reported = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
   private @Nullable ScheduledFuture<?> ticks;
+
+  @GuardedBy("this")
   private boolean closed;
 
   LeaseKeeper(LeaseCalls calls) {
@@ -46,13 +51,13 @@ final class LeaseKeeper {
     if (closed) {
       return CompletableFuture.completedFuture(LeaseLoss.CLOSED);
     }
-    CompletableFuture<LeaseLoss> known = told.get(id);
+    CompletableFuture<LeaseLoss> known = reported.get(id);
     if (known != null) {
       return known;
     }
     CompletableFuture<LeaseLoss> lost = new CompletableFuture<>();
-    told.put(id, lost);
-    book.add(id, ttlSeconds, sentAt);
+    reported.put(id, lost);
+    keepAlives.add(id, ttlSeconds, sentAt);
     if (ticks == null) {
       ticks = calls
           .timers()
@@ -64,21 +69,21 @@ final class LeaseKeeper {
   /** Stops the keep-alives of a lease. */
   void stop(long id, LeaseLoss why) {
     synchronized (this) {
-      book.remove(id);
+      keepAlives.remove(id);
     }
-    tell(id, why);
+    notifyListeners(id, why);
   }
 
   /**
    * Returns the nanoseconds for which the lease is still known to live; 0 if it is not kept alive or may have expired.
    */
   synchronized long provenNanos(long id) {
-    Long until = book.provenUntil(id);
+    Long until = keepAlives.provenUntil(id);
     return until == null ? 0 : Math.max(0, until - System.nanoTime());
   }
 
-  private void tell(long id, LeaseLoss why) {
-    CompletableFuture<LeaseLoss> lost = told.remove(id);
+  private void notifyListeners(long id, LeaseLoss why) {
+    CompletableFuture<LeaseLoss> lost = reported.remove(id);
     if (lost == null) {
       return;
     }
@@ -93,11 +98,11 @@ final class LeaseKeeper {
   private void tick() {
     KeepAliveTracker.Due due;
     synchronized (this) {
-      due = book.due(System.nanoTime(), MAX_DUE);
+      due = keepAlives.due(System.nanoTime(), MAX_DUE);
     }
-    due.unproven().forEach(id -> tell(id, LeaseLoss.UNPROVEN));
+    due.unproven().forEach(id -> notifyListeners(id, LeaseLoss.UNPROVEN));
     Map<Object, List<Long>> byRegion = new HashMap<>();
-    for (long id : due.ask()) {
+    for (long id : due.due()) {
       byRegion
           .computeIfAbsent(calls.regionOf(LeaseKeys.of(id)), region -> new ArrayList<>())
           .add(id);
@@ -112,17 +117,17 @@ final class LeaseKeeper {
 
   private void send(List<Long> ids) {
     long sentAt = System.nanoTime();
-    long patience = MAX_PATIENCE.toNanos();
+    long timeout = MAX_TIMEOUT.toNanos();
     synchronized (this) {
       for (long id : ids) {
-        Long until = book.provenUntil(id);
-        patience = until == null ? patience : Math.min(patience, (until - sentAt) / 2);
+        Long until = keepAlives.provenUntil(id);
+        timeout = until == null ? timeout : Math.min(timeout, (until - sentAt) / 2);
       }
     }
     var unused = calls
-        .call(ask(ids, 0), Duration.ofNanos(Math.max(MIN_PATIENCE.toNanos(), patience)))
+        .call(keepAliveRequest(ids, 0), Duration.ofNanos(Math.max(MIN_TIMEOUT.toNanos(), timeout)))
         .whenComplete((response, failure) ->
-            heard(ids, response == null ? null : response.getTtlsList(), sentAt));
+            onResponse(ids, response == null ? null : response.getTtlsList(), sentAt));
   }
 
   /**
@@ -130,7 +135,7 @@ final class LeaseKeeper {
    *
    * @param remaining seconds to hold the leases, or until leases that are held expire; 0 renews the leases
    */
-  static LeaseCalls.Ask<LeaseKeepAliveResponse> ask(List<Long> ids, long remaining) {
+  static LeaseCalls.Ask<LeaseKeepAliveResponse> keepAliveRequest(List<Long> ids, long remaining) {
     LeaseKeepAliveRequest body = LeaseKeepAliveRequest.newBuilder()
         .addAllIds(ids)
         .setRemaining(remaining)
@@ -147,22 +152,22 @@ final class LeaseKeeper {
         Response::getLeaseKeepAlive);
   }
 
-  private void heard(List<Long> ids, @Nullable List<Long> ttls, long sentAt) {
-    List<Long> gone = new ArrayList<>(0);
+  private void onResponse(List<Long> ids, @Nullable List<Long> ttls, long sentAt) {
+    List<Long> removed = new ArrayList<>(0);
     synchronized (this) {
       long now = System.nanoTime();
       for (int i = 0; i < ids.size(); i++) {
         long ttl = ttls == null || ttls.size() != ids.size() ? -1 : ttls.get(i);
         if (ttl > 0) {
-          book.renewed(ids.get(i), ttl, sentAt);
+          keepAlives.renewed(ids.get(i), ttl, sentAt);
         } else if (ttl < 0) {
-          book.unanswered(ids.get(i), now);
-        } else if (book.remove(ids.get(i))) {
-          gone.add(ids.get(i));
+          keepAlives.onNoResponse(ids.get(i), now);
+        } else if (keepAlives.remove(ids.get(i))) {
+          removed.add(ids.get(i));
         }
       }
     }
-    gone.forEach(id -> tell(id, LeaseLoss.GONE));
+    removed.forEach(id -> notifyListeners(id, LeaseLoss.GONE));
   }
 
   /** Stops all keep-alives and completes their futures. */
@@ -170,12 +175,12 @@ final class LeaseKeeper {
     List<Long> all;
     synchronized (this) {
       closed = true;
-      all = book.all();
-      all.forEach(book::remove);
+      all = keepAlives.all();
+      all.forEach(keepAlives::remove);
       if (ticks != null) {
         ticks.cancel(false);
       }
     }
-    all.forEach(id -> tell(id, LeaseLoss.CLOSED));
+    all.forEach(id -> notifyListeners(id, LeaseLoss.CLOSED));
   }
 }

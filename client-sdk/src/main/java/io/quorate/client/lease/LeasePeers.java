@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Internal;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -18,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Sends the lease requests between stores. Stores use the ordinary client for them. Both requests are idempotent.
  * Thread-safe. Futures may complete on I/O threads.
+ *
+ * @hidden
  */
+@Internal
 public final class LeasePeers {
   /** Maximum number of regions that one revocation processes at the same time. */
   private static final int LANES = 8;
@@ -51,7 +55,7 @@ public final class LeasePeers {
         .setId(lease)
         .setRange(Wire.range(range))
         .build();
-    LeaseCalls.Ask<Registered> ask = new LeaseCalls.Ask<>(
+    LeaseCalls.Ask<Registered> call = new LeaseCalls.Ask<>(
         LeaseKeys.of(lease),
         null,
         false,
@@ -60,7 +64,7 @@ public final class LeasePeers {
         Response.BodyCase.LEASE,
         LeasePeers::registered);
     return FutureChain.of(
-        calls.call(ask, timeout),
+        calls.call(call, timeout),
         found -> CompletableFuture.completedFuture(Optional.of(found)),
         failure -> LeaseClient.code(failure) == RefusalCode.LEASE_NOT_FOUND
             ? CompletableFuture.completedFuture(Optional.empty())
@@ -87,28 +91,29 @@ public final class LeasePeers {
     for (KeyRange range : ranges) {
       parts = parts.thenCombine(calls.parts(range, timeout), LeasePeers::joined);
     }
-    Strip strip = new Strip(lease, grantRevision, timeout);
+    KeyDeletion keyDeletion = new KeyDeletion(lease, grantRevision, timeout);
     return parts.thenCompose(all -> {
       CompletableFuture<Long> atOnce = all.size() > 1
           ? deletion.run(lease, all, timeout)
           : CompletableFuture.completedFuture(0L);
-      return atOnce.thenCompose(gone -> eachRegion(strip, all).thenApply(rest -> gone + rest));
+      return atOnce.thenCompose(
+          gone -> eachRegion(keyDeletion, all).thenApply(rest -> gone + rest));
     });
   }
 
-  private CompletableFuture<Long> eachRegion(Strip strip, List<KeyRange> all) {
+  private CompletableFuture<Long> eachRegion(KeyDeletion deletion, List<KeyRange> all) {
     List<CompletableFuture<Long>> lanes = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       KeyRange part = all.get(i);
       if (i < LANES) {
-        lanes.add(from(strip, part.start(), part.end()));
+        lanes.add(from(deletion, part.start(), part.end()));
       } else {
         lanes.set(
             i % LANES,
             lanes
                 .get(i % LANES)
-                .thenCompose(
-                    done -> from(strip, part.start(), part.end()).thenApply(more -> done + more)));
+                .thenCompose(done ->
+                    from(deletion, part.start(), part.end()).thenApply(more -> done + more)));
       }
     }
     return lanes.stream()
@@ -123,17 +128,17 @@ public final class LeasePeers {
     return both;
   }
 
-  private record Strip(long lease, long grantRevision, Duration timeout) {}
+  private record KeyDeletion(long lease, long grantRevision, Duration timeout) {}
 
   /**
    * Processes one region after the other. Each response contains the end of its region, so no key is skipped when
    * regions are split or merged meanwhile.
    */
-  private CompletableFuture<Long> from(Strip strip, Bytes at, Bytes end) {
+  private CompletableFuture<Long> from(KeyDeletion deletion, Bytes at, Bytes end) {
     LeaseStripRequest body = LeaseStripRequest.newBuilder()
         .setAt(at.toByteString())
-        .setId(strip.lease())
-        .setGrantRevision(strip.grantRevision())
+        .setId(deletion.lease())
+        .setGrantRevision(deletion.grantRevision())
         .build();
     return calls
         .call(
@@ -145,14 +150,15 @@ public final class LeasePeers {
                 request -> request.setLeaseStrip(body),
                 Response.BodyCase.LEASE,
                 Response::getLease),
-            strip.timeout())
-        .thenCompose(answer -> {
-          Bytes next = answer.getMore() ? at : Wire.range(answer.getRanges(0)).end();
-          boolean over =
-              !answer.getMore() && (next.isEmpty() || (!end.isEmpty() && next.compareTo(end) >= 0));
+            deletion.timeout())
+        .thenCompose(response -> {
+          Bytes next =
+              response.getMore() ? at : Wire.range(response.getRanges(0)).end();
+          boolean over = !response.getMore()
+              && (next.isEmpty() || (!end.isEmpty() && next.compareTo(end) >= 0));
           return over
-              ? CompletableFuture.completedFuture(answer.getDeleted())
-              : from(strip, next, end).thenApply(more -> answer.getDeleted() + more);
+              ? CompletableFuture.completedFuture(response.getDeleted())
+              : from(deletion, next, end).thenApply(more -> response.getDeleted() + more);
         });
   }
 }

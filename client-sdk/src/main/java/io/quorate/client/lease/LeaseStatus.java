@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
  *     exist
  * @param keys keys under the lease in key order, if they were requested
  */
+@Api
 public record LeaseStatus(
     long id, long ttlSeconds, long grantedTtlSeconds, long grantRevision, List<Bytes> keys) {
   public LeaseStatus {

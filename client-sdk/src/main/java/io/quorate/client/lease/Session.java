@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,30 +12,31 @@ import java.util.function.Consumer;
  * A lease that is kept alive until the session is closed. Code that depends on the session must watch {@link #lost}:
  * after it completes, the keys under the lease may be deleted. Thread-safe.
  */
+@Api
 public final class Session implements AutoCloseable {
   private final LeaseClient client;
   private final Lease lease;
   private final CompletableFuture<LeaseLoss> lost;
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final Set<Reliance> reliances = ConcurrentHashMap.newKeySet();
+  private final Set<Reliance> registrations = ConcurrentHashMap.newKeySet();
 
   /** A registered callback for the loss of the session. It is called once, unless it is closed before. Thread-safe. */
   public final class Reliance implements AutoCloseable {
-    private final Consumer<LeaseLoss> told;
+    private final Consumer<LeaseLoss> listener;
 
-    private Reliance(Consumer<LeaseLoss> told) {
-      this.told = told;
+    private Reliance(Consumer<LeaseLoss> listener) {
+      this.listener = listener;
     }
 
-    private void tell(LeaseLoss why) {
-      if (reliances.remove(this)) {
-        told.accept(why);
+    private void notifyListeners(LeaseLoss why) {
+      if (registrations.remove(this)) {
+        listener.accept(why);
       }
     }
 
     @Override
     public void close() {
-      reliances.remove(this);
+      registrations.remove(this);
     }
   }
 
@@ -42,7 +44,7 @@ public final class Session implements AutoCloseable {
     this.client = client;
     this.lease = lease;
     this.lost = lost;
-    var unused = lost.thenAccept(why -> reliances.forEach(each -> each.tell(why)));
+    var unused = lost.thenAccept(why -> registrations.forEach(each -> each.notifyListeners(why)));
   }
 
   public Lease lease() {
@@ -67,13 +69,13 @@ public final class Session implements AutoCloseable {
   }
 
   /** Registers a callback for the loss of the session. Unlike a dependent of {@link #lost}, it can be removed. */
-  public Reliance relied(Consumer<LeaseLoss> told) {
-    Reliance reliance = new Reliance(told);
-    reliances.add(reliance);
+  public Reliance relied(Consumer<LeaseLoss> listener) {
+    Reliance registration = new Reliance(listener);
+    registrations.add(registration);
     if (lost.isDone()) {
-      reliance.tell(lost.join());
+      registration.notifyListeners(lost.join());
     }
-    return reliance;
+    return registration;
   }
 
   /** Returns how long the lease is still known to live; zero if it may have expired. */

@@ -1,6 +1,7 @@
 package io.quorate.client.placement;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -37,19 +38,20 @@ import java.util.function.Function;
  * Sends administrative requests to PD: placement changes, and explanations of what PD plans. Belongs to a {@link
  * PlacementClient}, uses its leader and is closed with it. Thread-safe.
  */
+@Api
 public final class AdminClient {
   /** Sends a request to the PD leader, with the sender's envelope. */
-  interface Asker {
-    <Q, A> CompletableFuture<A> ask(
+  interface LeaderCaller {
+    <Q, A> CompletableFuture<A> request(
         MethodDescriptor<Q, A> method,
         Function<Envelope, Q> request,
         Function<A, PlacementError> errorOf);
   }
 
-  private final Asker asker;
+  private final LeaderCaller leaderCaller;
 
-  AdminClient(Asker asker) {
-    this.asker = asker;
+  AdminClient(LeaderCaller leaderCaller) {
+    this.leaderCaller = leaderCaller;
   }
 
   /**
@@ -127,7 +129,7 @@ public final class AdminClient {
    * @param revision compares the versions visible at or above it; 0: the compacted revision
    */
   public CompletableFuture<CheckRegionsResponse> check(List<RegionId> regions, long revision) {
-    return asker.ask(
+    return leaderCaller.request(
         PlacementAdminGrpc.getCheckRegionsMethod(),
         envelope -> {
           CheckRegionsRequest.Builder request =
@@ -141,8 +143,8 @@ public final class AdminClient {
   /** Changes the state of a store, and returns the new one. */
   public CompletableFuture<StoreState> changeStore(
       StoreId store, ChangeStoreRequest.Change change) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             PlacementAdminGrpc.getChangeStoreMethod(),
             envelope -> ChangeStoreRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -177,7 +179,7 @@ public final class AdminClient {
   }
 
   public CompletableFuture<SchedulersResponse> listSchedulers() {
-    return asker.ask(
+    return leaderCaller.request(
         PlacementAdminGrpc.getListSchedulersMethod(),
         envelope -> ListSchedulersRequest.newBuilder().setEnvelope(envelope).build(),
         SchedulersResponse::getError);
@@ -189,7 +191,7 @@ public final class AdminClient {
    * @param time duration of the pause; zero: until it is resumed
    */
   public CompletableFuture<SchedulersResponse> pauseScheduler(String name, Duration time) {
-    return asker.ask(
+    return leaderCaller.request(
         PlacementAdminGrpc.getPauseSchedulerMethod(),
         envelope -> PauseSchedulerRequest.newBuilder()
             .setEnvelope(envelope)
@@ -200,7 +202,7 @@ public final class AdminClient {
   }
 
   public CompletableFuture<SchedulersResponse> resumeScheduler(String name) {
-    return asker.ask(
+    return leaderCaller.request(
         PlacementAdminGrpc.getResumeSchedulerMethod(),
         envelope -> ResumeSchedulerRequest.newBuilder()
             .setEnvelope(envelope)
@@ -211,8 +213,8 @@ public final class AdminClient {
 
   /** Returns what PD plans for a region, or why it plans nothing, with one line per rule. */
   public CompletableFuture<List<String>> why(RegionId region) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             PlacementAdminGrpc.getWhyRegionMethod(),
             envelope -> WhyRegionRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -224,8 +226,8 @@ public final class AdminClient {
 
   /** Returns the state of a store. If it is being drained, also what remains on it. */
   public CompletableFuture<List<String>> why(StoreId store) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             PlacementAdminGrpc.getWhyStoreMethod(),
             envelope -> WhyStoreRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -237,8 +239,8 @@ public final class AdminClient {
 
   private <Q> CompletableFuture<List<OperatorStatus>> operators(
       MethodDescriptor<Q, OperatorsResponse> method, Function<Envelope, Q> request) {
-    return asker
-        .ask(method, request, OperatorsResponse::getError)
+    return leaderCaller
+        .request(method, request, OperatorsResponse::getError)
         .thenApply(OperatorsResponse::getOperatorsList);
   }
 }

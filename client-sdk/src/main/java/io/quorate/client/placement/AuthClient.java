@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.AuthImage;
 import io.quorate.concurrent.Futures;
@@ -18,12 +19,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Manages users and roles at PD. Thread-safe. Errors have etcd's messages. */
+@Api
 public final class AuthClient {
-  private final AdminClient.Asker asker;
+  private final AdminClient.LeaderCaller leaderCaller;
   private final SecureRandom random = new SecureRandom();
 
-  AuthClient(AdminClient.Asker asker) {
-    this.asker = asker;
+  AuthClient(AdminClient.LeaderCaller leaderCaller) {
+    this.leaderCaller = leaderCaller;
   }
 
   /**
@@ -38,8 +40,8 @@ public final class AuthClient {
    * not enabled.
    */
   public CompletableFuture<Token> logIn(String name, String password) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             AuthPlacementGrpc.getLogInMethod(),
             envelope -> LogInRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -47,11 +49,11 @@ public final class AuthClient {
                 .setPassword(password)
                 .build(),
             LogInResponse::getError)
-        .thenApply(answer -> {
-          if (!answer.getRefusal().isEmpty()) {
-            throw new PlacementException(PlacementError.Code.INVALID, answer.getRefusal());
+        .thenApply(response -> {
+          if (!response.getRefusal().isEmpty()) {
+            throw new PlacementException(PlacementError.Code.INVALID, response.getRefusal());
           }
-          return new Token(answer.getToken(), Duration.ofSeconds(answer.getTtlSeconds()));
+          return new Token(response.getToken(), Duration.ofSeconds(response.getTtlSeconds()));
         });
   }
 
@@ -63,27 +65,27 @@ public final class AuthClient {
    */
   public CompletableFuture<AdministerResponse> administer(AdministerRequest call) {
     long nonce = random.nextLong() | 1;
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             AuthPlacementGrpc.getAdministerMethod(),
             envelope -> call.toBuilder().setEnvelope(envelope).setNonce(nonce).build(),
             AdministerResponse::getError)
-        .thenApply(answer -> {
-          if (!answer.getRefusal().isEmpty()) {
-            throw new PlacementException(PlacementError.Code.INVALID, answer.getRefusal());
+        .thenApply(response -> {
+          if (!response.getRefusal().isEmpty()) {
+            throw new PlacementException(PlacementError.Code.INVALID, response.getRefusal());
           }
-          return answer;
+          return response;
         });
   }
 
   /** Returns all users and roles without the passwords. Only for processes of the cluster. */
   public CompletableFuture<AuthImage> rules() {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             AuthPlacementGrpc.getShowRulesMethod(),
             envelope -> ShowRulesRequest.newBuilder().setEnvelope(envelope).build(),
             ShowRulesResponse::getError)
-        .thenApply(answer -> AuthImage.of(answer.getRules()));
+        .thenApply(response -> AuthImage.of(response.getRules()));
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.quorate.client.placement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.AuthLease;
 import io.quorate.auth.PermissionChecker;
@@ -12,22 +14,27 @@ import org.jspecify.annotations.Nullable;
  * A copy of users and roles for permission checks in a process of the cluster. It is renewed before {@link
  * AuthLease#VALID} has passed, so that acknowledged changes apply here, too. Owned by the process. Thread-safe. Futures
  * complete on the placement client's loop.
+ *
+ * @hidden
  */
+@Internal
 public final class AuthView {
   private final PlacementClient placement;
   private final AuthClient auth;
   private final LongSupplier nanoTime;
   private volatile @Nullable Held held;
-  private @Nullable Asking asking;
+
+  @GuardedBy("this")
+  private @Nullable PendingFetch pendingFetch;
 
   /**
    * The current rules.
    *
-   * @param askedNanos time when the request was sent
+   * @param requestedNanos time when the request was sent
    */
-  private record Held(PermissionChecker permissionChecker, long askedNanos) {}
+  private record Held(PermissionChecker permissionChecker, long requestedNanos) {}
 
-  private record Asking(long sinceNanos, CompletableFuture<PermissionChecker> answer) {}
+  private record PendingFetch(long sinceNanos, CompletableFuture<PermissionChecker> response) {}
 
   /**
    * Creates an empty view.
@@ -46,7 +53,7 @@ public final class AuthView {
     if (now == null) {
       return Optional.empty();
     }
-    long age = nanoTime.getAsLong() - now.askedNanos();
+    long age = nanoTime.getAsLong() - now.requestedNanos();
     if (age > AuthLease.VALID.toNanos()) {
       return Optional.empty();
     }
@@ -59,11 +66,11 @@ public final class AuthView {
   /** Returns rules that are valid for every request that arrived before this call. Fails if PD does not respond. */
   public synchronized CompletableFuture<PermissionChecker> fresh() {
     long now = nanoTime.getAsLong();
-    Asking running = asking;
+    PendingFetch running = pendingFetch;
     if (running != null && now - running.sinceNanos() < AuthLease.VALID.toNanos() / 2) {
-      return running.answer();
+      return running.response();
     }
-    CompletableFuture<PermissionChecker> answer = placement
+    CompletableFuture<PermissionChecker> response = placement
         .oracle()
         .current()
         .thenCompose(state -> {
@@ -76,21 +83,21 @@ public final class AuthView {
                   : auth.rules().thenApply(PermissionChecker::new);
         });
     CompletableFuture<PermissionChecker> kept =
-        answer.thenApply(permissionChecker -> keep(permissionChecker, now));
-    asking = new Asking(now, kept);
+        response.thenApply(permissionChecker -> keep(permissionChecker, now));
+    pendingFetch = new PendingFetch(now, kept);
     return kept;
   }
 
   private synchronized PermissionChecker keep(
-      PermissionChecker permissionChecker, long askedNanos) {
+      PermissionChecker permissionChecker, long requestedNanos) {
     Held known = held;
     if (known == null
         || known.permissionChecker().image().revision()
             < permissionChecker.image().revision()
         || (known.permissionChecker().image().revision()
                 == permissionChecker.image().revision()
-            && known.askedNanos() < askedNanos)) {
-      held = new Held(permissionChecker, askedNanos);
+            && known.requestedNanos() < requestedNanos)) {
+      held = new Held(permissionChecker, requestedNanos);
       return permissionChecker;
     }
     return known.permissionChecker();

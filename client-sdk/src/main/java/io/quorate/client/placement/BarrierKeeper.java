@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Internal;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.PlacementError;
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds a GC barrier and renews it on a thread of its own, so that history from its revision on remains readable.
  * Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class BarrierKeeper implements AutoCloseable {
   private static final long RENEWALS_PER_TTL = 4;
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);

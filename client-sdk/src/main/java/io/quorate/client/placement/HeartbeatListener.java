@@ -1,8 +1,14 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.HeartbeatResponse;
 
-/** Receives the events of a heartbeat stream on the placement client's I/O thread. Must never block. */
+/**
+ * Receives the events of a heartbeat stream on the placement client's I/O thread. Must never block.
+ *
+ * @hidden
+ */
+@Internal
 public interface HeartbeatListener {
   /** A stream to the current PD leader is open. Send a full heartbeat now. */
   void opened();
@@ -11,8 +17,8 @@ public interface HeartbeatListener {
   void answered(HeartbeatResponse response);
 
   /** The stream was closed. A new one is being opened. */
-  void broken(String why);
+  void broken(String reason);
 
   /** PD did not accept the authentication of this process. The stream is opened again anyway. */
-  default void disbelieved(String why) {}
+  default void disbelieved(String reason) {}
 }

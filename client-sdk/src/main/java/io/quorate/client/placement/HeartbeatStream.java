@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.HeartbeatRequest;
 import io.quorate.proto.HeartbeatResponse;
 import io.quorate.proto.PlacementServiceGrpc;
@@ -13,26 +14,29 @@ import org.jspecify.annotations.Nullable;
  * Sends a store's heartbeats to the PD leader. PD responds to each of them. Without responses the stream searches for
  * the leader again, since this PD may hang while another one leads. Owned by the store. Sending is thread-safe. The
  * listener is called on the placement client's loop.
+ *
+ * @hidden
  */
+@Internal
 public final class HeartbeatStream implements AutoCloseable {
   private static final int CHECKS = 8;
 
   private final LeaderFinder finder;
   private final ScheduledExecutorService loop;
   private final LeaderStream<HeartbeatRequest, HeartbeatResponse> stream;
-  private final Duration answerTimeout;
-  private final AnswerWait wait = new AnswerWait(CHECKS);
+  private final Duration responseTimeout;
+  private final ResponseWait wait = new ResponseWait(CHECKS);
   private @Nullable Future<?> timer;
 
   HeartbeatStream(
       LeaderFinder finder,
       PlacementClientConfig config,
       ScheduledExecutorService loop,
-      Duration answerTimeout,
+      Duration responseTimeout,
       HeartbeatListener listener) {
     this.finder = finder;
     this.loop = loop;
-    this.answerTimeout = answerTimeout;
+    this.responseTimeout = responseTimeout;
     this.stream = new LeaderStream<>(
         finder,
         config,
@@ -48,7 +52,7 @@ public final class HeartbeatStream implements AutoCloseable {
 
           @Override
           public void received(HeartbeatResponse message) {
-            wait.answered();
+            wait.onResponse();
             listener.answered(message);
           }
 
@@ -59,13 +63,13 @@ public final class HeartbeatStream implements AutoCloseable {
           }
 
           @Override
-          public void broken(String why) {
-            listener.broken(why);
+          public void broken(String reason) {
+            listener.broken(reason);
           }
 
           @Override
-          public void onUnauthenticated(String why) {
-            listener.disbelieved(why);
+          public void onUnauthenticated(String reason) {
+            listener.disbelieved(reason);
           }
         });
   }
@@ -73,7 +77,7 @@ public final class HeartbeatStream implements AutoCloseable {
   void start() {
     loop.execute(() -> {
       stream.start();
-      long tick = Math.max(1, answerTimeout.toMillis() / CHECKS);
+      long tick = Math.max(1, responseTimeout.toMillis() / CHECKS);
       timer = loop.scheduleWithFixedDelay(this::check, tick, tick, TimeUnit.MILLISECONDS);
     });
   }
@@ -81,7 +85,7 @@ public final class HeartbeatStream implements AutoCloseable {
   private void check() {
     if (stream.isOpen() && wait.isOverAtTick()) {
       stream.restart("no response to a heartbeat within "
-          + wait.ticks() * answerTimeout.toMillis() / CHECKS + " ms");
+          + wait.ticks() * responseTimeout.toMillis() / CHECKS + " ms");
     }
   }
 
@@ -89,10 +93,10 @@ public final class HeartbeatStream implements AutoCloseable {
    * Sends a heartbeat and sets its envelope. If no stream is open, the heartbeat is dropped, and {@link
    * HeartbeatListener#opened} will request a full one.
    */
-  public void send(HeartbeatRequest.Builder beat) {
+  public void send(HeartbeatRequest.Builder heartbeat) {
     loop.execute(() -> {
       if (stream.isOpen()) {
-        stream.send(beat.setEnvelope(finder.identity().envelope()).build());
+        stream.send(heartbeat.setEnvelope(finder.identity().envelope()).build());
         wait.sent();
       }
     });

@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Api;
 import io.quorate.proto.BarrierResponse;
 import io.quorate.proto.CompactRequest;
 import io.quorate.proto.CompactResponse;
@@ -19,11 +20,12 @@ import java.util.concurrent.CompletableFuture;
  * Sends requests about compaction, GC barriers and revisions to PD. Belongs to a {@link PlacementClient}, uses its
  * leader and is closed with it. Thread-safe. Futures fail with {@link PlacementException}.
  */
+@Api
 public final class HistoryClient {
-  private final AdminClient.Asker asker;
+  private final AdminClient.LeaderCaller leaderCaller;
 
-  HistoryClient(AdminClient.Asker asker) {
-    this.asker = asker;
+  HistoryClient(AdminClient.LeaderCaller leaderCaller) {
+    this.leaderCaller = leaderCaller;
   }
 
   /**
@@ -34,8 +36,8 @@ public final class HistoryClient {
    */
   public CompletableFuture<Long> compact(long revision) {
     long nonce = new SecureRandom().nextLong() | 1;
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             HistoryServiceGrpc.getCompactMethod(),
             envelope -> CompactRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -56,8 +58,8 @@ public final class HistoryClient {
    * @return the revision of the barrier; fails with code {@code COMPACTED} if it is no longer readable
    */
   public CompletableFuture<Long> hold(String name, String owner, long revision, Duration ttl) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             HistoryServiceGrpc.getHoldBarrierMethod(),
             envelope -> HoldBarrierRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -72,8 +74,8 @@ public final class HistoryClient {
 
   /** Renews a barrier for its whole time to live. Fails with code {@code STALE} if it has expired. */
   public CompletableFuture<Long> renew(String name) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             HistoryServiceGrpc.getRenewBarrierMethod(),
             envelope -> RenewBarrierRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -85,8 +87,8 @@ public final class HistoryClient {
 
   /** Deletes a barrier. Succeeds if it does not exist. */
   public CompletableFuture<Long> release(String name) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             HistoryServiceGrpc.getReleaseBarrierMethod(),
             envelope -> ReleaseBarrierRequest.newBuilder()
                 .setEnvelope(envelope)
@@ -98,7 +100,7 @@ public final class HistoryClient {
 
   /** Returns the compacted revision, the GC safe point and all barriers. */
   public CompletableFuture<ShowHistoryResponse> show() {
-    return asker.ask(
+    return leaderCaller.request(
         HistoryServiceGrpc.getShowHistoryMethod(),
         envelope -> ShowHistoryRequest.newBuilder().setEnvelope(envelope).build(),
         ShowHistoryResponse::getError);
@@ -106,7 +108,7 @@ public final class HistoryClient {
 
   /** Same as {@link #show}, with the times of all revisions by monotonic clocks. Stores use them for times to live. */
   public CompletableFuture<ShowHistoryResponse> showElapsed() {
-    return asker.ask(
+    return leaderCaller.request(
         HistoryServiceGrpc.getShowHistoryMethod(),
         envelope -> ShowHistoryRequest.newBuilder()
             .setEnvelope(envelope)
@@ -121,8 +123,8 @@ public final class HistoryClient {
    * @return the newest revision
    */
   public CompletableFuture<Long> raiseRevision(long above) {
-    return asker
-        .ask(
+    return leaderCaller
+        .request(
             HistoryServiceGrpc.getRaiseRevisionMethod(),
             envelope -> RaiseRevisionRequest.newBuilder()
                 .setEnvelope(envelope)

@@ -80,21 +80,21 @@ final class LeaderCall<Q, A> {
       } else if (failure != null) {
         again(String.valueOf(failure.getMessage()));
       } else {
-        ask(leader);
+        request(leader);
       }
     });
   }
 
-  private void ask(Endpoint leader) {
+  private void request(Endpoint leader) {
     long remaining = deadlineNanos - System.nanoTime();
     if (remaining <= 0) {
       again(lastFailure);
       return;
     }
-    long patience = config.patienceNanos(failures);
+    long timeout = config.timeoutNanos(failures);
     var unused = Unary.call(
-            finder.channel(leader), method, request.get(), Math.min(remaining, patience), trace)
-        .whenComplete((answer, failure) -> {
+            finder.channel(leader), method, request.get(), Math.min(remaining, timeout), trace)
+        .whenComplete((response, failure) -> {
           if (failure != null) {
             Status status = Status.fromThrowable(failure);
             Optional<AuthError> denied = AuthError.of(String.valueOf(status.getDescription()))
@@ -107,22 +107,22 @@ final class LeaderCall<Q, A> {
             finder.failed(leader);
             // An attempt that was cut short by the deadline says less about the cause than the
             // error before it.
-            boolean cutOff = failures > 0
-                && remaining < patience
+            boolean disconnected = failures > 0
+                && remaining < timeout
                 && status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-            again(cutOff ? lastFailure : leader + ": " + finder.explain(status));
+            again(disconnected ? lastFailure : leader + ": " + finder.explain(status));
           } else {
-            judge(leader, answer);
+            evaluate(leader, response);
           }
         });
   }
 
-  private void judge(Endpoint leader, A answer) {
-    PlacementError error = errorOf.apply(answer);
+  private void evaluate(Endpoint leader, A response) {
+    PlacementError error = errorOf.apply(response);
     switch (error.getCode()) {
       case OK -> {
         open.remove(this);
-        result.complete(answer);
+        result.complete(response);
       }
       case NOT_LEADER -> {
         finder.notLeading(leader, error.getLeaderAddress());
@@ -133,8 +133,8 @@ final class LeaderCall<Q, A> {
     }
   }
 
-  private void again(String why) {
-    lastFailure = why;
+  private void again(String reason) {
+    lastFailure = reason;
     failures++;
     long pause = new Backoff(config.backoffMin().toMillis(), config.backoffMax().toMillis())
         .delayMillis(failures, ThreadLocalRandom.current().nextDouble());

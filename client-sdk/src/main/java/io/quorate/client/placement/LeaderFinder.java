@@ -79,7 +79,7 @@ final class LeaderFinder {
     }
     CompletableFuture<Endpoint> found = new CompletableFuture<>();
     search = found;
-    var unused = askAll().whenComplete((round, failure) -> {
+    var unused = queryAll().whenComplete((round, failure) -> {
       search = null;
       if (round != null && round.leader() != null) {
         if (!round.leader().equals(suspect)) {
@@ -106,7 +106,7 @@ final class LeaderFinder {
 
   /** Returns the members as known by the member with the highest term. Fails if none responds. */
   CompletableFuture<MembersResponse> members() {
-    return askAll().thenApply(Round::best);
+    return queryAll().thenApply(Round::best);
   }
 
   /**
@@ -118,22 +118,22 @@ final class LeaderFinder {
     return members().thenCompose(known -> {
       MembersRequest request =
           MembersRequest.newBuilder().setEnvelope(identity.envelope()).build();
-      List<CompletableFuture<Optional<Long>>> asked = new ArrayList<>();
+      List<CompletableFuture<Optional<Long>>> pending = new ArrayList<>();
       for (PlacementMember member : known.getMembersList()) {
-        asked.add(Unary.call(
+        pending.add(Unary.call(
                 channel(Endpoint.parse(member.getAddress())),
                 PlacementServiceGrpc.getMembersMethod(),
                 request,
-                config.patienceNanos(0),
+                config.timeoutNanos(0),
                 /* trace= */ "")
-            .handle((answer, failure) -> answer != null
-                    && answer.getLeaderId() != 0
-                    && answer.getLeaderId() == known.getLeaderId()
+            .handle((response, failure) -> response != null
+                    && response.getLeaderId() != 0
+                    && response.getLeaderId() == known.getLeaderId()
                 ? Optional.empty()
                 : Optional.of(member.getMemberId())));
       }
-      return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-          .thenApply(done -> asked.stream()
+      return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+          .thenApply(done -> pending.stream()
               .map(CompletableFuture::join)
               .flatMap(Optional::stream)
               .toList());
@@ -141,25 +141,25 @@ final class LeaderFinder {
   }
 
   /** Handles a response by a member that it is not the leader. */
-  void notLeading(Endpoint who, String leaderAddress) {
-    if (who.equals(leader)) {
+  void notLeading(Endpoint endpoint, String leaderAddress) {
+    if (endpoint.equals(leader)) {
       leader = null;
     }
     if (!leaderAddress.isEmpty()) {
       Endpoint named = Endpoint.parse(leaderAddress);
-      if (!named.equals(who)) {
+      if (!named.equals(endpoint)) {
         leader = named;
       }
     }
   }
 
   /** Handles a leader that does not respond. The next search prefers other members. */
-  void failed(Endpoint who) {
-    if (who.equals(leader)) {
+  void failed(Endpoint endpoint) {
+    if (endpoint.equals(leader)) {
       leader = null;
-      suspect = who;
+      suspect = endpoint;
     }
-    LoopChannel channel = channels.get(who);
+    LoopChannel channel = channels.get(endpoint);
     if (channel != null) {
       channel.channel().resetConnectBackoff();
     }
@@ -178,28 +178,28 @@ final class LeaderFinder {
   /** Result of one request to all members. */
   private record Round(@Nullable Endpoint leader, MembersResponse best) {}
 
-  private CompletableFuture<Round> askAll() {
-    RoundOfAnswers round = new RoundOfAnswers(channels.size());
+  private CompletableFuture<Round> queryAll() {
+    ResponseRound round = new ResponseRound(channels.size());
     config.endpoints().forEach(this::channel);
-    Map<Endpoint, LoopChannel> asked = new LinkedHashMap<>(channels);
-    round.waiting = asked.size();
-    round.asked = asked.size();
+    Map<Endpoint, LoopChannel> requested = new LinkedHashMap<>(channels);
+    round.waiting = requested.size();
+    round.requestCount = requested.size();
     MembersRequest request =
         MembersRequest.newBuilder().setEnvelope(identity.envelope()).build();
-    asked.forEach((endpoint, channel) -> {
+    requested.forEach((endpoint, channel) -> {
       channel.channel().resetConnectBackoff();
       var unused = Unary.call(
               channel,
               PlacementServiceGrpc.getMembersMethod(),
               request,
-              config.patienceNanos(failedRounds),
+              config.timeoutNanos(failedRounds),
               /* trace= */ "")
-          .whenComplete((answer, failure) -> {
+          .whenComplete((response, failure) -> {
             if (failure != null) {
               Status status = Status.fromThrowable(failure);
               round.failed(endpoint, factory.explain(status));
             } else {
-              round.answered(endpoint, answer);
+              round.onResponse(endpoint, response);
             }
           });
     });
@@ -207,40 +207,40 @@ final class LeaderFinder {
   }
 
   /** Collects the responses of one round. Confined to the loop. */
-  private final class RoundOfAnswers {
+  private final class ResponseRound {
     private final CompletableFuture<Round> result = new CompletableFuture<>();
     private final StringJoiner failures = new StringJoiner("; ");
-    private int asked;
-    private int strangers;
+    private int requestCount;
+    private int foreignMembers;
     private int waiting;
     private @Nullable MembersResponse best;
     private @Nullable Endpoint candidate;
 
-    RoundOfAnswers(int waiting) {
+    ResponseRound(int waiting) {
       this.waiting = waiting;
     }
 
-    void failed(Endpoint endpoint, String why) {
-      failures.add(endpoint + ": " + why);
+    void failed(Endpoint endpoint, String reason) {
+      failures.add(endpoint + ": " + reason);
       oneLess();
     }
 
-    void answered(Endpoint endpoint, MembersResponse answer) {
-      long theirs = answer.getEnvelope().getClusterId();
+    void onResponse(Endpoint endpoint, MembersResponse response) {
+      long theirs = response.getEnvelope().getClusterId();
       long ours = identity.clusterId();
       if (ours != 0 && theirs != 0 && ours != theirs) {
         String what = "serves cluster " + String.format("%016x", theirs) + ", not "
             + String.format("%016x", ours);
-        strangers++;
+        foreignMembers++;
         failed(endpoint, what);
         return;
       }
       if (ours == 0 && theirs != 0) {
         identity = identity.inCluster(theirs);
       }
-      if (best == null || answer.getTerm() >= best.getTerm()) {
-        best = answer;
-        candidate = leaderOf(answer);
+      if (best == null || response.getTerm() >= best.getTerm()) {
+        best = response;
+        candidate = leaderOf(response);
       }
       oneLess();
     }
@@ -250,7 +250,7 @@ final class LeaderFinder {
       MembersResponse seen = best;
       if (seen != null && (waiting == 0 || (candidate != null && !candidate.equals(suspect)))) {
         result.complete(new Round(candidate, seen));
-      } else if (waiting == 0 && strangers == asked) {
+      } else if (waiting == 0 && foreignMembers == requestCount) {
         result.completeExceptionally(new PlacementException(
             PlacementError.Code.WRONG_CLUSTER,
             "no placement driver belongs to this cluster (" + failures
@@ -263,12 +263,12 @@ final class LeaderFinder {
       }
     }
 
-    private @Nullable Endpoint leaderOf(MembersResponse answer) {
+    private @Nullable Endpoint leaderOf(MembersResponse response) {
       Endpoint found = null;
-      for (PlacementMember member : answer.getMembersList()) {
+      for (PlacementMember member : response.getMembersList()) {
         Endpoint endpoint = Endpoint.parse(member.getAddress());
         channel(endpoint);
-        if (member.getMemberId() == answer.getLeaderId() && answer.getLeaderId() != 0) {
+        if (member.getMemberId() == response.getLeaderId() && response.getLeaderId() != 0) {
           found = endpoint;
         }
       }

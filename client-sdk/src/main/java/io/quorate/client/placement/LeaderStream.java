@@ -36,10 +36,10 @@ final class LeaderStream<Q, A> {
     void ready();
 
     /** The stream was closed, and its pending messages are lost. A new one is being opened. */
-    void broken(String why);
+    void broken(String reason);
 
     /** PD did not accept the authentication of this process. The stream is opened again anyway. */
-    default void onUnauthenticated(String why) {}
+    default void onUnauthenticated(String reason) {}
   }
 
   private final LeaderFinder finder;
@@ -104,12 +104,12 @@ final class LeaderStream<Q, A> {
   }
 
   /** Closes this stream and opens a new one, because the leader does not respond or sends invalid responses. */
-  void restart(String why) {
+  void restart(String reason) {
     Endpoint to = endpoint;
     if (to != null) {
       finder.failed(to);
     }
-    drop(why, /* pause= */ true);
+    drop(reason, /* pause= */ true);
   }
 
   void close() {
@@ -119,29 +119,29 @@ final class LeaderStream<Q, A> {
   }
 
   private void connect() {
-    int mine = ++generation;
+    int ownGeneration = ++generation;
     var unused = finder.leader().whenComplete((leader, failure) -> {
-      if (mine != generation || !wanted) {
+      if (ownGeneration != generation || !wanted) {
         return;
       }
       if (failure != null) {
         drop(String.valueOf(failure.getMessage()), /* pause= */ true);
       } else {
-        open(leader, mine);
+        open(leader, ownGeneration);
       }
     });
   }
 
-  private void open(Endpoint leader, int mine) {
+  private void open(Endpoint leader, int ownGeneration) {
     endpoint = leader;
     ClientCall<Q, A> opening =
         finder.channel(leader).channel().newCall(method, CallOptions.DEFAULT);
     call = opening;
-    opening.start(new Listener(mine), new Metadata());
+    opening.start(new Listener(ownGeneration), new Metadata());
     opening.request(MESSAGES_REQUESTED);
     var unused = loop.schedule(
         () -> {
-          if (mine == generation && !opened) {
+          if (ownGeneration == generation && !opened) {
             restart("no connection to " + leader + " within "
                 + config.attemptTimeout().toMillis() + " ms");
           }
@@ -161,27 +161,30 @@ final class LeaderStream<Q, A> {
     handler.ready();
   }
 
-  private void drop(String why, boolean pause) {
+  private void drop(String reason, boolean pause) {
     boolean wasOpen = opened;
-    cancel(why);
+    cancel(reason);
     generation++;
     if (wasOpen) {
       LOG.info(
-          "PD stream closed: pd={} stream={} cause={}", endpoint, method.getBareMethodName(), why);
-      handler.broken(why);
+          "PD stream closed: pd={} stream={} cause={}",
+          endpoint,
+          method.getBareMethodName(),
+          reason);
+      handler.broken(reason);
     }
     if (!wanted) {
       return;
     }
     failures++;
-    int mine = generation;
+    int ownGeneration = generation;
     long millis = pause || failures > 2
         ? new Backoff(config.backoffMin().toMillis(), config.backoffMax().toMillis())
             .delayMillis(failures, ThreadLocalRandom.current().nextDouble())
         : 0;
     var unused = loop.schedule(
         () -> {
-          if (mine == generation && wanted) {
+          if (ownGeneration == generation && wanted) {
             connect();
           }
         },
@@ -189,33 +192,33 @@ final class LeaderStream<Q, A> {
         TimeUnit.MILLISECONDS);
   }
 
-  private void cancel(String why) {
+  private void cancel(String reason) {
     ClientCall<Q, A> old = call;
     call = null;
     opened = false;
     if (old != null) {
-      old.cancel(why, null);
+      old.cancel(reason, null);
     }
   }
 
   /** Handles the events of one generation of the stream. Events of older ones are ignored. */
   private final class Listener extends ClientCall.Listener<A> {
-    private final int mine;
+    private final int ownGeneration;
 
-    Listener(int mine) {
-      this.mine = mine;
+    Listener(int ownGeneration) {
+      this.ownGeneration = ownGeneration;
     }
 
     @Override
     public void onReady() {
-      if (mine == generation) {
+      if (ownGeneration == generation) {
         becomeReady();
       }
     }
 
     @Override
     public void onMessage(A message) {
-      if (mine != generation) {
+      if (ownGeneration != generation) {
         return;
       }
       ClientCall<Q, A> current = call;
@@ -237,7 +240,7 @@ final class LeaderStream<Q, A> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (mine == generation) {
+      if (ownGeneration == generation) {
         if (status.getCode() == Status.Code.UNAUTHENTICATED) {
           handler.onUnauthenticated(String.valueOf(status.getDescription()));
         }

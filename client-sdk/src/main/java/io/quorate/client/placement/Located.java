@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Api;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param appliedIndex last log entry that the region's leader has applied; 0 if it is not known
  * @param traffic load that the region's leader serves per second
  */
+@Api
 public record Located(
     RegionDescriptor region,
     Optional<Peer> leader,

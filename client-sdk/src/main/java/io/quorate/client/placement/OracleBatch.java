@@ -22,7 +22,7 @@ final class OracleBatch {
   }
 
   /** Returns whether PD accepts the request with the waiter's revisions added. The first waiter always fits. */
-  boolean hasRoomFor(OracleWaiter waiter) {
+  boolean hasCapacityFor(OracleWaiter waiter) {
     return nexts.isEmpty() || waiter.count <= Protocol.MAX_REVISIONS_PER_REQUEST - nextCount;
   }
 

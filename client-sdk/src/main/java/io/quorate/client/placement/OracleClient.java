@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
@@ -27,7 +28,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * client's loop, which must never be blocked.
  * <p>A future completes only with the response to a request that was sent after the call. A response with a lower term,
  * or with a lower revision than was known when the request was sent, is rejected, and the request is retried.
+ *
+ * @hidden
  */
+@Internal
 public final class OracleClient {
   private final LeaderFinder finder;
   private final PlacementClientConfig config;
@@ -44,10 +48,10 @@ public final class OracleClient {
   private volatile Executor responses = Runnable::run;
 
   // The fields below are confined to the loop.
-  private final ArrayDeque<OracleWaiter> nexts = new ArrayDeque<>();
-  private final ArrayDeque<OracleWaiter> currents = new ArrayDeque<>();
+  private final ArrayDeque<OracleWaiter> nextWaiters = new ArrayDeque<>();
+  private final ArrayDeque<OracleWaiter> currentWaiters = new ArrayDeque<>();
   private final ArrayDeque<OracleBatch> inFlight = new ArrayDeque<>();
-  private long lastAskId;
+  private long lastRequestId;
   private long highestTerm;
   private boolean started;
   private boolean watchdogArmed;
@@ -96,7 +100,7 @@ public final class OracleClient {
     if (count < 1) {
       throw new IllegalArgumentException("count must be 1 or more, not " + count);
     }
-    return ask(count, traces).block;
+    return request(count, traces).block;
   }
 
   /**
@@ -114,7 +118,7 @@ public final class OracleClient {
    * @param traces W3C traceparent of each
    */
   public CompletableFuture<OracleState> current(List<String> traces) {
-    return ask(0, traces).state;
+    return request(0, traces).state;
   }
 
   private List<String> traces() {
@@ -134,7 +138,7 @@ public final class OracleClient {
     }
   }
 
-  private OracleWaiter ask(int count, List<String> traces) {
+  private OracleWaiter request(int count, List<String> traces) {
     OracleWaiter waiter =
         new OracleWaiter(count, System.nanoTime() + config.requestTimeout().toNanos(), traces);
     if (pending.getAndIncrement() >= config.maxPendingAsks()) {
@@ -165,9 +169,9 @@ public final class OracleClient {
     closed = true;
     stream.close();
     takeArrivals();
-    takeBack();
-    failAll(nexts);
-    failAll(currents);
+    requeueInFlight();
+    failAll(nextWaiters);
+    failAll(currentWaiters);
   }
 
   private void failAll(Queue<OracleWaiter> waiters) {
@@ -180,15 +184,15 @@ public final class OracleClient {
   private void takeArrivals() {
     woken.set(false);
     for (OracleWaiter waiter; (waiter = arrivals.poll()) != null; ) {
-      (waiter.count == 0 ? currents : nexts).add(waiter);
+      (waiter.count == 0 ? currentWaiters : nextWaiters).add(waiter);
     }
   }
 
   private void flush() {
     takeArrivals();
     if (closed) {
-      failAll(nexts);
-      failAll(currents);
+      failAll(nextWaiters);
+      failAll(currentWaiters);
       return;
     }
     if (!started) {
@@ -196,7 +200,7 @@ public final class OracleClient {
       stream.start();
     }
     armWatchdog();
-    while ((!nexts.isEmpty() || !currents.isEmpty())
+    while ((!nextWaiters.isEmpty() || !currentWaiters.isEmpty())
         && inFlight.size() < config.maxOracleBatches()
         && stream.isReady()) {
       sendBatch();
@@ -208,33 +212,33 @@ public final class OracleClient {
     OracleRequest.Builder request =
         OracleRequest.newBuilder().setEnvelope(finder.identity().envelope());
     OracleBatch batch = new OracleBatch(known, System.nanoTime());
-    if (!currents.isEmpty()) {
-      batch.currentId = ++lastAskId;
-      batch.currents.addAll(currents);
-      currents.clear();
-      request.addAsks(ask(batch.currents).setAskId(batch.currentId).setSeen(known));
+    if (!currentWaiters.isEmpty()) {
+      batch.currentId = ++lastRequestId;
+      batch.currents.addAll(currentWaiters);
+      currentWaiters.clear();
+      request.addAsks(request(batch.currents).setAskId(batch.currentId).setSeen(known));
     }
-    if (!nexts.isEmpty()) {
-      batch.nextId = ++lastAskId;
-      while (!nexts.isEmpty() && batch.hasRoomFor(nexts.element())) {
-        OracleWaiter waiter = nexts.remove();
+    if (!nextWaiters.isEmpty()) {
+      batch.nextId = ++lastRequestId;
+      while (!nextWaiters.isEmpty() && batch.hasCapacityFor(nextWaiters.element())) {
+        OracleWaiter waiter = nextWaiters.remove();
         batch.nextCount += waiter.count;
         batch.nexts.add(waiter);
       }
       request.addAsks(
-          ask(batch.nexts).setAskId(batch.nextId).setCount(batch.nextCount).setSeen(known));
+          request(batch.nexts).setAskId(batch.nextId).setCount(batch.nextCount).setSeen(known));
     }
     inFlight.add(batch);
     stream.send(request.build());
   }
 
-  private static RevisionRequest.Builder ask(List<OracleWaiter> waiters) {
-    RevisionRequest.Builder ask = RevisionRequest.newBuilder();
-    waiters.forEach(waiter -> ask.addAllTraces(waiter.traces));
-    return ask;
+  private static RevisionRequest.Builder request(List<OracleWaiter> waiters) {
+    RevisionRequest.Builder request = RevisionRequest.newBuilder();
+    waiters.forEach(waiter -> request.addAllTraces(waiter.traces));
+    return request;
   }
 
-  private void answered(OracleResponse response) {
+  private void onResponse(OracleResponse response) {
     PlacementError error = response.getError();
     if (error.getCode() != PlacementError.Code.OK) {
       stream.restart(error.getCode() + " " + error.getMessage());
@@ -245,9 +249,9 @@ public final class OracleClient {
       return;
     }
     highestTerm = response.getTerm();
-    for (RevisionResponse answer : response.getAnswersList()) {
-      if (!accept(response, answer)) {
-        stream.restart("revision " + answer.getRevision() + " is older than one already known");
+    for (RevisionResponse reply : response.getAnswersList()) {
+      if (!accept(response, reply)) {
+        stream.restart("revision " + reply.getRevision() + " is older than one already known");
         return;
       }
     }
@@ -256,24 +260,24 @@ public final class OracleClient {
   }
 
   /** Processes a response. Returns false if it is outdated. A response without a pending request is ignored. */
-  private boolean accept(OracleResponse response, RevisionResponse answer) {
+  private boolean accept(OracleResponse response, RevisionResponse reply) {
     for (OracleBatch batch : inFlight) {
-      boolean current = batch.currentId == answer.getAskId() && !batch.currents.isEmpty();
-      boolean next = batch.nextId == answer.getAskId() && !batch.nexts.isEmpty();
+      boolean current = batch.currentId == reply.getAskId() && !batch.currents.isEmpty();
+      boolean next = batch.nextId == reply.getAskId() && !batch.nexts.isEmpty();
       if (!current && !next) {
         continue;
       }
-      long first = answer.getRevision() - (next ? batch.nextCount : 0) + 1;
-      if (next ? first <= batch.known : answer.getRevision() < batch.known) {
+      long first = reply.getRevision() - (next ? batch.nextCount : 0) + 1;
+      if (next ? first <= batch.known : reply.getRevision() < batch.known) {
         return false;
       }
       OracleState state = new OracleState(
-          answer.getRevision(),
+          reply.getRevision(),
           response.getCompacted(),
           response.getAuthRevision(),
           response.getFeatureLevel(),
           response.getTerm());
-      observe(answer.getRevision());
+      observe(reply.getRevision());
       if (state.revision() >= newest.revision()) {
         newest = state;
       }
@@ -299,13 +303,13 @@ public final class OracleClient {
   }
 
   /** Queues the requests of a closed stream again, before later ones. */
-  private void takeBack() {
+  private void requeueInFlight() {
     for (OracleBatch batch; (batch = inFlight.pollLast()) != null; ) {
       for (int i = batch.nexts.size() - 1; i >= 0; i--) {
-        nexts.addFirst(batch.nexts.get(i));
+        nextWaiters.addFirst(batch.nexts.get(i));
       }
       for (int i = batch.currents.size() - 1; i >= 0; i--) {
-        currents.addFirst(batch.currents.get(i));
+        currentWaiters.addFirst(batch.currents.get(i));
       }
     }
   }
@@ -329,8 +333,8 @@ public final class OracleClient {
       stream.restart("no response from the revision oracle within "
           + config.attemptTimeout().toMillis() + " ms");
     }
-    expire(nexts, now);
-    expire(currents, now);
+    expire(nextWaiters, now);
+    expire(currentWaiters, now);
     flush();
   }
 
@@ -354,7 +358,7 @@ public final class OracleClient {
 
     @Override
     public void received(OracleResponse message) {
-      responses.execute(() -> answered(message));
+      responses.execute(() -> onResponse(message));
     }
 
     @Override
@@ -363,8 +367,8 @@ public final class OracleClient {
     }
 
     @Override
-    public void broken(String why) {
-      takeBack();
+    public void broken(String reason) {
+      requeueInFlight();
     }
   }
 }

@@ -19,11 +19,11 @@ final class OracleWaiter {
     this.traces = traces;
   }
 
-  void complete(long first, OracleState answer) {
+  void complete(long first, OracleState response) {
     if (count == 0) {
-      state.complete(answer);
+      state.complete(response);
     } else {
-      block.complete(new RevisionBlock(first, first + count - 1, answer));
+      block.complete(new RevisionBlock(first, first + count - 1, response));
     }
   }
 

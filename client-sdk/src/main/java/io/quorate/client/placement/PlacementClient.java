@@ -1,6 +1,7 @@
 package io.quorate.client.placement;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.api.Api;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeepAlive;
@@ -52,6 +53,7 @@ import org.slf4j.LoggerFactory;
  * a client or a store. Thread-safe. Futures and listeners run on one I/O loop, which must never be blocked. Futures
  * fail with {@link PlacementException}.
  */
+@Api
 public final class PlacementClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementClient.class);
   private static final long CLOSE_SECONDS_MAX = 5;
@@ -85,17 +87,17 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Returns the client for administrative requests: placement changes, drains, explanations. */
   public AdminClient admin() {
-    return new AdminClient(new Asking());
+    return new AdminClient(new EnvelopeCaller());
   }
 
   /** Returns the client for recovery after a loss that the cluster cannot repair itself. */
   public RecoveryClient recovery() {
-    return new RecoveryClient(new Asking());
+    return new RecoveryClient(new EnvelopeCaller());
   }
 
   /** Returns the client for compaction and GC barriers. */
   public HistoryClient history() {
-    return new HistoryClient(new Asking());
+    return new HistoryClient(new EnvelopeCaller());
   }
 
   /**
@@ -104,8 +106,8 @@ public final class PlacementClient implements AutoCloseable {
    * @param request without its envelope
    */
   public CompletableFuture<ShowLoadResponse> showLoad(ShowLoadRequest request) {
-    return new Asking()
-        .ask(
+    return new EnvelopeCaller()
+        .request(
             LoadHistoryGrpc.getShowLoadMethod(),
             envelope -> request.toBuilder().setEnvelope(envelope).build(),
             ShowLoadResponse::getError);
@@ -113,17 +115,17 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Returns the client for users and roles. */
   public AuthClient auth() {
-    return new AuthClient(new Asking());
+    return new AuthClient(new EnvelopeCaller());
   }
 
   /** Sends requests with the current envelope. */
-  private final class Asking implements AdminClient.Asker {
+  private final class EnvelopeCaller implements AdminClient.LeaderCaller {
     @Override
-    public <Q, A> CompletableFuture<A> ask(
+    public <Q, A> CompletableFuture<A> request(
         MethodDescriptor<Q, A> method,
         Function<Envelope, Q> request,
         Function<A, PlacementError> errorOf) {
-      return PlacementClient.this.ask(
+      return PlacementClient.this.request(
           method, () -> request.apply(finder.identity().envelope()), errorOf);
     }
   }
@@ -160,9 +162,9 @@ public final class PlacementClient implements AutoCloseable {
     CompletableFuture<T> result = new CompletableFuture<>();
     onLoop(
         () -> {
-          var unused = request.apply(finder).whenComplete((answer, failure) -> {
+          var unused = request.apply(finder).whenComplete((response, failure) -> {
             if (failure == null) {
-              result.complete(answer);
+              result.complete(response);
             } else {
               Throwable cause = failure.getCause();
               result.completeExceptionally(cause == null ? failure : cause);
@@ -185,7 +187,7 @@ public final class PlacementClient implements AutoCloseable {
    *     with the same address is live
    */
   public CompletableFuture<JoinStoreResponse> joinStore(StoreDescriptor store, Duration waited) {
-    return ask(
+    return request(
         PlacementServiceGrpc.getJoinStoreMethod(),
         () -> JoinStoreRequest.newBuilder()
             .setEnvelope(finder.identity().envelope())
@@ -239,7 +241,7 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   private CompletableFuture<ListStoresResponse> stores() {
-    return ask(
+    return request(
         PlacementServiceGrpc.getListStoresMethod(),
         () -> ListStoresRequest.newBuilder()
             .setEnvelope(finder.identity().envelope())
@@ -253,7 +255,7 @@ public final class PlacementClient implements AutoCloseable {
    * @return the last of them: the ids are {@code (last - count, last]}
    */
   public CompletableFuture<Long> allocateIds(int count) {
-    return ask(
+    return request(
             PlacementServiceGrpc.getAllocateIdsMethod(),
             () -> AllocateIdsRequest.newBuilder()
                 .setEnvelope(finder.identity().envelope())
@@ -270,7 +272,7 @@ public final class PlacementClient implements AutoCloseable {
    * @param count number of new regions
    */
   public CompletableFuture<List<NewRegionIds>> askSplit(RegionDescriptor region, int count) {
-    return ask(
+    return request(
             PlacementServiceGrpc.getAskSplitMethod(),
             () -> AskSplitRequest.newBuilder()
                 .setEnvelope(finder.identity().envelope())
@@ -289,10 +291,10 @@ public final class PlacementClient implements AutoCloseable {
   /**
    * Opens a store's heartbeat stream. It follows the PD leader until the stream or this client is closed.
    *
-   * @param answerTimeout time without a response to a heartbeat after which the stream searches for the leader again
+   * @param responseTimeout time without a response to a heartbeat after which the stream searches for the leader again
    */
-  public HeartbeatStream heartbeatStream(Duration answerTimeout, HeartbeatListener listener) {
-    HeartbeatStream stream = new HeartbeatStream(finder, config, loop, answerTimeout, listener);
+  public HeartbeatStream heartbeatStream(Duration responseTimeout, HeartbeatListener listener) {
+    HeartbeatStream stream = new HeartbeatStream(finder, config, loop, responseTimeout, listener);
     loop.execute(() -> streams.add(stream));
     stream.start();
     return stream;
@@ -345,17 +347,17 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   private CompletableFuture<RegionListing> lookup(LookupRegionsRequest.Builder request) {
-    return ask(
+    return request(
             PlacementServiceGrpc.getLookupRegionsMethod(),
             () -> request.setEnvelope(finder.identity().envelope()).build(),
             LookupRegionsResponse::getError)
-        .thenApply(answer -> new RegionListing(
-            answer.getRegionsList().stream().map(Located::of).toList(),
-            answer.getStoresList().stream().map(Wire::store).toList(),
-            answer.getMore()));
+        .thenApply(response -> new RegionListing(
+            response.getRegionsList().stream().map(Located::of).toList(),
+            response.getStoresList().stream().map(Wire::store).toList(),
+            response.getMore()));
   }
 
-  private <Q, A> CompletableFuture<A> ask(
+  private <Q, A> CompletableFuture<A> request(
       MethodDescriptor<Q, A> method, Supplier<Q> request, Function<A, PlacementError> errorOf) {
     LeaderCall<Q, A> call = new LeaderCall<>(finder, config, loop, open, method, request, errorOf);
     onLoop(call::start, call.result());
@@ -408,7 +410,7 @@ public final class PlacementClient implements AutoCloseable {
     }
 
     @Override
-    public void broken(String why) {
+    public void broken(String reason) {
       // The next stream starts with a full listing.
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Internal;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.trace.RequestTracer;
 import java.time.Duration;
@@ -19,7 +20,10 @@ import java.util.List;
  * @param maxPendingAsks maximum number of pending revision requests; further ones are refused
  * @param maxOracleBatches maximum number of revision batches in flight; the next one fills meanwhile
  * @param tracer names the span that a request belongs to; the placement driver makes one below it
+ *
+ * @hidden
  */
+@Internal
 public record PlacementClientConfig(
     List<Endpoint> endpoints,
     long clusterId,
@@ -52,7 +56,7 @@ public record PlacementClientConfig(
       Duration attemptTimeout,
       Duration backoffMin,
       Duration backoffMax,
-      int maxPendingAsks,
+      int maxPendingRequests,
       int maxOracleBatches) {
     this(
         endpoints,
@@ -62,7 +66,7 @@ public record PlacementClientConfig(
         attemptTimeout,
         backoffMin,
         backoffMax,
-        maxPendingAsks,
+        maxPendingRequests,
         maxOracleBatches,
         RequestTracer.NONE);
   }
@@ -82,7 +86,7 @@ public record PlacementClientConfig(
   }
 
   /** Returns the timeout of the next attempt. It grows with each failure, since all members may just be slow. */
-  long patienceNanos(int failures) {
+  long timeoutNanos(int failures) {
     return attemptTimeout.toNanos() * Math.min(1 + failures, ATTEMPT_FACTOR_MAX);
   }
 

@@ -1,8 +1,10 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Api;
 import io.quorate.proto.PlacementError;
 
 /** PD refused a request or did not respond in time. The message says what the caller can do. */
+@Api
 public final class PlacementException extends RuntimeException {
   private final PlacementError.Code code;
 

@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Api;
 import io.quorate.model.StoreId;
 import io.quorate.proto.RebuildRequest;
 import io.quorate.proto.RebuildResponse;
@@ -13,11 +14,12 @@ import java.util.concurrent.CompletableFuture;
  * Sends requests for recovery after a loss that the cluster cannot repair itself. Belongs to a {@link PlacementClient}
  * and is closed with it. Thread-safe.
  */
+@Api
 public final class RecoveryClient {
-  private final AdminClient.Asker asker;
+  private final AdminClient.LeaderCaller leaderCaller;
 
-  RecoveryClient(AdminClient.Asker asker) {
-    this.asker = asker;
+  RecoveryClient(AdminClient.LeaderCaller leaderCaller) {
+    this.leaderCaller = leaderCaller;
   }
 
   /**
@@ -27,7 +29,7 @@ public final class RecoveryClient {
    * @param lost empty: all stores that do not respond
    */
   public CompletableFuture<RecoveryResponse> show(Collection<StoreId> lost) {
-    return asker.ask(
+    return leaderCaller.request(
         RecoveryAdminGrpc.getShowRecoveryMethod(),
         envelope -> request(lost).setEnvelope(envelope).build(),
         RecoveryResponse::getError);
@@ -38,7 +40,7 @@ public final class RecoveryClient {
    * replicas.
    */
   public CompletableFuture<RecoveryResponse> giveUp(Collection<StoreId> lost) {
-    return asker.ask(
+    return leaderCaller.request(
         RecoveryAdminGrpc.getGiveUpStoresMethod(),
         envelope -> request(lost).setEnvelope(envelope).build(),
         RecoveryResponse::getError);
@@ -46,7 +48,7 @@ public final class RecoveryClient {
 
   /** Returns the progress of the rebuild of lost placement data, and ends the rebuild if requested. */
   public CompletableFuture<RebuildResponse> rebuild(RebuildRequest request) {
-    return asker.ask(
+    return leaderCaller.request(
         RecoveryAdminGrpc.getRebuildPlacementMethod(),
         envelope -> request.toBuilder().setEnvelope(envelope).build(),
         RebuildResponse::getError);

@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import io.quorate.api.Api;
 import io.quorate.model.StoreDescriptor;
 import java.util.List;
 
@@ -10,6 +11,7 @@ import java.util.List;
  * @param stores every store with a replica of one of the regions
  * @param more whether the listing is incomplete; continue at the end of the last region
  */
+@Api
 public record RegionListing(List<Located> regions, List<StoreDescriptor> stores, boolean more) {
   public RegionListing {
     regions = List.copyOf(regions);

@@ -1,6 +1,7 @@
 package io.quorate.client.placement;
 
 import io.grpc.Metadata;
+import io.quorate.api.Internal;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.transport.CallTokens;
@@ -9,7 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Authenticates a process of the cluster by the cluster key. Thread-safe. */
+/**
+ * Authenticates a process of the cluster by the cluster key. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public record SystemTokens(ClusterKey key) implements CallTokens {
   private static final Logger LOG = LoggerFactory.getLogger(SystemTokens.class);
 

@@ -24,7 +24,7 @@ final class Unary {
       Q request,
       long timeoutNanos,
       String trace) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
+    CompletableFuture<A> response = new CompletableFuture<>();
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, timeoutNanos), TimeUnit.NANOSECONDS);
     ClientCalls.asyncUnaryCall(
@@ -33,12 +33,12 @@ final class Unary {
         new StreamObserver<A>() {
           @Override
           public void onNext(A value) {
-            answer.complete(value);
+            response.complete(value);
           }
 
           @Override
           public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
+            response.completeExceptionally(failure);
           }
 
           @Override
@@ -46,6 +46,6 @@ final class Unary {
             // A unary call without a response ends in onError.
           }
         });
-    return answer;
+    return response;
   }
 }

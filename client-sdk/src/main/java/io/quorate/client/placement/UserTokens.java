@@ -1,5 +1,7 @@
 package io.quorate.client.placement;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
 import io.quorate.auth.AuthError;
 import io.quorate.client.transport.CallTokens;
 import io.quorate.concurrent.Futures;
@@ -14,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Token of a user. It is fetched on first use, again after half of its validity, and after a call was refused because
  * of it. Owned by a client. Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class UserTokens implements CallTokens {
   /** Minimum time between two logins when authentication is disabled or the password is wrong. */
   private static final Duration AGAIN = Duration.ofSeconds(1);
@@ -23,9 +28,14 @@ public final class UserTokens implements CallTokens {
   private final String name;
   private final String password;
   private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
   private @Nullable CompletableFuture<Optional<String>> held;
+
+  @GuardedBy("this")
   private long fetchedNanos;
   /** Time when the token must be renewed. Not used during a login. */
+  @GuardedBy("this")
   private long staleNanos;
 
   /**
@@ -46,14 +56,14 @@ public final class UserTokens implements CallTokens {
     if (known != null && (!known.isDone() || nanoTime.getAsLong() - staleNanos < 0)) {
       return known;
     }
-    long asked = nanoTime.getAsLong();
-    fetchedNanos = asked;
-    staleNanos = asked + AGAIN.toNanos();
+    long requestedAt = nanoTime.getAsLong();
+    fetchedNanos = requestedAt;
+    staleNanos = requestedAt + AGAIN.toNanos();
     CompletableFuture<Optional<String>> fetched = new CompletableFuture<>();
     held = fetched;
     var unused = auth.logIn(name, password).whenComplete((token, failure) -> {
       if (failure == null) {
-        keep(fetched, asked + token.ttl().toNanos() / 2);
+        keep(fetched, requestedAt + token.ttl().toNanos() / 2);
         fetched.complete(Optional.of(token.text()));
       } else if (AuthError.NOT_ENABLED.text().equals(Futures.cause(failure).getMessage())) {
         keep(fetched, nanoTime.getAsLong() + AGAIN.toNanos());

@@ -47,7 +47,7 @@ public final class Barrier {
 
   /** Opens the barrier and releases all waiters. */
   public CompletableFuture<Void> open() {
-    return IdempotentRetry.untilAnswered(client, () -> client.delete(key), () -> true)
+    return IdempotentRetry.retryWhileTemporary(client, () -> client.delete(key), () -> true)
         .thenAccept(done -> {});
   }
 
@@ -72,11 +72,11 @@ public final class Barrier {
 
   private CancellingFuture<Long> passing() {
     CancellingFuture<Long> passed = new CancellingFuture<>();
-    new ConditionWaiter<>(client, this::look, passed, revision -> {}).begin();
+    new ConditionWaiter<>(client, this::check, passed, revision -> {}).begin();
     return passed;
   }
 
-  private CompletableFuture<ConditionWaiter.Seen<Long>> look() {
+  private CompletableFuture<ConditionWaiter.Seen<Long>> check() {
     return client
         .range(KeyRange.single(key), RangeOptions.DEFAULT.withKeysOnly())
         .thenApply(found -> {

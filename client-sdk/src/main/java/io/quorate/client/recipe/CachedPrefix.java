@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
@@ -49,7 +50,7 @@ public final class CachedPrefix implements AutoCloseable {
     void onChange(View view);
 
     /** The copy ended with an error and is no longer updated. */
-    default void onEnd(Throwable why) {}
+    default void onEnd(Throwable cause) {}
   }
 
   /**
@@ -67,14 +68,25 @@ public final class CachedPrefix implements AutoCloseable {
   private final CompletableFuture<CachedPrefix> ready = new CompletableFuture<>();
 
   // Guarded by this.
+  @GuardedBy("this")
   private NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
+
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private long revision;
   /** Immutable copy of the current keys; null after a change. */
+  @GuardedBy("this")
   private @Nullable NavigableMap<Bytes, KeyValue> shown;
 
+  @GuardedBy("this")
   private final TreeMap<Long, CompletableFuture<Long>> awaited = new TreeMap<>();
-  private @Nullable Throwable why;
+
+  @GuardedBy("this")
+  private @Nullable Throwable cause;
+
+  @GuardedBy("this")
   private @Nullable Watch watch;
 
   private CachedPrefix(QuorateClient client, KeyRange range, Limits limits, Listener listener) {
@@ -115,7 +127,7 @@ public final class CachedPrefix implements AutoCloseable {
 
   /** Waits until the copy contains every write that was acknowledged before this call. Returns the copy's revision. */
   public CompletableFuture<Long> sync() {
-    return IdempotentRetry.untilAnswered(client, client::snapshot, () -> !hasEnded())
+    return IdempotentRetry.retryWhileTemporary(client, client::snapshot, () -> !hasEnded())
         .thenCompose(now -> await(now.revision()));
   }
 
@@ -123,7 +135,7 @@ public final class CachedPrefix implements AutoCloseable {
   public CompletableFuture<Long> await(long wanted) {
     CompletableFuture<Long> reached;
     synchronized (this) {
-      Throwable ended = why;
+      Throwable ended = cause;
       if (ended != null) {
         return CompletableFuture.failedFuture(ended);
       }
@@ -144,13 +156,13 @@ public final class CachedPrefix implements AutoCloseable {
   }
 
   private synchronized boolean hasEnded() {
-    return why != null;
+    return cause != null;
   }
 
   /** Ends the updates without a call to the listener. */
   @Override
   public void close() {
-    end(new ClientClosedException("the cache was closed"), /* tell= */ false);
+    end(new ClientClosedException("the cache was closed"), /* notifies= */ false);
   }
 
   // ------------------------------------------------------------------ Load
@@ -172,7 +184,7 @@ public final class CachedPrefix implements AutoCloseable {
 
   private CompletableFuture<Long> pages(
       PageReader pages, NavigableMap<Bytes, KeyValue> loaded, long size) {
-    return IdempotentRetry.untilAnswered(client, pages::next, () -> !hasEnded())
+    return IdempotentRetry.retryWhileTemporary(client, pages::next, () -> !hasEnded())
         .thenCompose(page -> {
           long sum = size;
           if (page.isEmpty()) {
@@ -200,7 +212,7 @@ public final class CachedPrefix implements AutoCloseable {
   private void loaded(NavigableMap<Bytes, KeyValue> loaded, long size, long at) {
     boolean changed;
     synchronized (this) {
-      if (why != null) {
+      if (cause != null) {
         return;
       }
       changed = !loaded.equals(keys) || !ready.isDone();
@@ -212,10 +224,10 @@ public final class CachedPrefix implements AutoCloseable {
     reached(at);
     try {
       if (changed) {
-        tell();
+        notifyListeners();
       }
     } catch (RuntimeException e) {
-      end(e, /* tell= */ true);
+      end(e, /* notifies= */ true);
     }
     ready.complete(this);
     follow(at + 1);
@@ -245,7 +257,7 @@ public final class CachedPrefix implements AutoCloseable {
     boolean over;
     synchronized (this) {
       watch = opened;
-      over = why != null;
+      over = cause != null;
     }
     requestProgress();
     if (over) {
@@ -255,7 +267,7 @@ public final class CachedPrefix implements AutoCloseable {
 
   private void take(WatchUpdate update) {
     synchronized (this) {
-      if (why != null) {
+      if (cause != null) {
         return;
       }
       for (WatchEvent event : update.events()) {
@@ -269,12 +281,12 @@ public final class CachedPrefix implements AutoCloseable {
       revision = Math.max(revision, update.revision());
     }
     if (bytesNow() > limits.bytes()) {
-      end(tooLarge(), /* tell= */ true);
+      end(tooLarge(), /* notifies= */ true);
       return;
     }
     reached(update.revision());
     if (!update.isProgress()) {
-      tell();
+      notifyListeners();
     }
   }
 
@@ -295,30 +307,30 @@ public final class CachedPrefix implements AutoCloseable {
     done.forEach(each -> each.complete(at));
   }
 
-  private void tell() {
+  private void notifyListeners() {
     listener.onChange(view());
   }
 
   /** Handles the end of the load or the watch. After a compaction or a temporary error the range is loaded again. */
   private void ended(Throwable reason) {
-    boolean anew = reason instanceof RefusedException refused
+    boolean reload = reason instanceof RefusedException refused
         ? refused.code() == RefusalCode.COMPACTED
         : IdempotentRetry.isPassing(reason);
-    if (anew) {
+    if (reload) {
       IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS).execute(this::load);
     } else {
-      end(reason, /* tell= */ true);
+      end(reason, /* notifies= */ true);
     }
   }
 
-  private void end(Throwable reason, boolean tell) {
+  private void end(Throwable reason, boolean notifies) {
     List<CompletableFuture<Long>> failed;
     Watch open;
     synchronized (this) {
-      if (why != null) {
+      if (cause != null) {
         return;
       }
-      why = reason;
+      cause = reason;
       failed = List.copyOf(awaited.values());
       awaited.clear();
       open = watch;
@@ -328,7 +340,7 @@ public final class CachedPrefix implements AutoCloseable {
     }
     failed.forEach(each -> each.completeExceptionally(reason));
     boolean opened = !ready.completeExceptionally(reason);
-    if (tell && opened) {
+    if (notifies && opened) {
       listener.onEnd(reason);
     }
   }

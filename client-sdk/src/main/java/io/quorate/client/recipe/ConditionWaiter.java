@@ -46,7 +46,7 @@ final class ConditionWaiter<T> {
   }
 
   private final QuorateClient client;
-  private final Supplier<CompletableFuture<Seen<T>>> look;
+  private final Supplier<CompletableFuture<Seen<T>>> check;
   private final CompletableFuture<T> result;
   private final Consumer<T> discard;
   private volatile @Nullable Waiting waiting;
@@ -59,11 +59,11 @@ final class ConditionWaiter<T> {
    */
   ConditionWaiter(
       QuorateClient client,
-      Supplier<CompletableFuture<Seen<T>>> look,
+      Supplier<CompletableFuture<Seen<T>>> check,
       CompletableFuture<T> result,
       Consumer<T> discard) {
     this.client = client;
-    this.look = look;
+    this.check = check;
     this.result = result;
     this.discard = discard;
   }
@@ -75,14 +75,14 @@ final class ConditionWaiter<T> {
         current.leave();
       }
     });
-    look();
+    check();
   }
 
-  private void look() {
+  private void check() {
     if (result.isDone()) {
       return;
     }
-    var unused = IdempotentRetry.untilAnswered(client, look, () -> !result.isDone())
+    var unused = IdempotentRetry.retryWhileTemporary(client, check, () -> !result.isDone())
         .whenComplete((seen, failure) -> {
           if (failure != null) {
             result.completeExceptionally(Futures.cause(failure));
@@ -94,7 +94,7 @@ final class ConditionWaiter<T> {
           } else if (seen.awaited().isPresent()) {
             new Waiting().begin(seen.awaited().get());
           } else {
-            look();
+            check();
           }
         });
   }
@@ -130,24 +130,24 @@ final class ConditionWaiter<T> {
     @Override
     public void onUpdate(WatchUpdate update) {
       if (!update.isProgress() && finish()) {
-        look();
+        check();
       }
     }
 
     @Override
-    public void onEnd(Throwable why) {
+    public void onEnd(Throwable cause) {
       if (!finish()) {
         return;
       }
-      boolean hopeless = why instanceof ClientClosedException
-          || (why instanceof RefusedException refused && refused.code() != RefusalCode.COMPACTED);
-      if (hopeless) {
-        result.completeExceptionally(why);
+      boolean permanent = cause instanceof ClientClosedException
+          || (cause instanceof RefusedException refused && refused.code() != RefusalCode.COMPACTED);
+      if (permanent) {
+        result.completeExceptionally(cause);
         return;
       }
       // The next read shows what the watch has missed.
       IdempotentRetry.pause(client, IdempotentRetry.PAUSE_MILLIS)
-          .execute(ConditionWaiter.this::look);
+          .execute(ConditionWaiter.this::check);
     }
   }
 }

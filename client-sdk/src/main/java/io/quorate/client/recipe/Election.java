@@ -60,7 +60,7 @@ public final class Election {
   /** Publishes another value. Fails with {@link LostException} and writes nothing if the leadership was lost. */
   public CompletableFuture<Void> proclaim(Held leadership, Bytes value) {
     PutOptions underLease = PutOptions.DEFAULT.withLease(leadership.session().id());
-    return IdempotentRetry.untilAnswered(
+    return IdempotentRetry.retryWhileTemporary(
             client,
             () -> client
                 .txn()
@@ -85,15 +85,15 @@ public final class Election {
    * Reports the current leader and each change of the leader or its value, until it is closed. One call can cover
    * several changes.
    *
-   * @param heard called on the client's callback threads, one call at a time; receives an empty value if there is no
+   * @param received called on the client's callback threads, one call at a time; receives an empty value if there is no
    *     leader
    * @param ended receives the error if the updates end
    */
   public CompletableFuture<CachedPrefix> observe(
-      Consumer<Optional<KeyValue>> heard, Consumer<Throwable> ended) {
+      Consumer<Optional<KeyValue>> received, Consumer<Throwable> ended) {
     return CachedPrefix.open(
         client, KeyRange.prefix(prefix), CachedPrefix.Limits.DEFAULT, new CachedPrefix.Listener() {
-          private Optional<KeyValue> told = Optional.empty();
+          private Optional<KeyValue> reported = Optional.empty();
           private boolean any;
 
           @Override
@@ -101,16 +101,16 @@ public final class Election {
             Optional<KeyValue> leader = view.keys().values().stream()
                 .filter(candidates::contains)
                 .min(Comparator.comparingLong(KeyValue::createRevision));
-            if (!any || !leader.equals(told)) {
+            if (!any || !leader.equals(reported)) {
               any = true;
-              told = leader;
-              heard.accept(leader);
+              reported = leader;
+              received.accept(leader);
             }
           }
 
           @Override
-          public void onEnd(Throwable why) {
-            ended.accept(why);
+          public void onEnd(Throwable cause) {
+            ended.accept(cause);
           }
         });
   }

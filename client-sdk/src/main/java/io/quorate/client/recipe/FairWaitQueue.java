@@ -86,15 +86,15 @@ final class FairWaitQueue {
   private CancellingFuture<Held> begin(
       Session session, Bytes key, Bytes value, Rule rule, boolean waits) {
     CancellingFuture<Held> result = new CancellingFuture<>();
-    CompletableFuture<Long> place = IdempotentRetry.untilAnswered(
+    CompletableFuture<Long> place = IdempotentRetry.retryWhileTemporary(
         client, () -> take(session, key, value), () -> !result.isDone());
-    Session.Reliance reliance =
+    Session.Reliance registration =
         session.relied(why -> result.completeExceptionally(IdempotentRetry.lost(client, why, key)));
     var unusedLeave = result.whenComplete((held, failure) -> {
-      reliance.close();
+      registration.close();
       if (failure != null) {
-        var unusedTold =
-            place.whenComplete((revision, doubt) -> leave(session, key, doubt != null));
+        var unusedCallback = place.whenComplete(
+            (revision, unknownOutcome) -> leave(session, key, unknownOutcome != null));
       }
     });
     var unusedWait = place.whenComplete((revision, failure) -> {
@@ -103,7 +103,7 @@ final class FairWaitQueue {
       } else {
         new ConditionWaiter<>(
                 client,
-                () -> look(session, key, revision, rule, waits),
+                () -> check(session, key, revision, rule, waits),
                 result,
                 held -> held.lose(Loss.RELEASED))
             .begin();
@@ -124,7 +124,7 @@ final class FairWaitQueue {
             done.succeeded() ? done.revision() : done.range(0).kvs().get(0).createRevision());
   }
 
-  private CompletableFuture<ConditionWaiter.Seen<Held>> look(
+  private CompletableFuture<ConditionWaiter.Seen<Held>> check(
       Session session, Bytes key, long place, Rule rule, boolean waits) {
     return rule.ahead().lastBefore(client, place, rule.most()).thenCompose(ahead -> {
       Optional<KeyRange> blocked = rule.blockedBy().apply(ahead.kvs());
@@ -152,15 +152,15 @@ final class FairWaitQueue {
   /**
    * Releases a place.
    *
-   * @param doubt whether a request with an unknown outcome may still put the key
+   * @param outcomeUnknown whether a request with an unknown outcome may still put the key
    */
-  private void leave(Session session, Bytes key, boolean doubt) {
+  private void leave(Session session, Bytes key, boolean outcomeUnknown) {
     if (session.isLost()) {
       return;
     }
-    var unused =
-        IdempotentRetry.untilAnswered(client, () -> client.delete(key), () -> !session.isLost());
-    if (doubt) {
+    var unused = IdempotentRetry.retryWhileTemporary(
+        client, () -> client.delete(key), () -> !session.isLost());
+    if (outcomeUnknown) {
       // The request can no longer be executed after its deadline.
       IdempotentRetry.pause(client, client.config().requestTimeout().toMillis())
           .execute(() -> leave(session, key, false));

@@ -55,8 +55,8 @@ public final class Held implements AutoCloseable {
   }
 
   private Held begin() {
-    Session.Reliance reliance = session.relied(why -> lose(Loss.of(why)));
-    var unused = lost.thenRun(reliance::close);
+    Session.Reliance registration = session.relied(why -> lose(Loss.of(why)));
+    var unused = lost.thenRun(registration::close);
     watchKey(token);
     return this;
   }
@@ -81,8 +81,6 @@ public final class Held implements AutoCloseable {
    * @deprecated use {@link #fencingToken}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The replacement annotation would add a dependency for every user.
   public long token() {
     return fencingToken();
   }
@@ -96,8 +94,6 @@ public final class Held implements AutoCloseable {
    * @deprecated use {@link #fencingCondition}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The replacement annotation would add a dependency for every user.
   public Compare guard() {
     return fencingCondition();
   }
@@ -115,7 +111,7 @@ public final class Held implements AutoCloseable {
   /** Releases the ownership. Others can acquire it when the future completes. */
   public CompletableFuture<Void> release() {
     lose(Loss.RELEASED);
-    return IdempotentRetry.untilAnswered(
+    return IdempotentRetry.retryWhileTemporary(
             client, () -> client.txn().when(guard).then(TxnOp.delete(key)).commit(), () -> true)
         .thenAccept(done -> {});
   }
@@ -152,8 +148,8 @@ public final class Held implements AutoCloseable {
           }
 
           @Override
-          public void onEnd(Throwable why) {
-            lookAgain();
+          public void onEnd(Throwable cause) {
+            checkAgain();
           }
         });
     watch = opened;
@@ -163,7 +159,7 @@ public final class Held implements AutoCloseable {
   }
 
   /** Reads the key again after the watch ended, for example because of a compaction. */
-  private void lookAgain() {
+  private void checkAgain() {
     if (lost.isDone()) {
       return;
     }
@@ -171,7 +167,7 @@ public final class Held implements AutoCloseable {
         .whenComplete((found, failure) -> {
           if (failure != null) {
             if (IdempotentRetry.isPassing(failure)) {
-              lookAgain();
+              checkAgain();
             } else {
               lose(Loss.UNPROVEN);
             }

@@ -26,14 +26,15 @@ final class IdempotentRetry {
    * Retries a request while its errors are temporary.
    *
    * @param client its callback threads run the retries
-   * @param ask sends the request; must be idempotent
+   * @param requestFactory sends the request; must be idempotent
    * @param wanted checked before each retry; if false, the last error is returned
    */
-  static <T> CompletableFuture<T> untilAnswered(
-      QuorateClient client, Supplier<CompletableFuture<T>> ask, BooleanSupplier wanted) {
-    return ask.get()
+  static <T> CompletableFuture<T> retryWhileTemporary(
+      QuorateClient client, Supplier<CompletableFuture<T>> requestFactory, BooleanSupplier wanted) {
+    return requestFactory
+        .get()
         .exceptionallyCompose(failure -> isPassing(failure) && wanted.getAsBoolean()
-            ? later(client, () -> untilAnswered(client, ask, wanted))
+            ? later(client, () -> retryWhileTemporary(client, requestFactory, wanted))
             : CompletableFuture.failedFuture(Futures.cause(failure)));
   }
 

@@ -45,7 +45,7 @@ public final class ServiceRegistry {
     }
     Bytes key = service(service).concat(Bytes.utf8(instance));
     PutOptions underLease = PutOptions.DEFAULT.withLease(session.id());
-    return IdempotentRetry.untilAnswered(
+    return IdempotentRetry.retryWhileTemporary(
             client, () -> client.put(key, value, underLease), () -> !session.isLost())
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(IdempotentRetry.ofSession(failure, key)))
@@ -57,7 +57,7 @@ public final class ServiceRegistry {
    */
   public CompletableFuture<Void> update(Held registration, Bytes value) {
     PutOptions underLease = PutOptions.DEFAULT.withLease(registration.session().id());
-    return IdempotentRetry.untilAnswered(
+    return IdempotentRetry.retryWhileTemporary(
             client,
             () -> client
                 .txn()

@@ -40,16 +40,17 @@ public final class WorkQueue {
 
   /** Appends an item exactly once, also when responses are lost. Returns its key. */
   public CompletableFuture<Bytes> put(Bytes value) {
-    return IdempotentRetry.untilAnswered(client, client::snapshot, () -> true).thenCompose(now -> {
-      Bytes key = prefix.concat(Bytes.utf8(String.format(
-          "%016x-%016x", now.revision(), ThreadLocalRandom.current().nextLong())));
-      return client
-          .txn()
-          .when(Compare.absent(key))
-          .then(TxnOp.put(key, value))
-          .commit()
-          .thenApply(done -> key);
-    });
+    return IdempotentRetry.retryWhileTemporary(client, client::snapshot, () -> true)
+        .thenCompose(now -> {
+          Bytes key = prefix.concat(Bytes.utf8(String.format(
+              "%016x-%016x", now.revision(), ThreadLocalRandom.current().nextLong())));
+          return client
+              .txn()
+              .when(Compare.absent(key))
+              .then(TxnOp.put(key, value))
+              .commit()
+              .thenApply(done -> key);
+        });
   }
 
   /**
@@ -74,10 +75,10 @@ public final class WorkQueue {
 
   private CancellingFuture<Item> taking(Session session) {
     CancellingFuture<Item> taken = new CancellingFuture<>();
-    Session.Reliance reliance = session.relied(
+    Session.Reliance registration = session.relied(
         why -> taken.completeExceptionally(IdempotentRetry.lost(client, why, prefix)));
-    var unused = taken.whenComplete((item, failure) -> reliance.close());
-    new ConditionWaiter<>(client, () -> look(session, prefix, 0), taken, Item::giveBack).begin();
+    var unused = taken.whenComplete((item, failure) -> registration.close());
+    new ConditionWaiter<>(client, () -> check(session, prefix, 0), taken, Item::giveBack).begin();
     return taken;
   }
 
@@ -95,7 +96,7 @@ public final class WorkQueue {
   }
 
   /** Searches one page. All pages are read at one revision. */
-  private CompletableFuture<ConditionWaiter.Seen<Item>> look(
+  private CompletableFuture<ConditionWaiter.Seen<Item>> check(
       Session session, Bytes from, long revision) {
     RangeOptions page = RangeOptions.DEFAULT.withLimit(PAGE).withoutCount().at(revision);
     KeyRange rest = KeyRange.of(from, prefix.prefixEnd());
@@ -106,7 +107,7 @@ public final class WorkQueue {
         boolean last = i + 1 == kvs.size();
         if (last && found.more()) {
           // The claim of the last item, if any, is on the next page.
-          return look(session, kv.key(), found.revision());
+          return check(session, kv.key(), found.revision());
         }
         if (!isClaim(kv.key()) && (last || !kvs.get(i + 1).key().equals(kv.key().concat(CLAIM)))) {
           return claim(session, kv);
@@ -123,7 +124,7 @@ public final class WorkQueue {
     Bytes nonce = Bytes.utf8(String.format("%016x", ThreadLocalRandom.current().nextLong()));
     PutOptions underLease = PutOptions.DEFAULT.withLease(session.id());
     // The nonce shows after an unknown outcome whether the claim is this one.
-    return IdempotentRetry.untilAnswered(
+    return IdempotentRetry.retryWhileTemporary(
             client,
             () -> client
                 .txn()
@@ -179,7 +180,7 @@ public final class WorkQueue {
      * worker may process the item.
      */
     public CompletableFuture<Void> done() {
-      return IdempotentRetry.untilAnswered(
+      return IdempotentRetry.retryWhileTemporary(
               client,
               () -> client
                   .txn()

@@ -1,5 +1,7 @@
 package io.quorate.client.retry;
 
+import io.quorate.api.Internal;
+
 /**
  * State of a request after a failed attempt.
  *
@@ -8,5 +10,8 @@ package io.quorate.client.retry;
  *     writes with an idempotency key
  * @param doubtful whether this attempt or an earlier one may have been executed, or may still be; never true for reads
  * @param remainingMillis time until the deadline; may be negative
+ *
+ * @hidden
  */
+@Internal
 public record Attempt(int failures, boolean repeatable, boolean doubtful, long remainingMillis) {}

@@ -1,11 +1,14 @@
 package io.quorate.client.retry;
 
+import io.quorate.api.Api;
+
 /**
  * Exponential backoff with jitter, so that callers that failed together do not retry together. Pure.
  *
  * @param minMillis first delay, 1 or more
  * @param maxMillis maximum delay, up to one hour
  */
+@Api
 public record Backoff(long minMillis, long maxMillis) {
   private static final int DOUBLINGS_MAX = 20;
   private static final long MILLIS_MAX = 3_600_000;

@@ -1,6 +1,13 @@
 package io.quorate.client.retry;
 
-/** Action after a failed attempt. */
+import io.quorate.api.Internal;
+
+/**
+ * Action after a failed attempt.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface Decision {
   /**
    * Retry the request.

@@ -1,8 +1,14 @@
 package io.quorate.client.retry;
 
+import io.quorate.api.Internal;
 import io.quorate.model.RegionError;
 
-/** Reason of a failed attempt. */
+/**
+ * Reason of a failed attempt.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface Failure {
   /** Returns a one-line description. */
   String message();

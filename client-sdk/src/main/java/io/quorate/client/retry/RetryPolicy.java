@@ -1,5 +1,6 @@
 package io.quorate.client.retry;
 
+import io.quorate.api.Api;
 import io.quorate.client.retry.Decision.GiveUp;
 import io.quorate.client.retry.Decision.Retry;
 import io.quorate.client.retry.Decision.Verdict;
@@ -15,6 +16,7 @@ import io.quorate.model.RegionError;
  * @param trouble delays while a store is unreachable, busy or does not respond
  * @param quickRetries maximum number of immediate retries after responses that contain the new route
  */
+@Api
 public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
   private static final int MISDIRECTIONS_MAX = 5;
 
@@ -41,14 +43,14 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
     if (failure instanceof Failure.Overloaded) {
       return giveUp(unknown, Verdict.BUSY, failure.message());
     }
-    if (failure instanceof Failure.Answered answered
-        && answered.error() instanceof RegionError.Misdirected
+    if (failure instanceof Failure.Answered regionFailure
+        && regionFailure.error() instanceof RegionError.Misdirected
         && attempt.failures() >= MISDIRECTIONS_MAX) {
       return giveUp(unknown, Verdict.NOT_DONE, failure.message());
     }
-    Retry retry = failure instanceof Failure.Answered answered
-        ? afterAnswer(attempt, answered.error(), jitter)
-        : afterTrouble(attempt, jitter);
+    Retry retry = failure instanceof Failure.Answered regionFailure
+        ? afterRegionError(attempt, regionFailure.error(), jitter)
+        : afterServerError(attempt, jitter);
     if (retry.pauseMillis() >= attempt.remainingMillis()) {
       return giveUp(
           unknown,
@@ -60,8 +62,8 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
   }
 
   private static boolean isBusy(Failure failure) {
-    return failure instanceof Failure.Answered answered
-        && answered.error() instanceof RegionError.ServerBusy;
+    return failure instanceof Failure.Answered regionFailure
+        && regionFailure.error() instanceof RegionError.ServerBusy;
   }
 
   private static GiveUp giveUp(boolean unknown, Verdict certain, String message) {
@@ -70,7 +72,7 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
         : new GiveUp(certain, message);
   }
 
-  private Retry afterAnswer(Attempt attempt, RegionError error, double jitter) {
+  private Retry afterRegionError(Attempt attempt, RegionError error, double jitter) {
     int failures = attempt.failures();
     if (error instanceof RegionError.NotLeader notLeader) {
       boolean named = notLeader.leader().isPresent();
@@ -102,7 +104,7 @@ public record RetryPolicy(Backoff routing, Backoff trouble, int quickRetries) {
     return new Retry(routing.delayMillis(failures, jitter), true, true);
   }
 
-  private Retry afterTrouble(Attempt attempt, double jitter) {
+  private Retry afterServerError(Attempt attempt, double jitter) {
     return new Retry(trouble.delayMillis(attempt.failures(), jitter), true, true);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client.route;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.RegionListing;
 import io.quorate.model.Bytes;
@@ -33,10 +34,19 @@ public final class RegionDirectory implements AutoCloseable {
   private volatile Map<StoreId, StoreDescriptor> stores = Map.of();
 
   // Guarded by this.
+  @GuardedBy("this")
   private @Nullable Lookup running;
+
+  @GuardedBy("this")
   private @Nullable Lookup queued;
+
+  @GuardedBy("this")
   private long lastEndNanos;
+
+  @GuardedBy("this")
   private boolean lookedUp;
+
+  @GuardedBy("this")
   private @Nullable AutoCloseable push;
 
   /** A lookup at PD from a key onwards, shared by all callers that wait for it. */

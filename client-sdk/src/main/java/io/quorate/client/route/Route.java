@@ -55,7 +55,7 @@ public record Route(
    *
    * @param failures number of failed attempts, which selects the voter if there is no known leader
    */
-  public Peer peerToAsk(int failures) {
+  public Peer nextPeer(int failures) {
     Peer known = leader;
     if (known != null) {
       return known;
@@ -68,5 +68,11 @@ public record Route(
       }
     }
     throw new IllegalStateException(region + " has no voter");
+  }
+
+  /** @deprecated use {@link #nextPeer} */
+  @Deprecated
+  public Peer peerToAsk(int failures) {
+    return nextPeer(failures);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.client.store;
 
+import io.quorate.api.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -7,7 +8,10 @@ import java.util.concurrent.Executor;
 /**
  * Collects callbacks that must not run on the I/O thread, and passes them to the executor together. So a batch of
  * responses costs one thread switch. Owned by a connection and confined to its loop.
+ *
+ * @hidden
  */
+@Internal
 public final class Deliveries {
   private final Executor executor;
   private List<Runnable> collected = new ArrayList<>();

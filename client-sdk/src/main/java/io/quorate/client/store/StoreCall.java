@@ -1,5 +1,6 @@
 package io.quorate.client.store;
 
+import io.quorate.api.Internal;
 import io.quorate.client.retry.Failure;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -9,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * One request on a {@link StoreConnection}. Between {@code submit} and the call of {@link #answered} or {@link #failed}
  * it belongs to the connection, whose loop calls all its methods. Exactly one of the two is called once per submission.
  * After that it may be submitted again.
+ *
+ * @hidden
  */
+@Internal
 public abstract class StoreCall {
   @Nullable
   StoreCall next;

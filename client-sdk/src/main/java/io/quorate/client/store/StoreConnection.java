@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.quorate.api.Internal;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.model.StoreDescriptor;
@@ -29,7 +30,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The stream of a client to one store. Owned by the client that opened it. {@link #submit} and {@link #close} are
  * thread-safe. Everything else is confined to the channel's loop.
+ *
+ * @hidden
  */
+@Internal
 /*
  * A caller pushes its request onto a lock-free stack and wakes the loop if necessary. While the stream is ready, the
  * loop writes all waiting requests as one message. So a single request is sent immediately, and under load each message
@@ -53,7 +57,7 @@ public final class StoreConnection implements AutoCloseable {
    * Cause of the last disconnection in the log, to avoid repeated lines. Reset by the next response. Confined to the
    * loop.
    */
-  private @Nullable String said;
+  private @Nullable String lastLoggedCause;
 
   private final AtomicInteger outstanding = new AtomicInteger();
   private final Runnable flush = this::flush;
@@ -65,7 +69,7 @@ public final class StoreConnection implements AutoCloseable {
   private final SendPolicy sendPolicy;
   private @Nullable ClientCall<RequestBatch, ResponseBatch> stream;
   private int generation;
-  private boolean standing;
+  private boolean connected;
   private boolean closed;
   private @Nullable String refusal;
   private long refusedUntilNanos;
@@ -224,16 +228,16 @@ public final class StoreConnection implements AutoCloseable {
       failWaiting(new Failure.Broken(/* sent= */ false, known));
       return;
     }
-    int mine = ++generation;
+    int ownGeneration = ++generation;
     channel.channel().resetConnectBackoff();
     ClientCall<RequestBatch, ResponseBatch> opening =
         channel.channel().newCall(StoreServiceGrpc.getExchangeMethod(), CallOptions.DEFAULT);
     stream = opening;
-    opening.start(new Listener(mine), new Metadata());
+    opening.start(new Listener(ownGeneration), new Metadata());
     opening.request(MESSAGES_REQUESTED);
     var unused = loop.schedule(
         () -> {
-          if (mine == generation && !standing) {
+          if (ownGeneration == generation && !connected) {
             broken("no connection within " + limits.connectTimeout().toMillis() + " ms");
           }
         },
@@ -244,8 +248,8 @@ public final class StoreConnection implements AutoCloseable {
   private void pump() {
     ClientCall<RequestBatch, ResponseBatch> current = stream;
     while (current != null && !waiting.isEmpty() && current.isReady()) {
-      if (!standing) {
-        standing = true;
+      if (!connected) {
+        connected = true;
         refusal = null;
         LOG.debug("connected to store: store={} address={}", store.id(), store.clientAddress());
       }
@@ -295,24 +299,24 @@ public final class StoreConnection implements AutoCloseable {
   private void received(ResponseBatch batch) {
     List<Response> responses = batch.getResponsesList();
     @Nullable StoreCall[] calls = new StoreCall[responses.size()];
-    int answered = 0;
+    int responseCount = 0;
     sendPolicy.storeIsBusy(batch.getBusy());
     for (int i = 0; i < calls.length; i++) {
       // Null if the request has timed out; the response is then dropped.
       StoreCall call = end(responses.get(i).getRequestId());
       calls[i] = call;
-      answered += call == null ? 0 : 1;
+      responseCount += call == null ? 0 : 1;
     }
     // Update the count before the callbacks, since a callback may send the next request
     // immediately.
-    outstanding.addAndGet(-answered);
+    outstanding.addAndGet(-responseCount);
     for (int i = 0; i < calls.length; i++) {
       StoreCall call = calls[i];
       if (call != null) {
         call.answered(responses.get(i), deliveries);
       }
     }
-    said = null;
+    lastLoggedCause = null;
     deliveries.flush();
     if (!waiting.isEmpty()) {
       // After the requests that the responses lead to.
@@ -320,19 +324,19 @@ public final class StoreConnection implements AutoCloseable {
     }
   }
 
-  private void broken(String why) {
-    String message = "store " + store.id() + " at " + store.clientAddress() + ": " + why;
-    if (!message.equals(said)) {
-      said = message;
+  private void broken(String reason) {
+    String message = "store " + store.id() + " at " + store.clientAddress() + ": " + reason;
+    if (!message.equals(lastLoggedCause)) {
+      lastLoggedCause = message;
       LOG.info(
           "disconnected from store: store={} address={} cause={}",
           store.id(),
           store.clientAddress(),
-          why);
+          reason);
     }
     refusal = message;
     refusedUntilNanos = System.nanoTime() + limits.reconnectPause().toNanos();
-    endStream(why);
+    endStream(reason);
     takeArrivals();
     failAll(
         new Failure.Broken(/* sent= */ true, message),
@@ -340,13 +344,13 @@ public final class StoreConnection implements AutoCloseable {
     deliveries.flush();
   }
 
-  private void endStream(String why) {
+  private void endStream(String reason) {
     generation++;
-    standing = false;
+    connected = false;
     ClientCall<RequestBatch, ResponseBatch> old = stream;
     stream = null;
     if (old != null) {
-      old.cancel(why, null);
+      old.cancel(reason, null);
     }
   }
 
@@ -417,15 +421,15 @@ public final class StoreConnection implements AutoCloseable {
 
   /** Handles the events of one generation of the stream. Events of older ones are ignored. */
   private final class Listener extends ClientCall.Listener<ResponseBatch> {
-    private final int mine;
+    private final int ownGeneration;
 
-    Listener(int mine) {
-      this.mine = mine;
+    Listener(int ownGeneration) {
+      this.ownGeneration = ownGeneration;
     }
 
     @Override
     public void onReady() {
-      if (mine == generation) {
+      if (ownGeneration == generation) {
         pump();
         deliveries.flush();
       }
@@ -434,7 +438,7 @@ public final class StoreConnection implements AutoCloseable {
     @Override
     public void onMessage(ResponseBatch batch) {
       ClientCall<RequestBatch, ResponseBatch> current = stream;
-      if (mine == generation && current != null) {
+      if (ownGeneration == generation && current != null) {
         current.request(1);
         received(batch);
       }
@@ -442,7 +446,7 @@ public final class StoreConnection implements AutoCloseable {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (mine == generation) {
+      if (ownGeneration == generation) {
         String description = status.getDescription();
         broken(status.getCode() + (description == null ? "" : " " + description));
       }

@@ -1,5 +1,6 @@
 package io.quorate.client.store;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 
 /**
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param maxGetDelay maximum time for which a read of one key waits to share a message to a busy store; 0 disables it
  * @param maxPutDelay the same for a put
  */
+@Api
 public record StoreLimits(
     int maxInFlight,
     int maxBatchRequests,

@@ -1,8 +1,14 @@
 package io.quorate.client.trace;
 
+import io.quorate.api.Internal;
 import io.quorate.trace.RequestTracer;
 
-/** The tracer of a process that does not depend on OpenTelemetry. Stateless. */
+/**
+ * The tracer of a process that does not depend on OpenTelemetry. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class ConfiguredTracer {
   private ConfiguredTracer() {}
 

@@ -10,6 +10,7 @@ import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
+import io.quorate.api.Api;
 import io.quorate.trace.RequestTracer;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Spans of OpenTelemetry. Needs {@code opentelemetry-api}, which is an optional dependency. Thread-safe. */
+@Api
 public final class OpenTelemetryTracer implements RequestTracer {
   private static final String SCOPE = "io.quorate";
   private static final String TRACEPARENT = "traceparent";

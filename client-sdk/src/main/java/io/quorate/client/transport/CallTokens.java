@@ -1,10 +1,16 @@
 package io.quorate.client.transport;
 
 import io.grpc.Metadata;
+import io.quorate.api.Internal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Supplies the authentication tokens of calls. Thread-safe. */
+/**
+ * Supplies the authentication tokens of calls. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public interface CallTokens {
   /** Returns the token for a call; empty if none is needed. */
   CompletableFuture<Optional<String>> token();

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.quorate.api.Internal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,7 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens channels on a small number of event loops, which are its own or shared. Owned by a process or a client. {@link
  * #close} ends its own loops.
+ *
+ * @hidden
  */
+@Internal
 public final class ChannelFactory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChannelFactory.class);
   private static final int FLOW_CONTROL_BYTES = 8 << 20;

@@ -12,18 +12,18 @@ final class ConnectionHints {
 
   /** Returns the status of a failed call in one line, with a hint if the cause is known. */
   static String explain(Status status, boolean tls) {
-    String told = status.getDescription() == null
+    String message = status.getDescription() == null
         ? status.getCode().name()
         : status.getCode() + " " + status.getDescription().lines().findFirst().orElse("");
     if (status.getCode() == Status.Code.UNIMPLEMENTED
-        && told.contains("PlacementService/Members")) {
+        && message.contains("PlacementService/Members")) {
       return "this is the port of a store, a gateway or etcd, not of a placement driver, whose default port is 2381";
     }
     if (status.getCode() != Status.Code.UNAVAILABLE) {
-      return told;
+      return message;
     }
     String hint = tls ? ofTls(reasons(status)) : ofPlain(reasons(status));
-    return hint.isEmpty() ? told : told + " (" + hint + ")";
+    return hint.isEmpty() ? message : message + " (" + hint + ")";
   }
 
   /** Returns all messages of the failure in lower case. */

@@ -1,5 +1,6 @@
 package io.quorate.client.transport;
 
+import io.quorate.api.Api;
 import io.quorate.model.HostPort;
 import java.util.Arrays;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
  * @param host name or address; an IPv6 address is in brackets
  * @param port 1 to 65535
  */
+@Api
 public record Endpoint(String host, int port) {
   public Endpoint {
     if (host.isEmpty() || port < 1 || port > 65_535) {

@@ -1,6 +1,7 @@
 package io.quorate.client.transport;
 
 import io.grpc.ManagedChannelBuilder;
+import io.quorate.api.Internal;
 import java.util.function.Supplier;
 
 /**
@@ -8,5 +9,8 @@ import java.util.function.Supplier;
  *
  * @param endpoint address for other processes
  * @param channels creates builders of in-process channels
+ *
+ * @hidden
  */
+@Internal
 public record InProcessEndpoint(Endpoint endpoint, Supplier<ManagedChannelBuilder<?>> channels) {}

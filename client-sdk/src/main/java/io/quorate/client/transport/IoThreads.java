@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.api.Internal;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -21,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Event loops for connections. Each connection is bound to one of them. A process that is both server and client uses
  * the same loops for both: a request that arrives and is forwarded on one loop wakes no other thread. Owned by their
  * creator and closed after all their users. The threads are daemons and must never be blocked.
+ *
+ * @hidden
  */
+@Internal
 public final class IoThreads implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 5;
 

@@ -4,6 +4,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.quorate.api.Internal;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -17,7 +18,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param namesUsers whether the common name of a client certificate is the user of calls without a token
  * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
  *     if {@code trusted} is absent or contains one of them
+ *
+ * @hidden
  */
+@Internal
 public record ListenerTls(
     TlsConfig.Identity identity,
     Optional<Path> trusted,

@@ -1,6 +1,7 @@
 package io.quorate.client.transport;
 
 import io.grpc.ManagedChannel;
+import io.quorate.api.Internal;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -8,7 +9,10 @@ import java.util.concurrent.ScheduledExecutorService;
  *
  * @param channel owned by the caller that opened it
  * @param loop owned by the factory; must never be blocked or shut down
+ *
+ * @hidden
  */
+@Internal
 public record LoopChannel(ManagedChannel channel, ScheduledExecutorService loop)
     implements AutoCloseable {
   /** Cancels all calls immediately. */

@@ -1,5 +1,6 @@
 package io.quorate.client.transport;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class RenewedFiles {
   private static final Logger LOG = LoggerFactory.getLogger(RenewedFiles.class);
 
   /** Minimum time between two checks. */
-  private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Loads the files. If it fails, the previously loaded content must stay in use. */
   interface Reading {
@@ -31,9 +32,15 @@ final class RenewedFiles {
   private final List<Path> files;
   private final LongSupplier nanos;
   private final Reading reading;
+
+  @GuardedBy("this")
   private List<Optional<State>> seen;
+
+  @GuardedBy("this")
   private boolean unusable;
-  private long lookedNanos;
+
+  @GuardedBy("this")
+  private long checkedNanos;
 
   /** Detects a change. The size is needed, too, since two writes may have the same time. */
   private record State(FileTime changed, long bytes) {}
@@ -49,7 +56,7 @@ final class RenewedFiles {
     this.nanos = nanos;
     this.reading = reading;
     this.seen = states();
-    this.lookedNanos = nanos.getAsLong();
+    this.checkedNanos = nanos.getAsLong();
     reading.read();
   }
 
@@ -67,12 +74,12 @@ final class RenewedFiles {
   }
 
   /** Reloads the files if they have changed. Called when a connection starts. */
-  synchronized void look() {
+  synchronized void check() {
     long now = nanos.getAsLong();
-    if (now - lookedNanos < LOOK_EVERY_NANOS) {
+    if (now - checkedNanos < CHECK_INTERVAL_NANOS) {
       return;
     }
-    lookedNanos = now;
+    checkedNanos = now;
     List<Optional<State>> found = states();
     boolean changed = !found.equals(seen);
     if (!changed && !unusable) {

@@ -52,7 +52,7 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
   }
 
   private String newestAlias() {
-    renewed.look();
+    renewed.check();
     return loaded.get(0).alias();
   }
 

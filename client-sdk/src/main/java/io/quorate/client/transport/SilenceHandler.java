@@ -31,7 +31,7 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
   private final SilenceRule rule;
   private final Endpoint endpoint;
   private final Runnable onSilence;
-  private boolean heard;
+  private boolean received;
   private int silentTicks;
   private @Nullable Future<?> timer;
 
@@ -57,7 +57,7 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    heard = true;
+    received = true;
     context.fireChannelRead(bytes);
   }
 
@@ -84,8 +84,8 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
     if (timer == null) {
       return;
     }
-    silentTicks = heard ? 0 : silentTicks + 1;
-    heard = false;
+    silentTicks = received ? 0 : silentTicks + 1;
+    received = false;
     switch (rule.at(silentTicks)) {
       case PROBE -> probe(context);
       case CLOSE -> close(context);

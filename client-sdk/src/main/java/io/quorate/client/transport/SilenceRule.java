@@ -26,15 +26,15 @@ record SilenceRule(Duration tick, int probeTicks, int closeTicks) {
    * Creates a rule from time limits.
    *
    * @param probeAfter silence before a probe
-   * @param answerTimeout further silence before the connection is closed
+   * @param responseTimeout further silence before the connection is closed
    */
-  static SilenceRule of(Duration probeAfter, Duration answerTimeout) {
+  static SilenceRule of(Duration probeAfter, Duration responseTimeout) {
     long probe = probeAfter.toMillis();
-    long answer = answerTimeout.toMillis();
-    long tick = Math.max(1, Math.min(TICK_MILLIS_MAX, Math.min(probe, answer) / TICKS_MIN));
+    long response = responseTimeout.toMillis();
+    long tick = Math.max(1, Math.min(TICK_MILLIS_MAX, Math.min(probe, response) / TICKS_MIN));
     int probeTicks = (int) ceilDiv(probe, tick);
     return new SilenceRule(
-        Duration.ofMillis(tick), probeTicks, probeTicks + (int) ceilDiv(answer, tick));
+        Duration.ofMillis(tick), probeTicks, probeTicks + (int) ceilDiv(response, tick));
   }
 
   private static long ceilDiv(long total, long part) {

@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.quorate.api.Api;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -19,6 +20,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
  *     if {@code trusted} is absent or contains one of them
  */
+@Api
 public record TlsConfig(
     Optional<Path> trusted, Optional<Identity> identity, Optional<Path> alsoTrusted) {
   /** Trusts the authorities of one file. */
@@ -94,17 +96,17 @@ public record TlsConfig(
     return tls.map(TlsConfig::credentials).orElseGet(InsecureChannelCredentials::create);
   }
 
-  static IllegalArgumentException unreadable(IOException why) {
-    return new IllegalArgumentException("TLS file cannot be read: " + why.getMessage(), why);
+  static IllegalArgumentException unreadable(IOException cause) {
+    return new IllegalArgumentException("TLS file cannot be read: " + cause.getMessage(), cause);
   }
 
-  static IllegalArgumentException unusable(Object files, Exception why) {
-    Throwable root = why;
+  static IllegalArgumentException unusable(Object files, Exception cause) {
+    Throwable root = cause;
     while (root.getCause() != null) {
       root = root.getCause();
     }
     return new IllegalArgumentException(
-        "TLS cannot be set up with " + files + ": " + root.getMessage(), why);
+        "TLS cannot be set up with " + files + ": " + root.getMessage(), cause);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.client.transport;
 
+import io.quorate.api.Api;
 import io.quorate.model.KeepAlive;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param shared event loops to use; absent: the factory creates {@code ioThreads} of its own
  * @param own port that this process itself serves, for in-process connections; absent: none
  */
+@Api
 public record TransportConfig(
     int ioThreads,
     int maxMessageBytes,
@@ -109,8 +111,6 @@ public record TransportConfig(
    * @deprecated use {@link #withOwn(InProcessEndpoint)}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The replacement annotation would add a dependency for every user.
   public TransportConfig withOwn(OwnPort port) {
     return withOwn(new InProcessEndpoint(port.endpoint(), port.channels()));
   }

@@ -33,27 +33,28 @@ record Attempt(int number, long since, Bytes id, SortedMap<Bytes, Boolean> conte
   }
 
   /** Creates the next run after a conflict. */
-  Attempt after(ConflictException met, Bytes nextId) {
+  Attempt after(ConflictException conflict, Bytes nextId) {
     SortedMap<Bytes, Boolean> keys = new TreeMap<>(contended);
-    if (!met.conflict().contended().isEmpty()) {
-      note(met, met.conflict().contended(), keys);
+    if (!conflict.conflict().contended().isEmpty()) {
+      record(conflict, conflict.conflict().contended(), keys);
     }
-    for (ForeignLock lock : met.conflict().inTheWay()) {
+    for (ForeignLock lock : conflict.conflict().inTheWay()) {
       if (lock.range().isSingle()) {
-        note(met, lock.range().start(), keys);
+        record(conflict, lock.range().start(), keys);
       }
     }
     return new Attempt(number + 1, since, nextId, keys);
   }
 
-  private static void note(ConflictException met, Bytes key, SortedMap<Bytes, Boolean> keys) {
+  private static void record(
+      ConflictException conflict, Bytes key, SortedMap<Bytes, Boolean> keys) {
     if (keys.size() < CONTENDED_MAX || keys.containsKey(key)) {
-      keys.put(key, met.mayWrite(key));
+      keys.put(key, conflict.mayWrite(key));
     }
   }
 
   /** Returns the contended keys that this run does not access, so that others need not wait for it there. */
-  List<Bytes> needless(List<KeyWrite> writes, List<KeyRange> reads) {
+  List<Bytes> unusedKeys(List<KeyWrite> writes, List<KeyRange> reads) {
     return contended.keySet().stream()
         .filter(key -> writes.stream().noneMatch(write -> write.key().equals(key))
             && reads.stream().noneMatch(read -> read.contains(key)))

@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Api;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.RangeOptions;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@link Transaction} with blocking methods. */
+@Api
 public interface BlockingTransaction {
   /** Returns the revision at which the transaction reads. */
   long start();

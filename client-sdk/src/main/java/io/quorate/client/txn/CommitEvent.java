@@ -1,10 +1,16 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.proto.RefusalCode;
 import java.util.List;
 
-/** Input of a {@link Coordinator}. Events may be late, duplicated or lost. The coordinator ignores outdated ones. */
+/**
+ * Input of a {@link Coordinator}. Events may be late, duplicated or lost. The coordinator ignores outdated ones.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface CommitEvent {
   /** All keys of a part are locked. */
   record Prewritten(int part) implements CommitEvent {}

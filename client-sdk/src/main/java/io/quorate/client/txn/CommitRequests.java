@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
@@ -13,7 +14,10 @@ import java.util.concurrent.Executor;
 /**
  * Sends the requests of transactions to regions and PD. Implemented by the client that owns the classes of this
  * package. Thread-safe, never blocks.
+ *
+ * @hidden
  */
+@Internal
 public interface CommitRequests {
   /**
    * The common part of all requests of a transaction.
@@ -49,23 +53,23 @@ public interface CommitRequests {
   /**
    * Reads a range over any number of regions.
    *
-   * @param givesWay whether to fail with {@link KeyLockedException} on locks of live transactions; otherwise the read
+   * @param yields whether to fail with {@link KeyLockedException} on locks of live transactions; otherwise the read
    *     pushes their commit revisions and continues
    * @param memory receives the size of each part
    */
   default CompletableFuture<RangeResult> range(
       KeyRange range,
       RangeOptions options,
-      boolean givesWay,
+      boolean yields,
       long deadlineNanos,
       AnswerMemory memory) {
-    return range(range, options, givesWay, deadlineNanos);
+    return range(range, options, yields, deadlineNanos);
   }
 
   /** Same, without a memory limit. An implementation overrides one of the two methods. */
   default CompletableFuture<RangeResult> range(
-      KeyRange range, RangeOptions options, boolean givesWay, long deadlineNanos) {
-    return range(range, options, givesWay, deadlineNanos, AnswerMemory.UNLIMITED);
+      KeyRange range, RangeOptions options, boolean yields, long deadlineNanos) {
+    return range(range, options, yields, deadlineNanos, AnswerMemory.UNLIMITED);
   }
 
   /**

@@ -33,24 +33,24 @@ final class CommitSession {
   private static final int MAX_REPEATS = 8;
 
   /** Delay before the next revision request after a failure. */
-  private static final long STAMP_PAUSE_MILLIS = 20;
+  private static final long REVISION_PAUSE_MILLIS = 20;
 
   /**
    * Components and limits that all sessions share.
    *
    * @param background permits for sessions that have returned their result and still commit or roll back other parts
    * @param settling timeout of each request after the decision
-   * @param goesOn called before each step that sends a request; false ends the session, as if its process had died
+   * @param stepFilter called before each step that sends a request; false ends the session, as if its process had died
    */
-  record Surroundings(
+  record Context(
       CommitRequests requests,
       LockResolver resolver,
       TransactionLimits limits,
       Semaphore background,
       Duration settling,
-      Predicate<CommitStep> goesOn) {}
+      Predicate<CommitStep> stepFilter) {}
 
-  private final Surroundings around;
+  private final Context context;
   private final CommitRequests requests;
   private final Head head;
   private final long deadlineNanos;
@@ -64,16 +64,16 @@ final class CommitSession {
   /** Keys for which this transaction may be in a lock wait queue. */
   private final Set<Bytes> awaited = new HashSet<>();
 
-  private int underWay;
+  private int inProgress;
   private @Nullable Verdict verdict;
   private boolean inBackground;
   private @Nullable CompletableFuture<Void> deadline;
-  private @Nullable CompletableFuture<Void> nextBeat;
+  private @Nullable CompletableFuture<Void> nextHeartbeat;
   private boolean dead;
 
-  CommitSession(Surroundings around, Head head, long deadlineNanos) {
-    this.around = around;
-    this.requests = around.requests();
+  CommitSession(Context context, Head head, long deadlineNanos) {
+    this.context = context;
+    this.requests = context.requests();
     this.head = head;
     this.deadlineNanos = deadlineNanos;
     this.coordinator = new Coordinator(head.id(), MAX_REPEATS);
@@ -85,22 +85,22 @@ final class CommitSession {
       deadline = requests.pause(deadlineNanos - System.nanoTime());
       var unused = deadline.whenComplete((over, ended) -> {
         if (!(ended instanceof CancellationException)) {
-          hear(
+          onEvent(
               new CommitEvent.TimeUp(ended == null ? "its deadline was exceeded" : message(ended)));
         }
       });
-      awaitBeat();
+      awaitHeartbeat();
       coordinator.begin(parts).forEach(this::execute);
     });
     return outcome;
   }
 
-  private void awaitBeat() {
+  private void awaitHeartbeat() {
     long millis = Math.max(1, head.ttlMillis() / 3);
-    nextBeat = requests.pause(TimeUnit.MILLISECONDS.toNanos(millis));
-    var unused = nextBeat.thenRun(() -> post(() -> {
+    nextHeartbeat = requests.pause(TimeUnit.MILLISECONDS.toNanos(millis));
+    var unused = nextHeartbeat.thenRun(() -> post(() -> {
       if (!coordinator.ended() && !dead) {
-        awaitBeat();
+        awaitHeartbeat();
         coordinator.on(new CommitEvent.BeatDue()).forEach(this::execute);
       }
     }));
@@ -110,7 +110,7 @@ final class CommitSession {
     return String.valueOf(failure.getMessage());
   }
 
-  private void hear(CommitEvent event) {
+  private void onEvent(CommitEvent event) {
     post(() -> coordinator.on(event).forEach(this::execute));
   }
 
@@ -138,7 +138,7 @@ final class CommitSession {
   private void execute(CommitStep step) {
     if (step instanceof CommitStep.Decide decide) {
       decide(decide.verdict());
-    } else if (!dead && around.goesOn().test(step)) {
+    } else if (!dead && context.stepFilter().test(step)) {
       carryOut(step);
     } else {
       die("its coordinator was closed");
@@ -146,63 +146,63 @@ final class CommitSession {
   }
 
   /** Stops sending requests. Other transactions will resolve the remaining locks. */
-  private void die(String why) {
+  private void die(String reason) {
     if (!dead) {
       dead = true;
       waiting.clear();
-      coordinator.on(new CommitEvent.TimeUp(why)).forEach(this::execute);
+      coordinator.on(new CommitEvent.TimeUp(reason)).forEach(this::execute);
     }
   }
 
   private void carryOut(CommitStep step) {
     if (step instanceof CommitStep.Prewrite prewrite) {
-      ask(prewrite.part(), () -> requests.prewrite(head, prewrite.part(), deadlineNanos));
+      request(prewrite.part(), () -> requests.prewrite(head, prewrite.part(), deadlineNanos));
     } else if (step instanceof CommitStep.CommitPrimary commit) {
-      ask(
+      request(
           commit.part(),
           () -> requests.commitPrimary(head, commit.part(), commit.revision(), deadlineNanos));
     } else if (step instanceof CommitStep.Commit commit) {
-      ask(
+      request(
           commit.part(),
           () -> requests.commit(head, commit.part(), commit.revision(), settlingDeadline()));
     } else if (step instanceof CommitStep.RollBack back) {
-      ask(back.part(), () -> requests.rollBack(head, back.part(), settlingDeadline()));
+      request(back.part(), () -> requests.rollBack(head, back.part(), settlingDeadline()));
     } else if (step instanceof CommitStep.Resolve resolve) {
       resolve(resolve);
     } else if (step instanceof CommitStep.Pause pause) {
       pause(pause);
     } else if (step instanceof CommitStep.Stamp) {
-      stamp();
+      requestRevision();
     } else if (step instanceof CommitStep.Beat) {
-      beat();
+      sendHeartbeat();
     } else if (step instanceof CommitStep.Forget) {
       var unused = requests.forget(head.id(), settlingDeadline());
     }
   }
 
   private long settlingDeadline() {
-    return System.nanoTime() + around.settling().toNanos();
+    return System.nanoTime() + context.settling().toNanos();
   }
 
   /** Sends a request for a part, or queues it if too many requests are in progress. */
-  private void ask(Part part, Supplier<CompletableFuture<CommitEvent>> request) {
+  private void request(Part part, Supplier<CompletableFuture<CommitEvent>> request) {
     waiting.add(() -> request
         .get()
         .exceptionally(failure -> new CommitEvent.Silent(part.number(), String.valueOf(failure)))
         .thenCompose(event -> event instanceof CommitEvent.Moved
-            ? cut(part)
+            ? partition(part)
             : CompletableFuture.completedFuture(event)));
     sendNext();
   }
 
   private void sendNext() {
-    while (underWay < around.limits().maxConcurrentRequests() && !waiting.isEmpty()) {
-      underWay++;
+    while (inProgress < context.limits().maxConcurrentRequests() && !waiting.isEmpty()) {
+      inProgress++;
       var unused = waiting
           .remove()
           .get()
           .whenComplete((event, failure) -> post(() -> {
-            underWay--;
+            inProgress--;
             if (failure == null) {
               coordinator.on(event).forEach(this::execute);
             }
@@ -211,20 +211,20 @@ final class CommitSession {
     }
   }
 
-  private CompletableFuture<CommitEvent> cut(Part part) {
+  private CompletableFuture<CommitEvent> partition(Part part) {
     return new RegionPartitioner(
-            requests, around.limits().partBytes(), part.writes(), part.reads(), settlingDeadline())
-        .cut()
+            requests, context.limits().partBytes(), part.writes(), part.reads(), settlingDeadline())
+        .partition()
         .handle((pieces, failure) -> failure == null
             ? new CommitEvent.Moved(part.number(), pieces)
             : new CommitEvent.Silent(part.number(), message(failure)));
   }
 
   private void resolve(CommitStep.Resolve resolve) {
-    var unused = around
+    var unused = context
         .resolver()
         .settle(resolve.locks(), deadlineNanos)
-        .whenComplete((alive, failure) -> hear(
+        .whenComplete((alive, failure) -> onEvent(
             failure == null && alive.isEmpty()
                 ? new CommitEvent.LocksGone(resolve.part())
                 : new CommitEvent.LocksStay(
@@ -233,28 +233,28 @@ final class CommitSession {
 
   private void pause(CommitStep.Pause pause) {
     awaited.add(pause.locks().get(0).range().start());
-    var unused = around
+    var unused = context
         .resolver()
         .awaitWithLocks(pause.locks().get(0), head.id().id(), pause.before(), deadlineNanos)
-        .thenRun(() -> hear(new CommitEvent.PauseOver(pause.part())));
+        .thenRun(() -> onEvent(new CommitEvent.PauseOver(pause.part())));
   }
 
-  private void stamp() {
+  private void requestRevision() {
     var unused = requests.next(deadlineNanos).whenComplete((revision, failure) -> {
       if (failure == null) {
-        hear(new CommitEvent.Stamped(revision));
+        onEvent(new CommitEvent.Stamped(revision));
       } else {
         var unusedTimer = requests
-            .pause(TimeUnit.MILLISECONDS.toNanos(STAMP_PAUSE_MILLIS))
-            .thenRun(() -> hear(new CommitEvent.Unstamped(message(failure))));
+            .pause(TimeUnit.MILLISECONDS.toNanos(REVISION_PAUSE_MILLIS))
+            .thenRun(() -> onEvent(new CommitEvent.Unstamped(message(failure))));
       }
     });
   }
 
-  private void beat() {
+  private void sendHeartbeat() {
     var unused = requests.beat(head, deadlineNanos).whenComplete((lives, failure) -> {
       if (failure == null && !lives) {
-        hear(new CommitEvent.BeatRefused());
+        onEvent(new CommitEvent.BeatRefused());
       }
     });
   }
@@ -262,25 +262,25 @@ final class CommitSession {
   /** Returns the result now if the remaining work can continue in the background; otherwise after that work. */
   private void decide(Verdict decided) {
     verdict = decided;
-    inBackground = around.background().tryAcquire();
+    inBackground = context.background().tryAcquire();
     if (inBackground) {
       outcome.complete(decided);
     }
   }
 
   private void end() {
-    if (nextBeat != null) {
-      nextBeat.cancel(false);
+    if (nextHeartbeat != null) {
+      nextHeartbeat.cancel(false);
     }
     if (deadline != null) {
       deadline.cancel(false);
     }
     if (inBackground) {
       inBackground = false;
-      around.background().release();
+      context.background().release();
     }
     if (!(verdict instanceof CommitStep.Done)) {
-      awaited.forEach(key -> around.resolver().giveBack(key, head.id().id()));
+      awaited.forEach(key -> context.resolver().giveBack(key, head.id().id()));
     }
     awaited.clear();
     if (verdict != null) {

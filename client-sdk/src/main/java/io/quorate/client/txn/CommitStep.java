@@ -1,10 +1,16 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.proto.RefusalCode;
 import java.util.List;
 
-/** Output of a {@link Coordinator}: an action to execute. */
+/**
+ * Output of a {@link Coordinator}: an action to execute.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface CommitStep {
   /** Lock all keys of a part in its region. Idempotent. */
   record Prewrite(Part part) implements CommitStep {}
@@ -63,8 +69,8 @@ public sealed interface CommitStep {
     }
 
     /** A conflict at an unknown key. */
-    Conflict(String why, List<ForeignLock> inTheWay) {
-      this(why, inTheWay, Bytes.EMPTY);
+    Conflict(String reason, List<ForeignLock> conflicting) {
+      this(reason, conflicting, Bytes.EMPTY);
     }
   }
 

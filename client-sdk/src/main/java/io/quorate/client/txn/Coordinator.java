@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.client.txn.CommitEvent.BeatDue;
 import io.quorate.client.txn.CommitEvent.BeatRefused;
 import io.quorate.client.txn.CommitEvent.CommitRefused;
@@ -36,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commits one attempt of a transaction whose reads and writes are known (Percolator, OSDI 2010, section 2.2, with
  * additional locks on the reads). Pure: it receives events and returns steps. Owned by one session. Not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 /*
  * PREWRITING --all locked--> STAMPING --revision--> COMMITTING --primary committed--> FINISHING --> ENDED
  *      |                      |  ^------ pushed -----|
@@ -51,16 +55,16 @@ import org.jspecify.annotations.Nullable;
 public final class Coordinator {
   private enum Phase {
     PREWRITING,
-    STAMPING,
+    REQUESTING_REVISION,
     COMMITTING,
     FINISHING,
     ABORTING,
     ENDED
   }
 
-  private enum Standing {
+  private enum PartState {
     /** A request for the part is in progress, or its conflicting locks are being resolved. */
-    ASKED,
+    REQUESTED,
     /** Locked. */
     HELD,
     /** Committed or rolled back. */
@@ -72,7 +76,7 @@ public final class Coordinator {
   /** A part and its state. */
   private static final class Slot {
     final Part part;
-    Standing standing = Standing.ASKED;
+    PartState state = PartState.REQUESTED;
     int repeats;
     int pauses;
     /** The region has refused the last prewrite, and every earlier request had a response. So the part has no locks. */
@@ -128,21 +132,21 @@ public final class Coordinator {
   public List<CommitStep> on(CommitEvent event) {
     if (event instanceof TimeUp time) {
       onTimeUp(time.why());
-    } else if (event instanceof Stamped stamped) {
-      onStamped(stamped.revision());
+    } else if (event instanceof Stamped assigned) {
+      onRevisionAssigned(assigned.revision());
     } else if (event instanceof Unstamped) {
-      onUnstamped();
+      onRevisionFailed();
     } else if (event instanceof BeatDue) {
-      onBeatDue();
+      onHeartbeatDue();
     } else if (event instanceof BeatRefused) {
-      onBeatRefused();
+      onHeartbeatRefused();
     } else if (event instanceof Moved moved) {
       onMoved(moved);
     } else if (event instanceof Silent silent) {
       onSilent(slots.get(silent.part()), silent.why());
     } else {
       switch (phase) {
-        case PREWRITING, STAMPING -> beforeCommit(event);
+        case PREWRITING, REQUESTING_REVISION -> beforeCommit(event);
         case COMMITTING -> whileCommitting(event);
         case FINISHING -> whileFinishing(event);
         case ABORTING -> whileAborting(event);
@@ -174,17 +178,17 @@ public final class Coordinator {
   }
 
   private void beforeCommit(CommitEvent event) {
-    noteRefusal(event);
+    recordRefusal(event);
     if (event instanceof Prewritten prewritten) {
       onPrewritten(prewritten);
     } else if (event instanceof Locked locked) {
       Slot slot = slots.get(locked.part());
-      if (slot != null && slot.standing == Standing.ASKED) {
+      if (slot != null && slot.state == PartState.REQUESTED) {
         steps.add(new CommitStep.Resolve(locked.part(), locked.locks()));
       }
     } else if (event instanceof LocksGone gone) {
       Slot slot = slots.get(gone.part());
-      if (slot != null && slot.standing == Standing.ASKED) {
+      if (slot != null && slot.state == PartState.REQUESTED) {
         if (slot.repeats++ < maxRepeats) {
           prewrite(slot);
         } else {
@@ -193,7 +197,7 @@ public final class Coordinator {
       }
     } else if (event instanceof LocksStay stay) {
       Slot slot = slots.get(stay.part());
-      if (slot != null && slot.standing == Standing.ASKED) {
+      if (slot != null && slot.state == PartState.REQUESTED) {
         if (stay.locks().stream().allMatch(lock -> self.isOlderThan(lock.owner()))) {
           steps.add(new CommitStep.Pause(stay.part(), stay.locks(), slot.pauses++));
         } else {
@@ -202,7 +206,7 @@ public final class Coordinator {
       }
     } else if (event instanceof PauseOver over) {
       Slot slot = slots.get(over.part());
-      if (slot != null && slot.standing == Standing.ASKED) {
+      if (slot != null && slot.state == PartState.REQUESTED) {
         prewrite(slot);
       }
     } else if (event instanceof Conflicted conflicted && slots.containsKey(conflicted.part())) {
@@ -217,38 +221,38 @@ public final class Coordinator {
     steps.add(new CommitStep.Prewrite(slot.part));
   }
 
-  private void noteRefusal(CommitEvent event) {
+  private void recordRefusal(CommitEvent event) {
     int part = event instanceof Locked locked
         ? locked.part()
         : event instanceof Conflicted conflicted
             ? conflicted.part()
             : event instanceof Refused refused ? refused.part() : 0;
     Slot slot = slots.get(part);
-    if (slot != null && slot.standing == Standing.ASKED) {
+    if (slot != null && slot.state == PartState.REQUESTED) {
       slot.untouched = !slot.silent;
     }
   }
 
   private void onPrewritten(Prewritten prewritten) {
     Slot slot = slots.get(prewritten.part());
-    if (slot == null || slot.standing != Standing.ASKED || phase != Phase.PREWRITING) {
+    if (slot == null || slot.state != PartState.REQUESTED || phase != Phase.PREWRITING) {
       return;
     }
-    slot.standing = Standing.HELD;
+    slot.state = PartState.HELD;
     slot.untouched = false;
     slot.repeats = 0;
-    if (slots.values().stream().allMatch(each -> each.standing == Standing.HELD)) {
-      stamp();
+    if (slots.values().stream().allMatch(each -> each.state == PartState.HELD)) {
+      requestRevision();
     }
   }
 
-  private void stamp() {
-    phase = Phase.STAMPING;
+  private void requestRevision() {
+    phase = Phase.REQUESTING_REVISION;
     steps.add(new CommitStep.Stamp());
   }
 
-  private void onStamped(long number) {
-    if (phase != Phase.STAMPING) {
+  private void onRevisionAssigned(long number) {
+    if (phase != Phase.REQUESTING_REVISION) {
       return;
     }
     if (number < minCommit) {
@@ -260,8 +264,8 @@ public final class Coordinator {
     steps.add(new CommitStep.CommitPrimary(primarySlot().part, revision));
   }
 
-  private void onUnstamped() {
-    if (phase == Phase.STAMPING) {
+  private void onRevisionFailed() {
+    if (phase == Phase.REQUESTING_REVISION) {
       steps.add(new CommitStep.Stamp());
     }
   }
@@ -270,13 +274,13 @@ public final class Coordinator {
     Slot slot = primarySlot();
     int number = slot.part.number();
     if (event instanceof Committed committed && committed.part() == number) {
-      slot.standing = Standing.SETTLED;
+      slot.state = PartState.SETTLED;
       phase = Phase.FINISHING;
       revision = committed.revision();
       decide(new Done(revision));
       for (Slot other : slots.values()) {
         if (other != slot) {
-          other.standing = Standing.ASKED;
+          other.state = PartState.REQUESTED;
           steps.add(new CommitStep.Commit(other.part, revision));
         }
       }
@@ -288,7 +292,7 @@ public final class Coordinator {
       if (late) {
         abort(new NotDone("deadline exceeded"));
       } else {
-        stamp();
+        requestRevision();
       }
     } else if (event instanceof CommitRefused refused && refused.part() == number) {
       abort(new Conflict(refused.why(), List.of()));
@@ -304,23 +308,23 @@ public final class Coordinator {
 
   private void whileFinishing(CommitEvent event) {
     if (event instanceof Committed committed) {
-      settle(slots.get(committed.part()), Standing.SETTLED);
+      settle(slots.get(committed.part()), PartState.SETTLED);
     } else if (event instanceof Refused refused) {
-      settle(slots.get(refused.part()), Standing.LEFT);
+      settle(slots.get(refused.part()), PartState.LEFT);
     }
   }
 
   private void whileAborting(CommitEvent event) {
     if (event instanceof RolledBack rolledBack) {
-      settle(slots.get(rolledBack.part()), Standing.SETTLED);
+      settle(slots.get(rolledBack.part()), PartState.SETTLED);
     } else if (event instanceof Refused refused) {
-      settle(slots.get(refused.part()), Standing.LEFT);
+      settle(slots.get(refused.part()), PartState.LEFT);
     }
   }
 
-  private void settle(@Nullable Slot slot, Standing as) {
-    if (slot != null && slot.standing == Standing.ASKED) {
-      slot.standing = as;
+  private void settle(@Nullable Slot slot, PartState as) {
+    if (slot != null && slot.state == PartState.REQUESTED) {
+      slot.state = as;
       finishIfSettled();
     }
   }
@@ -329,7 +333,7 @@ public final class Coordinator {
     phase = Phase.ABORTING;
     verdict = why;
     for (Slot slot : slots.values()) {
-      slot.standing = slot.untouched ? Standing.SETTLED : Standing.ASKED;
+      slot.state = slot.untouched ? PartState.SETTLED : PartState.REQUESTED;
       slot.repeats = 0;
       if (!slot.untouched) {
         steps.add(new CommitStep.RollBack(slot.part));
@@ -344,10 +348,10 @@ public final class Coordinator {
   private void finishIfSettled() {
     boolean all = true;
     for (Slot slot : slots.values()) {
-      if (slot.standing == Standing.ASKED) {
+      if (slot.state == PartState.REQUESTED) {
         return;
       }
-      all &= slot.standing == Standing.SETTLED;
+      all &= slot.state == PartState.SETTLED;
     }
     if (phase == Phase.ABORTING && verdict != null) {
       decide(verdict);
@@ -364,12 +368,13 @@ public final class Coordinator {
     }
   }
 
-  private void onTimeUp(String why) {
+  private void onTimeUp(String reason) {
     late = true;
     switch (phase) {
-      case PREWRITING, STAMPING -> abort(new NotDone("not committed: " + why));
+      case PREWRITING, REQUESTING_REVISION -> abort(new NotDone("not committed: " + reason));
       case COMMITTING ->
-        decide(new Unknown("the region of the primary key did not respond to the commit: " + why));
+        decide(
+            new Unknown("the region of the primary key did not respond to the commit: " + reason));
       case ABORTING -> {
         if (verdict != null) {
           decide(verdict);
@@ -379,60 +384,61 @@ public final class Coordinator {
     }
   }
 
-  private void onBeatDue() {
-    boolean lives =
-        phase == Phase.PREWRITING || phase == Phase.STAMPING || phase == Phase.COMMITTING;
-    if (lives && (phase != Phase.PREWRITING || primarySlot().standing == Standing.HELD)) {
+  private void onHeartbeatDue() {
+    boolean lives = phase == Phase.PREWRITING
+        || phase == Phase.REQUESTING_REVISION
+        || phase == Phase.COMMITTING;
+    if (lives && (phase != Phase.PREWRITING || primarySlot().state == PartState.HELD)) {
       steps.add(new CommitStep.Beat());
     }
   }
 
-  private void onBeatRefused() {
-    if (phase == Phase.PREWRITING || phase == Phase.STAMPING) {
+  private void onHeartbeatRefused() {
+    if (phase == Phase.PREWRITING || phase == Phase.REQUESTING_REVISION) {
       abort(new Conflict("rolled back by another transaction", List.of()));
     }
   }
 
   private void onMoved(Moved moved) {
     Slot slot = slots.get(moved.part());
-    if (slot == null || phase == Phase.ENDED || slot.standing == Standing.SETTLED) {
+    if (slot == null || phase == Phase.ENDED || slot.state == PartState.SETTLED) {
       return;
     }
-    boolean wasHeld = phase == Phase.STAMPING || phase == Phase.COMMITTING;
+    boolean wasHeld = phase == Phase.REQUESTING_REVISION || phase == Phase.COMMITTING;
     slots.remove(moved.part());
     for (Part piece : moved.pieces()) {
       Slot fresh = add(piece);
       fresh.repeats = slot.repeats;
       fresh.silent = slot.silent;
-      if (wasHeld || (phase == Phase.PREWRITING && slot.standing == Standing.HELD)) {
-        fresh.standing = Standing.HELD;
+      if (wasHeld || (phase == Phase.PREWRITING && slot.state == PartState.HELD)) {
+        fresh.state = PartState.HELD;
       }
       if (phase != Phase.COMMITTING || fresh.part.writes(primary)) {
-        ask(fresh);
+        request(fresh);
       }
     }
   }
 
   /** Sends the request of the current phase for one part again. */
-  private void ask(Slot slot) {
+  private void request(Slot slot) {
     switch (phase) {
       case PREWRITING -> {
-        if (slot.standing == Standing.ASKED) {
+        if (slot.state == PartState.REQUESTED) {
           prewrite(slot);
         }
       }
       case COMMITTING -> steps.add(new CommitStep.CommitPrimary(slot.part, revision));
       case FINISHING -> steps.add(new CommitStep.Commit(slot.part, revision));
       case ABORTING -> steps.add(new CommitStep.RollBack(slot.part));
-      case STAMPING, ENDED -> {}
+      case REQUESTING_REVISION, ENDED -> {}
     }
   }
 
-  private void onSilent(@Nullable Slot slot, String why) {
+  private void onSilent(@Nullable Slot slot, String reason) {
     if (slot == null
-        || phase == Phase.STAMPING
+        || phase == Phase.REQUESTING_REVISION
         || phase == Phase.ENDED
-        || (phase != Phase.COMMITTING && slot.standing != Standing.ASKED)
+        || (phase != Phase.COMMITTING && slot.state != PartState.REQUESTED)
         || (phase == Phase.COMMITTING && !slot.part.writes(primary))) {
       return;
     }
@@ -440,17 +446,17 @@ public final class Coordinator {
     boolean again = slot.repeats++ < maxRepeats;
     if (phase == Phase.COMMITTING) {
       if (again && !late) {
-        ask(slot);
+        request(slot);
       } else {
-        decide(new Unknown(why));
+        decide(new Unknown(reason));
         phase = Phase.ENDED;
       }
     } else if (again) {
-      ask(slot);
+      request(slot);
     } else if (phase == Phase.PREWRITING) {
-      abort(new NotDone(why));
+      abort(new NotDone(reason));
     } else {
-      settle(slot, Standing.LEFT);
+      settle(slot, PartState.LEFT);
     }
   }
 }

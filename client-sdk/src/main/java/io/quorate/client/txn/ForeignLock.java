@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
@@ -15,6 +16,7 @@ import io.quorate.proto.LockKind;
  * @param ttlMillis time without a heartbeat after which the owner may be rolled back
  * @param ageMillis time since the leader of the lock's region learned of the lock
  */
+@Api
 public record ForeignLock(
     TransactionId owner, KeyRange range, boolean write, long ttlMillis, long ageMillis) {
   /** Converts a message from a region. */

@@ -1,8 +1,14 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import java.util.List;
 
-/** A read met locks of other transactions. Caught inside the SDK; callers never see it. */
+/**
+ * A read met locks of other transactions. Caught inside the SDK; callers never see it.
+ *
+ * @hidden
+ */
+@Internal
 @SuppressWarnings("deprecation") // the former name stays usable
 public sealed class KeyLockedException extends RuntimeException permits LocksInTheWayException {
   private final transient List<ForeignLock> locks;

@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
  * @param evaluated an update of the key, or the append for which the key is a placeholder; the region evaluates it, and
  *     {@code value} is null
+ *
+ * @hidden
  */
+@Internal
 public record KeyWrite(
     Bytes key,
     @Nullable Bytes value,

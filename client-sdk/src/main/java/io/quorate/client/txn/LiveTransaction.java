@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.RangeOptions;
@@ -34,16 +35,20 @@ final class LiveTransaction implements Transaction {
   private final StartReads reads;
   private final Predicate<Bytes> latched;
   private final OwnWrites own = new OwnWrites();
+
+  @GuardedBy("this")
   private final Map<Bytes, KeyWrite> changes = new LinkedHashMap<>();
 
   /** Updates of keys whose value the transaction does not know, in their order. */
   private final NavigableMap<Bytes, List<NumberChange>> updates = new TreeMap<>();
 
-  private final Set<KeyRange> reliedOn = new LinkedHashSet<>();
+  private final Set<KeyRange> readSet = new LinkedHashSet<>();
   /** Ranges whose keys are completely contained in {@link #state}. */
   private final Set<KeyRange> seen = new LinkedHashSet<>();
 
   private final StartState state = new StartState();
+
+  @GuardedBy("this")
   private boolean over;
 
   /** @param latched tests whether another transaction of this client is about to write a key */
@@ -73,7 +78,7 @@ final class LiveTransaction implements Transaction {
       if (own.wrote(key)) {
         return CompletableFuture.completedFuture(own.find(key));
       }
-      reliedOn.add(KeyRange.single(key));
+      readSet.add(KeyRange.single(key));
     }
     return latched.test(key)
         ? CompletableFuture.failedFuture(new ConflictException(latched(key)))
@@ -83,7 +88,7 @@ final class LiveTransaction implements Transaction {
   /** Reads a key at the start revision, and evaluates its updates. */
   private CompletableFuture<Optional<KeyValue>> read(Bytes key) {
     return reads.at(KeyRange.single(key), RangeOptions.DEFAULT.withoutCount()).thenApply(found -> {
-      note(KeyRange.single(key), found, RangeOptions.DEFAULT);
+      record(KeyRange.single(key), found, RangeOptions.DEFAULT);
       return evaluate(key, found.kvs().stream().findFirst());
     });
   }
@@ -112,18 +117,18 @@ final class LiveTransaction implements Transaction {
     synchronized (this) {
       checkOpen();
       if (!range.isEmpty()) {
-        reliedOn.add(range);
+        readSet.add(range);
       }
       touched = own.touch(range) || !updatedIn(range).isEmpty();
     }
     if (!touched) {
       return reads.at(range, options).thenApply(found -> {
-        note(range, found, options);
+        record(range, found, options);
         return found;
       });
     }
     return reads.whole(range, /* values= */ true).thenApply(below -> {
-      note(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
+      record(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
       synchronized (this) {
         evaluateAll(range, below);
         return RangeSelection.of(own.over(range, below), options, start());
@@ -144,7 +149,7 @@ final class LiveTransaction implements Transaction {
     }
   }
 
-  private synchronized void note(KeyRange range, RangeResult found, RangeOptions options) {
+  private synchronized void record(KeyRange range, RangeResult found, RangeOptions options) {
     if (!found.more() && !options.countOnly() && options.filter().equals(RevisionFilter.NONE)) {
       seen.add(range);
       state.add(found.kvs(), /* whole= */ true);
@@ -179,6 +184,7 @@ final class LiveTransaction implements Transaction {
     }
   }
 
+  @GuardedBy("this")
   private void put(KeyValue kv) {
     own.put(kv);
     updates.remove(kv.key());
@@ -186,11 +192,13 @@ final class LiveTransaction implements Transaction {
   }
 
   /** Moves the key to the end of the order of events. */
+  @GuardedBy("this")
   private void change(KeyWrite write) {
     changes.remove(write.key());
     changes.put(write.key(), write);
   }
 
+  @GuardedBy("this")
   private void update(TxnOp.Update update) {
     Bytes key = update.key();
     if (own.wrote(key)) {
@@ -229,16 +237,16 @@ final class LiveTransaction implements Transaction {
     synchronized (this) {
       checkOpen();
       if (!range.isEmpty()) {
-        reliedOn.add(range);
+        readSet.add(range);
       }
     }
     return reads.whole(range, /* values= */ false).thenApply(below -> {
       synchronized (this) {
-        note(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
-        Set<Bytes> doomed = new TreeSet<>(updatedIn(range));
-        own.over(range, below).forEach(kv -> doomed.add(kv.key()));
-        doomed.forEach(this::delete);
-        return (long) doomed.size();
+        record(range, new RangeResult(start(), below, false, 0), RangeOptions.DEFAULT);
+        Set<Bytes> expiring = new TreeSet<>(updatedIn(range));
+        own.over(range, below).forEach(kv -> expiring.add(kv.key()));
+        expiring.forEach(this::delete);
+        return (long) expiring.size();
       }
     });
   }
@@ -248,6 +256,7 @@ final class LiveTransaction implements Transaction {
         .orElse(null);
   }
 
+  @GuardedBy("this")
   private void checkOpen() {
     if (over) {
       throw new IllegalStateException("the transaction has ended and must not be used any more");
@@ -258,9 +267,9 @@ final class LiveTransaction implements Transaction {
    * Input of the commit.
    *
    * @param writes empty if the transaction only reads
-   * @param reliedOn ranges that must not have changed
+   * @param readSet ranges that must not have changed
    */
-  record Work(List<KeyWrite> writes, List<KeyRange> reliedOn) {}
+  record Work(List<KeyWrite> writes, List<KeyRange> readSet) {}
 
   /**
    * Ends the transaction function. Reads the keys with several kinds of updates. A cluster without blind writes also
@@ -278,7 +287,7 @@ final class LiveTransaction implements Transaction {
           needed.add(key);
         }
       });
-      needed.forEach(key -> reliedOn.add(KeyRange.single(key)));
+      needed.forEach(key -> readSet.add(KeyRange.single(key)));
     }
     return ParallelReads.of(needed, this::read).thenApply(done -> work(blind));
   }
@@ -288,7 +297,7 @@ final class LiveTransaction implements Transaction {
   }
 
   private synchronized Work work(boolean blind) {
-    ReadSet read = new ReadSet(reliedOn);
+    ReadSet read = new ReadSet(readSet);
     List<KeyWrite> writes = new ArrayList<>();
     changes.forEach((key, write) -> {
       if (!write.isDeletion() || state.find(key).isPresent() || !isKnown(key)) {
@@ -296,6 +305,6 @@ final class LiveTransaction implements Transaction {
       }
     });
 
-    return new Work(writes, List.copyOf(reliedOn));
+    return new Work(writes, List.copyOf(readSet));
   }
 }

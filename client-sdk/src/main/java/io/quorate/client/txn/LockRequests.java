@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
@@ -7,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends requests about locks of other transactions to regions. Implemented by the client. Thread-safe, never blocks.
+ *
+ * @hidden
  */
+@Internal
 public interface LockRequests {
   /**
    * Requests the state of a transaction from its primary's region.

@@ -1,8 +1,9 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.client.retry.Backoff;
 import io.quorate.client.txn.LockRequests.Wait;
-import io.quorate.client.txn.LockVerdict.Asker;
+import io.quorate.client.txn.LockVerdict.RequestKind;
 import io.quorate.client.txn.PrimaryState.Committed;
 import io.quorate.client.txn.PrimaryState.RolledBack;
 import io.quorate.model.Bytes;
@@ -21,7 +22,10 @@ import java.util.function.Predicate;
 /**
  * Resolves lock conflicts with other transactions: it requests their state from their primaries, applies the decisions,
  * and waits for live owners. Decides nothing itself. Owned by a client or by a store's loop. Thread-safe, never blocks.
+ *
+ * @hidden
  */
+@Internal
 /*
  * Writers share concurrent requests for the state of the same transaction. That is safe, since a decision never
  * changes, and "live" only makes them wait. A read of a key's newest version needs its own request, which must start
@@ -32,7 +36,7 @@ public final class LockResolver {
   private static final int QUICK_TRIES = 4;
 
   /** Maximum wait for a lock. After it, the state of the owner is requested again, since the owner may have died. */
-  private static final long PATIENCE_MILLIS = 200;
+  private static final long TIMEOUT_MILLIS = 200;
 
   /** A transaction that waits while it holds locks goes first in the queue, since others may wait for its locks. */
   private static final long OF_ALL_FIRST = 1;
@@ -40,12 +44,13 @@ public final class LockResolver {
   /** Timeout of the message that leaves a queue. A queue place expires by itself after that time. */
   private static final long GIVE_BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Question(Bytes id, long pushAbove, boolean rollBackAbsent) {}
+  private record Query(Bytes id, long pushAbove, boolean rollBackAbsent) {}
 
   private final LockRequests requests;
   private final Backoff pauses;
-  private final Semaphore room;
-  private final Map<Question, CompletableFuture<PrimaryState>> asked = new ConcurrentHashMap<>();
+  private final Semaphore permits;
+  private final Map<Query, CompletableFuture<PrimaryState>> pendingQueries =
+      new ConcurrentHashMap<>();
 
   /**
    * Creates a resolver.
@@ -55,7 +60,7 @@ public final class LockResolver {
   public LockResolver(LockRequests requests, TransactionLimits limits) {
     this.requests = requests;
     this.pauses = limits.pause();
-    this.room = new Semaphore(limits.resolving());
+    this.permits = new Semaphore(limits.resolving());
   }
 
   /** The conflicting locks of one transaction. */
@@ -87,9 +92,9 @@ public final class LockResolver {
    */
   public CompletableFuture<List<ForeignLock>> settle(List<ForeignLock> locks, long deadlineNanos) {
     List<ForeignLock> old = locks.stream().filter(ForeignLock::isOld).toList();
-    return look(old, Asker.WRITE, 0, deadlineNanos).thenApply(found -> {
-      List<ForeignLock> gone = of(found, each -> each == LockVerdict.RESOLVE);
-      return locks.stream().filter(lock -> !gone.contains(lock)).toList();
+    return checkStatus(old, RequestKind.WRITE, 0, deadlineNanos).thenApply(found -> {
+      List<ForeignLock> removed = of(found, each -> each == LockVerdict.RESOLVE);
+      return locks.stream().filter(lock -> !removed.contains(lock)).toList();
     });
   }
 
@@ -114,7 +119,7 @@ public final class LockResolver {
   }
 
   private static Wait waitFor(ForeignLock lock, long since, Bytes self) {
-    return new Wait(lock.range(), !lock.write(), since, self, PATIENCE_MILLIS);
+    return new Wait(lock.range(), !lock.write(), since, self, TIMEOUT_MILLIS);
   }
 
   /**
@@ -126,8 +131,8 @@ public final class LockResolver {
    */
   public CompletableFuture<List<Bytes>> unblockRead(
       List<ForeignLock> locks, long revision, int tries, long deadlineNanos) {
-    Asker asker = revision == 0 ? Asker.GET : Asker.READ_AT;
-    return look(locks, asker, revision, deadlineNanos)
+    RequestKind requestKind = revision == 0 ? RequestKind.GET : RequestKind.READ_AT;
+    return checkStatus(locks, requestKind, revision, deadlineNanos)
         .thenCompose(found -> pauseIfWaiting(found, tries)
             .thenApply(over -> found.stream()
                 .filter(each -> each.verdict() == LockVerdict.PASS)
@@ -149,7 +154,7 @@ public final class LockResolver {
    */
   CompletableFuture<Void> awaitTurn(
       Bytes key, boolean writes, long since, Bytes self, long deadlineNanos) {
-    Wait wait = new Wait(KeyRange.single(key), writes, since, self, PATIENCE_MILLIS);
+    Wait wait = new Wait(KeyRange.single(key), writes, since, self, TIMEOUT_MILLIS);
     return awaitFree(wait, List.of(), 0, deadlineNanos);
   }
 
@@ -165,7 +170,7 @@ public final class LockResolver {
         .await(waitFor(lock, lock.range().isSingle() ? OF_ALL_FIRST : 0, self), deadlineNanos)
         .thenCompose(waited -> waited.free()
             ? CompletableFuture.completedFuture(null)
-            : look(waited.locks(), Asker.WRITE, 0, deadlineNanos)
+            : checkStatus(waited.locks(), RequestKind.WRITE, 0, deadlineNanos)
                 .thenCompose(found -> pauseIfWaiting(found, tries)))
         .exceptionallyCompose(failure -> pause(tries + 1));
   }
@@ -180,11 +185,11 @@ public final class LockResolver {
       return CompletableFuture.completedFuture(null);
     }
     List<ForeignLock> old = known.stream().filter(ForeignLock::isOld).toList();
-    return look(old, Asker.WRITE, 0, deadlineNanos)
-        .thenCompose(looked -> requests.await(wait, deadlineNanos))
+    return checkStatus(old, RequestKind.WRITE, 0, deadlineNanos)
+        .thenCompose(checked -> requests.await(wait, deadlineNanos))
         .thenCompose(waited -> waited.free()
             ? CompletableFuture.completedFuture(null)
-            : look(waited.locks(), Asker.WRITE, 0, deadlineNanos)
+            : checkStatus(waited.locks(), RequestKind.WRITE, 0, deadlineNanos)
                 // Without conflicting locks the waiter is only behind others in the queue, which is
                 // ordered by age.
                 .thenCompose(found -> found.isEmpty()
@@ -220,7 +225,7 @@ public final class LockResolver {
    */
   public CompletableFuture<Boolean> clear(
       TransactionId id, List<KeyRange> known, boolean old, long deadlineNanos) {
-    return ask(new Question(id.id(), 0, old), id, deadlineNanos).thenCompose(state -> {
+    return request(new Query(id.id(), 0, old), id, deadlineNanos).thenCompose(state -> {
       boolean committed = state instanceof Committed;
       if (!committed && !(state instanceof RolledBack)) {
         return CompletableFuture.completedFuture(false);
@@ -237,11 +242,11 @@ public final class LockResolver {
     });
   }
 
-  private CompletableFuture<List<Found>> look(
-      List<ForeignLock> locks, Asker asker, long revision, long deadlineNanos) {
+  private CompletableFuture<List<Found>> checkStatus(
+      List<ForeignLock> locks, RequestKind requestKind, long revision, long deadlineNanos) {
     List<CompletableFuture<Found>> all = new ArrayList<>();
     for (Group group : byOwner(locks)) {
-      all.add(look(group, asker, revision, deadlineNanos)
+      all.add(checkStatus(group, requestKind, revision, deadlineNanos)
           // After a failed request the caller waits and requests the state again.
           .exceptionally(failure -> LockVerdict.WAIT)
           .thenApply(verdict -> new Found(group, verdict)));
@@ -250,51 +255,51 @@ public final class LockResolver {
         .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
   }
 
-  private CompletableFuture<LockVerdict> look(
-      Group group, Asker asker, long revision, long deadlineNanos) {
-    if (!room.tryAcquire()) {
+  private CompletableFuture<LockVerdict> checkStatus(
+      Group group, RequestKind requestKind, long revision, long deadlineNanos) {
+    if (!permits.tryAcquire()) {
       return CompletableFuture.completedFuture(LockVerdict.WAIT);
     }
-    Question question = new Question(group.owner().id(), revision, group.isOld());
-    CompletableFuture<PrimaryState> state = asker == Asker.GET
+    Query query = new Query(group.owner().id(), revision, group.isOld());
+    CompletableFuture<PrimaryState> state = requestKind == RequestKind.GET
         ? requests.check(group.owner(), 0, group.isOld(), deadlineNanos)
-        : ask(question, group.owner(), deadlineNanos);
+        : request(query, group.owner(), deadlineNanos);
     return state
-        .thenCompose(told -> {
-          LockVerdict verdict = LockVerdict.of(told, asker, revision);
+        .thenCompose(primaryState -> {
+          LockVerdict verdict = LockVerdict.of(primaryState, requestKind, revision);
           return verdict == LockVerdict.RESOLVE
               ? requests
-                  .resolve(group.owner(), told, group.ranges(), deadlineNanos)
+                  .resolve(group.owner(), primaryState, group.ranges(), deadlineNanos)
                   .thenApply(released -> verdict)
               : CompletableFuture.completedFuture(verdict);
         })
-        .whenComplete((verdict, failure) -> room.release());
+        .whenComplete((verdict, failure) -> permits.release());
   }
 
-  private CompletableFuture<PrimaryState> ask(
-      Question question, TransactionId owner, long deadlineNanos) {
-    CompletableFuture<PrimaryState> mine = new CompletableFuture<>();
-    CompletableFuture<PrimaryState> others = asked.putIfAbsent(question, mine);
+  private CompletableFuture<PrimaryState> request(
+      Query query, TransactionId owner, long deadlineNanos) {
+    CompletableFuture<PrimaryState> own = new CompletableFuture<>();
+    CompletableFuture<PrimaryState> others = pendingQueries.putIfAbsent(query, own);
     if (others != null) {
       return others;
     }
     var unused = requests
-        .check(owner, question.pushAbove(), question.rollBackAbsent(), deadlineNanos)
+        .check(owner, query.pushAbove(), query.rollBackAbsent(), deadlineNanos)
         .whenComplete((state, failure) -> {
-          asked.remove(question, mine);
+          pendingQueries.remove(query, own);
           if (failure == null) {
-            mine.complete(state);
+            own.complete(state);
           } else {
-            mine.completeExceptionally(failure);
+            own.completeExceptionally(failure);
           }
         });
-    return mine;
+    return own;
   }
 
   private CompletableFuture<Void> pauseIfWaiting(List<Found> found, int tries) {
     return found.isEmpty()
             || tries > QUICK_TRIES
-            || !of(found, each -> each == LockVerdict.WAIT || each == LockVerdict.LOOK_AGAIN)
+            || !of(found, each -> each == LockVerdict.WAIT || each == LockVerdict.CHECK_AGAIN)
                 .isEmpty()
         ? pause(tries + 1)
         : CompletableFuture.completedFuture(null);

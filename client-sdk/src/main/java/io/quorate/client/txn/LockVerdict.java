@@ -16,10 +16,10 @@ enum LockVerdict {
    * The primary has no record of the transaction, either not yet or not any more. In the second case the lock is also
    * gone. Check the lock again after a delay.
    */
-  LOOK_AGAIN;
+  CHECK_AGAIN;
 
   /** Kind of the blocked request. */
-  enum Asker {
+  enum RequestKind {
     /** Reads the newest version of a key. The primary's state was requested after the read had started. */
     GET,
     /** Reads at a revision. The primary was asked to commit only above it. */
@@ -33,19 +33,19 @@ enum LockVerdict {
    *
    * @param revision revision of the read; used only for {@code READ_AT}
    */
-  static LockVerdict of(PrimaryState state, Asker asker, long revision) {
+  static LockVerdict of(PrimaryState state, RequestKind requestKind, long revision) {
     if (state instanceof Committed committed) {
-      return asker == Asker.READ_AT && committed.revision() > revision ? PASS : RESOLVE;
+      return requestKind == RequestKind.READ_AT && committed.revision() > revision ? PASS : RESOLVE;
     }
     if (state instanceof RolledBack) {
       return RESOLVE;
     }
-    if (asker == Asker.GET) {
+    if (requestKind == RequestKind.GET) {
       return PASS;
     }
     if (!(state instanceof Live live)) {
-      return LOOK_AGAIN;
+      return CHECK_AGAIN;
     }
-    return asker == Asker.READ_AT && live.minCommit() > revision ? PASS : WAIT;
+    return requestKind == RequestKind.READ_AT && live.minCommit() > revision ? PASS : WAIT;
   }
 }

@@ -50,13 +50,13 @@ final class OwnWrites {
 
   /** Returns the existing keys of a range in key order, with this transaction's writes applied. */
   List<KeyValue> over(KeyRange range, Collection<KeyValue> below) {
-    NavigableMap<Bytes, Optional<KeyValue>> mine = inside(range);
-    if (mine.isEmpty()) {
+    NavigableMap<Bytes, Optional<KeyValue>> own = inside(range);
+    if (own.isEmpty()) {
       return List.copyOf(below);
     }
     TreeMap<Bytes, KeyValue> merged = new TreeMap<>();
     below.forEach(kv -> merged.put(kv.key(), kv));
-    mine.forEach((key, kv) -> {
+    own.forEach((key, kv) -> {
       if (kv.isPresent()) {
         merged.put(key, kv.get());
       } else {

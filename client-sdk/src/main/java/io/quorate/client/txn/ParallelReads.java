@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 import java.util.Collection;
@@ -11,7 +12,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Reads many keys, a limited number at a time. Requests for one store share its messages. Stateless. */
+/**
+ * Reads many keys, a limited number at a time. Requests for one store share its messages. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class ParallelReads {
   private static final int AT_ONCE = 256;
 

@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
@@ -10,7 +11,10 @@ import java.util.List;
  * @param number number within the transaction; 0 before the coordinator assigns one
  * @param writes ordered by {@link KeyWrite#sub}
  * @param reads ranges that must not have changed
+ *
+ * @hidden
  */
+@Internal
 public record Part(int number, List<KeyWrite> writes, List<KeyRange> reads) {
   public Part {
     writes = List.copyOf(writes);

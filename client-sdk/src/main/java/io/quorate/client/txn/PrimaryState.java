@@ -1,9 +1,15 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.model.KeyRange;
 import java.util.List;
 
-/** State of a transaction, as recorded at its primary key. */
+/**
+ * State of a transaction, as recorded at its primary key.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface PrimaryState {
   /** Returns the ranges that may contain its locks, as far as the primary's region knows them. */
   List<KeyRange> spans();

@@ -53,7 +53,7 @@ final class RegionPartitioner {
    * Returns the parts in key order of their regions. Fails if the route of a region cannot be found before the
    * deadline.
    */
-  CompletableFuture<List<Part>> cut() {
+  CompletableFuture<List<Part>> partition() {
     while (!writes.isEmpty() || !reads.isEmpty()) {
       KeyRange next =
           writes.isEmpty() ? reads.element() : KeyRange.single(writes.element().key());
@@ -66,7 +66,7 @@ final class RegionPartitioner {
       if (!pieces.isDone()) {
         return pieces.thenCompose(found -> {
           take(found);
-          return cut();
+          return partition();
         });
       }
       if (pieces.isCompletedExceptionally()) {
@@ -83,16 +83,16 @@ final class RegionPartitioner {
   }
 
   private void take(List<Piece> pieces) {
-    KeyRange asked = writes.isEmpty() ? reads.remove() : null;
+    KeyRange requestedRange = writes.isEmpty() ? reads.remove() : null;
     for (Piece piece : pieces) {
       Route route = piece.route();
       KeyRange region = route == null ? piece.range() : route.region().range();
       Share share = shares.computeIfAbsent(region.start(), start -> new Share(region));
-      if (asked != null) {
+      if (requestedRange != null) {
         share.reads.add(piece.range());
       }
     }
-    KeyWrite write = asked == null ? writes.remove() : null;
+    KeyWrite write = requestedRange == null ? writes.remove() : null;
     if (write != null) {
       Share share = find(write.key());
       if (share == null) {

@@ -75,8 +75,8 @@ record RetryBackoff(
 
   /** Waits for the other transactions of this client on the keys that the next attempt will probably write. */
   private CompletableFuture<Void> awaitLatches(
-      Attempt next, ConflictException met, long deadlineNanos) {
-    Set<Bytes> keys = new HashSet<>(met.readAndWritten());
+      Attempt next, ConflictException conflict, long deadlineNanos) {
+    Set<Bytes> keys = new HashSet<>(conflict.readAndWritten());
     next.contended().forEach((key, writes) -> {
       if (writes) {
         keys.add(key);

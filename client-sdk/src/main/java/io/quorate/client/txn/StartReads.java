@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param start the start revision
  * @param maxKeys maximum number of keys in a range that must be read completely
- * @param givesWay whether to end the attempt at a lock of a live transaction. A transaction that writes would conflict
+ * @param yields whether to end the attempt at a lock of a live transaction. A transaction that writes would conflict
  *     with that one anyway, and repeated pushes of its commit revision could prevent it from ever committing
  * @param memory receives the size of everything that is read
  */
@@ -28,7 +28,7 @@ record StartReads(
     CommitRequests requests,
     long start,
     int maxKeys,
-    boolean givesWay,
+    boolean yields,
     long deadlineNanos,
     AnswerMemory memory) {
   /** Returns all keys of a range in key order. Fails if there are too many. */
@@ -49,15 +49,15 @@ record StartReads(
   /** Reads a range at the start revision. */
   CompletableFuture<RangeResult> at(KeyRange range, RangeOptions options) {
     return requests
-        .range(range, options.at(start).withBelowCompacted(), givesWay, deadlineNanos, memory)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(told(failure)));
+        .range(range, options.at(start).withBelowCompacted(), yields, deadlineNanos, memory)
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(reported(failure)));
   }
 
-  private static Throwable told(Throwable failure) {
+  private static Throwable reported(Throwable failure) {
     Throwable cause = Futures.cause(failure);
-    if (cause instanceof KeyLockedException met) {
+    if (cause instanceof KeyLockedException conflict) {
       return new ConflictException(
-          new Conflict("another transaction writes a key that it reads", met.locks()));
+          new Conflict("another transaction writes a key that it reads", conflict.locks()));
     }
     return cause instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED
         ? new ConflictException(new Conflict("the revision that it reads was compacted", List.of()))
@@ -71,7 +71,7 @@ record StartReads(
                 RefusalCode.FUTURE_REVISION,
                 "etcdserver: mvcc: required revision is a future revision")
             .orElseThrow())
-        : requests.range(range, options, /* givesWay= */ false, deadlineNanos, memory);
+        : requests.range(range, options, /* yields= */ false, deadlineNanos, memory);
   }
 
   /** Adds the ranges that are needed completely to the state. Returns the results of the other reads by operation. */
@@ -86,9 +86,9 @@ record StartReads(
         })));
     Map<Integer, RangeResult> direct = new HashMap<>();
     for (TxnReads.Direct each : reads.direct()) {
-      CompletableFuture<RangeResult> answer =
+      CompletableFuture<RangeResult> response =
           each.pinned() ? pinned(each.range(), each.options()) : at(each.range(), each.options());
-      all.add(answer.thenAccept(result -> {
+      all.add(response.thenAccept(result -> {
         synchronized (into) {
           direct.put(each.place(), result);
         }

@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Api;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.RangeOptions;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>For keys that the transaction itself has written, revisions and version are 0, since they are not known before the
  * commit.
  */
+@Api
 public interface Transaction {
   /** Returns the revision at which the transaction reads. */
   long start();

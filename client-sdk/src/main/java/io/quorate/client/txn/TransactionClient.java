@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Internal;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KeyValue;
@@ -38,7 +39,10 @@ import java.util.stream.Stream;
 /**
  * Runs transactions on any keys. They are strictly serializable. Owned by the client. Thread-safe. Futures may complete
  * on I/O threads; the client's public methods complete them on callback threads.
+ *
+ * @hidden
  */
+@Internal
 /*
  * A transaction that only reads is complete after its reads, which are all at one revision. A transaction in one region
  * is one entry of its log, on the condition that its reads have not changed. All others use a Coordinator.
@@ -47,7 +51,7 @@ public final class TransactionClient {
   /** Maximum number of ranges in the record at the primary. Part of the protocol. */
   private static final int SPANS_MAX = 1024;
 
-  private static final int GIVES_WAY_ATTEMPTS = 16;
+  private static final int YIELDING_ATTEMPTS = 16;
 
   /** Upper bound for the size of a commit request without its keys and its append. */
   private static final int COMMIT_BYTES = 256;
@@ -57,13 +61,13 @@ public final class TransactionClient {
   private final LockResolver resolver;
   private final KeyLatches latches = new KeyLatches();
   private final RetryBackoff retryBackoff;
-  private final CommitSession.Surroundings around;
+  private final CommitSession.Context context;
 
   /**
    * Created by the client.
    *
    * @param settling timeout of each request after the decision
-   * @param goesOn called before each step of a commit over several regions; false ends the commit there, as if the
+   * @param stepFilter called before each step of a commit over several regions; false ends the commit there, as if the
    *     process had died
    */
   public TransactionClient(
@@ -71,13 +75,13 @@ public final class TransactionClient {
       LockResolver resolver,
       TransactionLimits limits,
       Duration settling,
-      Predicate<CommitStep> goesOn) {
+      Predicate<CommitStep> stepFilter) {
     this.requests = requests;
     this.limits = limits;
     this.resolver = resolver;
     this.retryBackoff = new RetryBackoff(requests, resolver, limits, latches);
-    this.around = new CommitSession.Surroundings(
-        requests, resolver, limits, new Semaphore(limits.background()), settling, goesOn);
+    this.context = new CommitSession.Context(
+        requests, resolver, limits, new Semaphore(limits.background()), settling, stepFilter);
   }
 
   /**
@@ -96,13 +100,13 @@ public final class TransactionClient {
   private <T> CompletableFuture<Committed<T>> attempt(
       Function<Transaction, CompletableFuture<T>> body, Attempt attempt, long deadlineNanos) {
     return begin(attempt, deadlineNanos).thenCompose(transaction -> {
-      Attempt begun = attempt.at(transaction.start());
+      Attempt started = attempt.at(transaction.start());
       return CompletableFuture.completedFuture(transaction)
           .thenComposeAsync(body, requests.callbacks())
-          .thenCompose(value -> commit(transaction, begun, deadlineNanos)
-              .thenApply(revision -> new Committed<>(value, revision, begun.number())))
+          .thenCompose(value -> commit(transaction, started, deadlineNanos)
+              .thenApply(revision -> new Committed<>(value, revision, started.number())))
           .exceptionallyCompose(failure ->
-              again(begun, failure, deadlineNanos, next -> attempt(body, next, deadlineNanos)));
+              again(started, failure, deadlineNanos, next -> attempt(body, next, deadlineNanos)));
     });
   }
 
@@ -111,8 +115,8 @@ public final class TransactionClient {
       Throwable failure,
       long deadlineNanos,
       Function<Attempt, CompletableFuture<T>> next) {
-    if (Futures.cause(failure) instanceof ConflictException met) {
-      return retryBackoff.after(failed, met, deadlineNanos).thenCompose(next);
+    if (Futures.cause(failure) instanceof ConflictException conflict) {
+      return retryBackoff.after(failed, conflict, deadlineNanos).thenCompose(next);
     }
     retryBackoff.end(failed);
     return CompletableFuture.failedFuture(failure);
@@ -134,8 +138,9 @@ public final class TransactionClient {
         T value = body.apply(new WaitingTransaction(transaction, waiting));
         long revision = waiting.on(commit(transaction, attempt, deadlineNanos), /* writes= */ true);
         return new Committed<>(value, revision, attempt.number());
-      } catch (ConflictException met) {
-        attempt = waiting.on(retryBackoff.after(attempt, met, deadlineNanos), /* writes= */ false);
+      } catch (ConflictException conflict) {
+        attempt =
+            waiting.on(retryBackoff.after(attempt, conflict, deadlineNanos), /* writes= */ false);
       } catch (RuntimeException ended) {
         retryBackoff.end(attempt);
         throw ended;
@@ -147,11 +152,11 @@ public final class TransactionClient {
    * A function that still has conflicts after many attempts may only read. Its reads then pass locks like other reads.
    */
   private CompletableFuture<LiveTransaction> begin(Attempt attempt, long deadlineNanos) {
-    boolean givesWay = attempt.number() <= GIVES_WAY_ATTEMPTS;
+    boolean yields = attempt.number() <= YIELDING_ATTEMPTS;
     return startRevision(attempt, deadlineNanos)
         .thenApply(start -> new LiveTransaction(
-            reads(start, givesWay, deadlineNanos, AnswerMemory.UNLIMITED),
-            key -> givesWay && latches.isTaken(key, attempt.id())));
+            reads(start, yields, deadlineNanos, AnswerMemory.UNLIMITED),
+            key -> yields && latches.isTaken(key, attempt.id())));
   }
 
   private CompletableFuture<Long> startRevision(Attempt attempt, long deadlineNanos) {
@@ -162,8 +167,8 @@ public final class TransactionClient {
     });
   }
 
-  private StartReads reads(long start, boolean givesWay, long deadlineNanos, AnswerMemory memory) {
-    return new StartReads(requests, start, limits.maxKeys(), givesWay, deadlineNanos, memory);
+  private StartReads reads(long start, boolean yields, long deadlineNanos, AnswerMemory memory) {
+    return new StartReads(requests, start, limits.maxKeys(), yields, deadlineNanos, memory);
   }
 
   private CompletableFuture<Long> commit(
@@ -200,14 +205,14 @@ public final class TransactionClient {
    */
   private CompletableFuture<Long> commitDespiteBlindWrites(
       Attempt attempt, long start, LiveTransaction.Work work, long deadlineNanos) {
-    return commit(attempt, start, work.writes(), work.reliedOn(), deadlineNanos)
+    return commit(attempt, start, work.writes(), work.readSet(), deadlineNanos)
         .exceptionallyCompose(failure -> {
-          if (!(Futures.cause(failure) instanceof ConflictException met)
-              || !concernsOnlyBlindWrites(met.conflict(), work)) {
+          if (!(Futures.cause(failure) instanceof ConflictException conflict)
+              || !concernsOnlyBlindWrites(conflict.conflict(), work)) {
             return CompletableFuture.failedFuture(failure);
           }
           return retryBackoff
-              .after(attempt, met, deadlineNanos)
+              .after(attempt, conflict, deadlineNanos)
               .thenCompose(next -> commitDespiteBlindWrites(next, start, work, deadlineNanos)
                   .whenComplete((revision, again) -> {
                     if (again != null) {
@@ -222,7 +227,7 @@ public final class TransactionClient {
     if (conflict.inTheWay().isEmpty()) {
       return blind.anyMatch(write -> write.key().equals(conflict.contended()));
     }
-    ReadSet read = new ReadSet(work.reliedOn());
+    ReadSet read = new ReadSet(work.readSet());
     return blind.findAny().isPresent()
         && conflict.inTheWay().stream().noneMatch(lock -> read.overlaps(lock.range()));
   }
@@ -247,11 +252,11 @@ public final class TransactionClient {
   private CompletableFuture<TxnResult> attempt(
       Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
     return startRevision(attempt, deadlineNanos).thenCompose(start -> {
-      Attempt begun = attempt.at(start);
-      boolean givesWay = txn.writes() && attempt.number() <= GIVES_WAY_ATTEMPTS;
-      return branch(txn, begun, reads(start, givesWay, deadlineNanos, memory))
+      Attempt started = attempt.at(start);
+      boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
+      return branch(txn, started, reads(start, yields, deadlineNanos, memory))
           .exceptionallyCompose(failure -> again(
-              begun, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, memory)));
+              started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, memory)));
     });
   }
 
@@ -270,7 +275,7 @@ public final class TransactionClient {
           retryBackoff.end(attempt);
           return CompletableFuture.completedFuture(ran.result());
         }
-        ReadSet read = new ReadSet(needed.reliedOn());
+        ReadSet read = new ReadSet(needed.readSet());
         List<KeyWrite> writes = ran.writes().stream()
             .map(write ->
                 write.evaluated() != null && !read.contains(write.key()) ? write.asBlind() : write)
@@ -278,7 +283,7 @@ public final class TransactionClient {
         return check(writes)
             .<CompletableFuture<TxnResult>>map(CompletableFuture::failedFuture)
             .orElseGet(() -> commit(
-                    attempt, reads.start(), writes, needed.reliedOn(), reads.deadlineNanos())
+                    attempt, reads.start(), writes, needed.readSet(), reads.deadlineNanos())
                 .thenCompose(revision -> readUpdated(attempt, reads, writes, revision)
                     .thenApply(updated -> TxnRun.run(
                             path, state, direct, revision, updated, () -> Bytes.EMPTY)
@@ -302,7 +307,7 @@ public final class TransactionClient {
                 .range(
                     KeyRange.single(key),
                     options,
-                    /* givesWay= */ false,
+                    /* yields= */ false,
                     reads.deadlineNanos(),
                     AnswerMemory.UNLIMITED)
                 .thenApply(found -> found.kvs().stream().findFirst()))
@@ -349,24 +354,25 @@ public final class TransactionClient {
       Attempt attempt,
       long start,
       List<KeyWrite> writes,
-      List<KeyRange> reliedOn,
+      List<KeyRange> readSet,
       long deadlineNanos) {
-    List<KeyRange> reads = unwritten(reliedOn, writes);
-    retryBackoff.giveBack(attempt, attempt.needless(writes, reads));
+    List<KeyRange> reads = unwritten(readSet, writes);
+    retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
     boolean keyOperations =
         writes.stream().anyMatch(write -> write.evaluated() != null || write.ttlMillis() != 0);
     KeyWrite primary = primary(writes);
     return (keyOperations
             ? requests.requireKeyOperations(deadlineNanos)
             : CompletableFuture.allOf())
-        .thenCompose(supported ->
-            new RegionPartitioner(requests, limits.partBytes(), writes, reads, deadlineNanos).cut())
+        .thenCompose(supported -> new RegionPartitioner(
+                requests, limits.partBytes(), writes, reads, deadlineNanos)
+            .partition())
         .thenCompose(parts -> {
           TransactionId id = new TransactionId(attempt.id(), start, primary.key());
           Head head = new Head(id, limits.lockTtl().toMillis(), spans(parts));
           return parts.size() == 1 && !primary.isAppend()
               ? atOnce(attempt, head, parts.get(0), deadlineNanos)
-              : new CommitSession(around, head, deadlineNanos)
+              : new CommitSession(context, head, deadlineNanos)
                   .run(parts)
                   .thenCompose(verdict -> result(id, verdict, writes));
         })
@@ -418,8 +424,8 @@ public final class TransactionClient {
   }
 
   /** Removes the reads of written keys, which have a write lock anyway. */
-  private static List<KeyRange> unwritten(List<KeyRange> reliedOn, List<KeyWrite> writes) {
-    List<KeyRange> kept = new ArrayList<>(reliedOn);
+  private static List<KeyRange> unwritten(List<KeyRange> readSet, List<KeyWrite> writes) {
+    List<KeyRange> kept = new ArrayList<>(readSet);
     if (kept.stream().anyMatch(KeyRange::isSingle)) {
       Set<Bytes> written = writes.stream().map(KeyWrite::key).collect(Collectors.toSet());
       kept.removeIf(range -> range.isSingle() && written.contains(range.start()));
@@ -447,8 +453,10 @@ public final class TransactionClient {
     if (verdict instanceof Unknown unknown) {
       return OutcomeUnknownException.of(id, unknown.why());
     }
-    String why = ((NotDone) verdict).why();
-    return requests.isClosed() ? new ClientClosedException(why) : new UnavailableException(why);
+    String reason = ((NotDone) verdict).why();
+    return requests.isClosed()
+        ? new ClientClosedException(reason)
+        : new UnavailableException(reason);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 
 /**
@@ -9,6 +10,7 @@ import io.quorate.model.Bytes;
  * @param start start revision
  * @param primary key whose region decides the transaction
  */
+@Api
 public record TransactionId(Bytes id, long start, Bytes primary) {
   /** Length of an id in bytes. */
   public static final int ID_BYTES = 16;

@@ -1,5 +1,6 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Api;
 import io.quorate.client.retry.Backoff;
 import java.time.Duration;
 
@@ -17,6 +18,7 @@ import java.time.Duration;
  *     it, the result is returned after that
  * @param resolving maximum number of transactions of others to resolve at the same time
  */
+@Api
 public record TransactionLimits(
     int attempts,
     Backoff pause,
@@ -49,8 +51,6 @@ public record TransactionLimits(
    * @deprecated use {@link #maxConcurrentRequests}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The replacement annotation would add a dependency for every user.
   public int lanes() {
     return maxConcurrentRequests;
   }

@@ -1,6 +1,9 @@
 package io.quorate.client.txn;
 
+import io.quorate.api.Api;
+
 /** State of a transaction whose outcome was unknown. */
+@Api
 public sealed interface TransactionStatus {
   /** The transaction was committed at the revision. */
   record Committed(long revision) implements TransactionStatus {}

@@ -44,9 +44,9 @@ record TxnPath(
   }
 
   /** Passes every evaluated compare to the consumer. */
-  void judged(Consumer<Compare> to) {
+  void evaluated(Consumer<Compare> to) {
     compares.forEach(to);
-    nested.forEach(inner -> inner.judged(to));
+    nested.forEach(inner -> inner.evaluated(to));
   }
 
   /** Passes every compare of a transaction to the consumer, including those of nested transactions in both branches. */

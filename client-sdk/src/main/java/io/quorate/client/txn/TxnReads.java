@@ -30,7 +30,7 @@ final class TxnReads {
   private final Map<KeyRange, Boolean> whole = new LinkedHashMap<>();
 
   private final List<Direct> direct = new ArrayList<>();
-  private final Set<KeyRange> reliedOn = new LinkedHashSet<>();
+  private final Set<KeyRange> readSet = new LinkedHashSet<>();
   private final List<KeyRange> writtenBefore = new ArrayList<>();
   private int place;
 
@@ -47,7 +47,7 @@ final class TxnReads {
   /** Returns the reads for the execution of the path. */
   static TxnReads ofPath(TxnPath path) {
     TxnReads reads = new TxnReads();
-    path.judged(compare -> reads.relyOn(compare.range()));
+    path.evaluated(compare -> reads.addToReadSet(compare.range()));
     path.forEach(reads::collect);
     return reads;
   }
@@ -61,8 +61,8 @@ final class TxnReads {
   }
 
   /** Returns all ranges that must not change before the commit. */
-  List<KeyRange> reliedOn() {
-    return List.copyOf(reliedOn);
+  List<KeyRange> readSet() {
+    return List.copyOf(readSet);
   }
 
   private void need(KeyRange range, boolean values) {
@@ -71,9 +71,9 @@ final class TxnReads {
     }
   }
 
-  private void relyOn(KeyRange range) {
+  private void addToReadSet(KeyRange range) {
     if (!range.isEmpty()) {
-      reliedOn.add(range);
+      readSet.add(range);
     }
   }
 
@@ -93,7 +93,7 @@ final class TxnReads {
       writtenBefore.add(KeyRange.single(update.key()));
     } else if (op instanceof TxnOp.Delete delete) {
       need(delete.range(), delete.options().previous());
-      relyOn(delete.range());
+      addToReadSet(delete.range());
       writtenBefore.add(delete.range());
     } else if (op instanceof TxnOp.Range read) {
       collect(read);
@@ -107,7 +107,7 @@ final class TxnReads {
       direct.add(new Direct(place, read.range(), options, /* pinned= */ true));
       return;
     }
-    relyOn(read.range());
+    addToReadSet(read.range());
     if (writtenBefore.stream().anyMatch(range -> range.overlaps(read.range()))) {
       need(
           read.range(),

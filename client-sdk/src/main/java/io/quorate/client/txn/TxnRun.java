@@ -156,12 +156,12 @@ final class TxnRun {
   }
 
   private DeleteResult delete(TxnOp.Delete delete) {
-    List<KeyValue> doomed = own.over(delete.range(), state.in(delete.range()));
-    for (KeyValue kv : doomed) {
+    List<KeyValue> toDelete = own.over(delete.range(), state.in(delete.range()));
+    for (KeyValue kv : toDelete) {
       own.delete(kv.key());
       writes.add(new KeyWrite(kv.key(), null, 0, writes.size()));
     }
     return new DeleteResult(
-        revision, doomed.size(), delete.options().previous() ? doomed : List.of());
+        revision, toDelete.size(), delete.options().previous() ? toDelete : List.of());
   }
 }

@@ -134,8 +134,8 @@ public final class PrefixClient {
       }
 
       @Override
-      public void onEnd(Throwable why) {
-        listener.onEnd(why);
+      public void onEnd(Throwable cause) {
+        listener.onEnd(cause);
       }
     });
   }

@@ -1,5 +1,6 @@
 package io.quorate.client.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,28 +16,39 @@ final class Delivery {
 
   private final Executor callbacks;
   private final WatchListener listener;
-  private final Runnable onRoom;
+  private final Runnable onCapacity;
   private final AtomicInteger wakes = new AtomicInteger();
 
   // Guarded by this.
+  @GuardedBy("this")
   private final ArrayDeque<Item> queue = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
   private long demand;
+
+  @GuardedBy("this")
   private boolean ended;
-  private boolean told;
-  private @Nullable Throwable why;
+
+  @GuardedBy("this")
+  private boolean endDelivered;
+
+  @GuardedBy("this")
+  private @Nullable Throwable cause;
 
   private volatile long delivered;
 
   /**
    * @param demand initial demand in updates
-   * @param onRoom called after each delivered update
+   * @param onCapacity called after each delivered update
    */
-  Delivery(Executor callbacks, WatchListener listener, long demand, Runnable onRoom) {
+  Delivery(Executor callbacks, WatchListener listener, long demand, Runnable onCapacity) {
     this.callbacks = callbacks;
     this.listener = listener;
     this.demand = demand;
-    this.onRoom = onRoom;
+    this.onCapacity = onCapacity;
   }
 
   /** Returns the size of the undelivered updates in bytes. */
@@ -79,17 +91,18 @@ final class Delivery {
   synchronized void end(@Nullable Throwable reason) {
     if (!ended) {
       ended = true;
-      why = reason;
-      told = reason == null;
+      cause = reason;
+      endDelivered = reason == null;
     }
     if (reason == null) {
-      told = true;
+      endDelivered = true;
       queue.clear();
       bytes = 0;
     }
     wake();
   }
 
+  @GuardedBy("this")
   private void wake() {
     if (wakes.getAndIncrement() == 0) {
       try {
@@ -105,25 +118,25 @@ final class Delivery {
     int seen;
     do {
       seen = wakes.get();
-      while (handOne()) {
-        onRoom.run();
+      while (deliverOne()) {
+        onCapacity.run();
       }
-      Throwable reason = lastWord();
+      Throwable reason = finalUpdate();
       if (reason != null) {
         listener.onEnd(reason);
       }
     } while (wakes.addAndGet(-seen) != 0);
   }
 
-  private synchronized @Nullable Throwable lastWord() {
-    if (ended && !told && queue.isEmpty()) {
-      told = true;
-      return why;
+  private synchronized @Nullable Throwable finalUpdate() {
+    if (ended && !endDelivered && queue.isEmpty()) {
+      endDelivered = true;
+      return cause;
     }
     return null;
   }
 
-  private boolean handOne() {
+  private boolean deliverOne() {
     Item item;
     synchronized (this) {
       if (demand == 0 || queue.isEmpty()) {
@@ -140,8 +153,8 @@ final class Delivery {
       synchronized (this) {
         queue.clear();
         bytes = 0;
-        why = e;
-        told = false;
+        cause = e;
+        endDelivered = false;
         ended = true;
       }
       return true;
@@ -152,6 +165,6 @@ final class Delivery {
 
   /** Returns the exception that the listener threw; null if there was none. */
   synchronized @Nullable Throwable failure() {
-    return ended ? why : null;
+    return ended ? cause : null;
   }
 }

@@ -32,7 +32,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   }
 
   /** After this time without errors the failure count is reset. */
-  private static final long FORGIVE_NANOS = 1_000_000_000;
+  private static final long RESET_FAILURES_NANOS = 1_000_000_000;
 
   private final WatchSession session;
   private final WatchClient client;
@@ -44,9 +44,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private Position start;
   private long id;
   private int failures;
-  private boolean asked;
+  private boolean resolvedRevisionRequested;
   private boolean created;
-  private long heardNanos;
+  private long lastReceivedNanos;
   private long openedNanos;
   /** Incremented when the state changes, so that outdated timers and lookups have no effect. */
   private int generation;
@@ -65,7 +65,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   // ------------------------------------------------------------------ Routing
 
   void route() {
-    int mine = ++generation;
+    int ownGeneration = ++generation;
     phase = Phase.SEEKING;
     List<RoutingTable.Piece> pieces = client.directory().table().split(part.range());
     for (RoutingTable.Piece piece : pieces) {
@@ -74,7 +74,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
             .directory()
             .load(piece.range().start())
             .whenComplete((loaded, problem) -> client.onLoop(() -> {
-              if (mine == generation) {
+              if (ownGeneration == generation) {
                 if (problem == null && isKnown(piece)) {
                   route();
                 } else {
@@ -91,10 +91,10 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       return;
     }
     phase = Phase.GONE;
-    List<RegionWatch> legs =
+    List<RegionWatch> regionWatches =
         session.replace(this, pieces.stream().map(RoutingTable.Piece::range).toList());
-    for (int i = 0; i < legs.size(); i++) {
-      legs.get(i).open(pieces.get(i));
+    for (int i = 0; i < regionWatches.size(); i++) {
+      regionWatches.get(i).open(pieces.get(i));
     }
   }
 
@@ -109,21 +109,21 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     }
     // After a failure the leader is tried, since a follower may be down or far behind.
     boolean anywhere = session.options().anyReplica() && failures == 0;
-    Peer asking = anywhere ? to.anyPeer(ThreadLocalRandom.current()) : to.peerToAsk(failures);
+    Peer target = anywhere ? to.anyPeer(ThreadLocalRandom.current()) : to.nextPeer(failures);
     route = to;
-    peer = asking;
-    StoreDescriptor store = client.directory().store(asking.store());
+    peer = target;
+    StoreDescriptor store = client.directory().store(target.store());
     if (store == null) {
-      failed(new Failure.NoRoute("the address of store " + asking.store() + " is unknown"));
+      failed(new Failure.NoRoute("the address of store " + target.store() + " is unknown"));
       return;
     }
     WatchStream on = client.stream(store);
     stream = on;
     phase = Phase.LISTENING;
     created = false;
-    asked = false;
+    resolvedRevisionRequested = false;
     openedNanos = System.nanoTime();
-    heardNanos = openedNanos;
+    lastReceivedNanos = openedNanos;
     start = part.next();
     WatchOptions options = session.options();
     id = on.create(
@@ -145,11 +145,11 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   // ------------------------------------------------------------------ Receiving
 
   @Override
-  public void heard(WatchResponse response) {
+  public void onResponse(WatchResponse response) {
     if (phase != Phase.LISTENING) {
       return;
     }
-    heardNanos = System.nanoTime();
+    lastReceivedNanos = System.nanoTime();
     if (WatchSession.isFinal(response)) {
       session.refused(response.getRefused());
     } else if (response.getEndCase() != WatchResponse.EndCase.END_NOT_SET) {
@@ -157,16 +157,16 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     } else {
       created |= response.getCreated();
       if (response.getResolved() != 0) {
-        asked = false;
+        resolvedRevisionRequested = false;
       }
       Route to = route;
-      Peer answered = peer;
+      Peer respondingPeer = peer;
       if (response.getCreated()
           && !session.options().anyReplica()
           && to != null
-          && answered != null
+          && respondingPeer != null
           && to.leader() == null) {
-        client.directory().leaderIs(to.region(), answered);
+        client.directory().leaderIs(to.region(), respondingPeer);
       }
       take(response);
     }
@@ -179,7 +179,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
 
   private void take(WatchResponse response) {
     try {
-      session.heard(this, response);
+      session.onResponse(this, response);
     } catch (IllegalArgumentException | IllegalStateException e) {
       // Do not pass inconsistent data to the user. Request it again.
       leaveStream();
@@ -188,19 +188,19 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   }
 
   @Override
-  public void broken(String why) {
+  public void broken(String reason) {
     if (phase == Phase.LISTENING) {
-      failed(new Failure.Broken(/* sent= */ true, why));
+      failed(new Failure.Broken(/* sent= */ true, reason));
     }
   }
 
   /** Requests the resolved revision, unless a request is pending. */
-  void ask() {
+  void requestResolvedRevision() {
     WatchStream on = stream;
-    if (phase == Phase.LISTENING && created && !asked && on != null) {
-      asked = true;
-      heardNanos = System.nanoTime();
-      on.ask(id);
+    if (phase == Phase.LISTENING && created && !resolvedRevisionRequested && on != null) {
+      resolvedRevisionRequested = true;
+      lastReceivedNanos = System.nanoTime();
+      on.requestResolvedRevision(id);
     }
   }
 
@@ -221,16 +221,16 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     if (phase != Phase.LISTENING) {
       return;
     }
-    if (nowNanos - openedNanos > FORGIVE_NANOS && created) {
+    if (nowNanos - openedNanos > RESET_FAILURES_NANOS && created) {
       failures = 0;
     }
-    if (nowNanos - heardNanos > silence) {
-      if (asked || !created) {
+    if (nowNanos - lastReceivedNanos > silence) {
+      if (resolvedRevisionRequested || !created) {
         leaveStream();
         failed(new Failure.TimedOut(
             /* sent= */ true, "the store did not respond to a progress request"));
       } else {
-        ask();
+        requestResolvedRevision();
       }
     }
   }
@@ -255,7 +255,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private void failed(Failure failure) {
     stream = null;
     phase = Phase.SEEKING;
-    int mine = ++generation;
+    int ownGeneration = ++generation;
     learn(failure);
     failures++;
     Decision decision = client
@@ -265,7 +265,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
             failure,
             ThreadLocalRandom.current().nextDouble());
     if (!(decision instanceof Decision.Retry retry)) {
-      session.hopeless(failure);
+      session.failPermanently(failure);
       return;
     }
     Route from = route;
@@ -279,7 +279,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       }
     }
     client.later(retry.pauseMillis(), () -> {
-      if (mine == generation && phase == Phase.SEEKING) {
+      if (ownGeneration == generation && phase == Phase.SEEKING) {
         route();
       }
     });
@@ -288,10 +288,10 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private void learn(Failure failure) {
     Route from = route;
     Peer was = peer;
-    if (!(failure instanceof Failure.Answered answered)) {
+    if (!(failure instanceof Failure.Answered regionFailure)) {
       return;
     }
-    RegionError error = answered.error();
+    RegionError error = regionFailure.error();
     if (error instanceof RegionError.EpochMismatch mismatch) {
       client.directory().learn(mismatch.current());
     } else if (error instanceof RegionError.KeyOutOfRange out) {

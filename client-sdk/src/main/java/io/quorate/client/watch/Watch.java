@@ -1,11 +1,13 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Api;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A running watch. It continues through splits, replica moves and restarts until it is closed or fails with a reason.
  * Thread-safe.
  */
+@Api
 public interface Watch extends AutoCloseable {
   /** Returns the first watched revision, or fails if the watch ended before it was known. */
   CompletableFuture<Long> started();

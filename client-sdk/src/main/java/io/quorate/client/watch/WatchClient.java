@@ -1,5 +1,6 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Internal;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.retry.RetryPolicy;
@@ -25,7 +26,10 @@ import java.util.function.LongConsumer;
 /**
  * Manages all watches of one client. They share one stream per store, and one loop to which this class is confined
  * unless noted otherwise. Owned by {@link io.quorate.client.QuorateClient}.
+ *
+ * @hidden
  */
+@Internal
 public final class WatchClient implements AutoCloseable {
   private static final long TICK_MILLIS = 250;
   private static final long ORACLE_PAUSE_MILLIS = 100;
@@ -47,7 +51,7 @@ public final class WatchClient implements AutoCloseable {
       String user,
       Executor callbacks) {}
 
-  private final Surroundings around;
+  private final Surroundings context;
   private final ScheduledExecutorService loop;
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
@@ -55,13 +59,13 @@ public final class WatchClient implements AutoCloseable {
   private boolean stepping;
   private boolean ticking;
   /** Size of the undelivered updates of all watches in bytes. */
-  private long kept;
+  private long bufferedBytes;
 
   private boolean closed;
 
-  public WatchClient(Surroundings around) {
-    this.around = around;
-    this.loop = around.channels().loop();
+  public WatchClient(Surroundings context) {
+    this.context = context;
+    this.loop = context.channels().loop();
   }
 
   /**
@@ -109,7 +113,7 @@ public final class WatchClient implements AutoCloseable {
 
   /** Requests PD's current revision, and retries until a response arrives. */
   void current(LongConsumer then) {
-    var unused = around
+    var unused = context
         .placement()
         .oracle()
         .current()
@@ -140,19 +144,19 @@ public final class WatchClient implements AutoCloseable {
   // watches
 
   WatchLimits limits() {
-    return around.limits();
+    return context.limits();
   }
 
   Executor callbacks() {
-    return around.callbacks();
+    return context.callbacks();
   }
 
   RegionDirectory directory() {
-    return around.directory();
+    return context.directory();
   }
 
   RetryPolicy retry() {
-    return around.retry();
+    return context.retry();
   }
 
   /** Runs a task on the loop. Returns false if the loop has ended, as after the client was closed. Thread-safe. */
@@ -201,13 +205,13 @@ public final class WatchClient implements AutoCloseable {
    *
    * @param change change of its buffered bytes since the last call
    */
-  long room(long change) {
-    kept += change;
-    return limits().room(kept, sessions.size());
+  long bufferLimit(long change) {
+    bufferedBytes += change;
+    return limits().bufferLimit(bufferedBytes, sessions.size());
   }
 
   void forget(WatchSession session, long keptByIt) {
-    kept -= keptByIt;
+    bufferedBytes -= keptByIt;
     sessions.remove(session);
     touched.remove(session);
   }
@@ -221,14 +225,14 @@ public final class WatchClient implements AutoCloseable {
       return known;
     }
     Envelope envelope =
-        Wire.clientEnvelope(around.placement().clusterId(), around.clientId(), store.id())
+        Wire.clientEnvelope(context.placement().clusterId(), context.clientId(), store.id())
             .toBuilder()
             .setToIncarnation(store.incarnation())
-            .setUser(around.user())
+            .setUser(context.user())
             .build();
     WatchStream fresh = new WatchStream(
         store,
-        around.channels().open(Endpoint.parse(store.clientAddress()), loop),
+        context.channels().open(Endpoint.parse(store.clientAddress()), loop),
         envelope,
         () -> {});
     streams.put(store.id(), fresh);

@@ -1,5 +1,6 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Api;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param previous key and value before the change, if requested, if the key existed, and if that version is not
  *     compacted
  */
+@Api
 public record WatchEvent(Type type, KeyValue kv, Optional<KeyValue> previous) {
   /** Kind of a change. */
   public enum Type {

@@ -1,5 +1,6 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 
 /**
@@ -15,9 +16,10 @@ import java.time.Duration;
  * @param totalBytes maximum size of the events that all watches buffer for their listeners; beyond it, {@code
  *     bufferBytes} is reduced for each
  */
+@Api
 public record WatchLimits(
     long bufferBytes, long revisionBytes, int updateEvents, Duration silence, long totalBytes) {
-  private static final long LEAST_ROOM = 16 << 10;
+  private static final long MIN_BUFFER_BYTES = 16 << 10;
 
   public WatchLimits {
     if (totalBytes < 1
@@ -44,12 +46,12 @@ public record WatchLimits(
    * @param kept bytes buffered by all watches
    * @param watches number of watches
    */
-  long room(long kept, int watches) {
+  long bufferLimit(long kept, int watches) {
     if (kept <= totalBytes) {
       return bufferBytes;
     }
     // Fast listeners buffer little, so this limit affects only the slow ones.
-    long fair = Math.max(LEAST_ROOM, totalBytes / Math.max(1, watches));
+    long fair = Math.max(MIN_BUFFER_BYTES, totalBytes / Math.max(1, watches));
     return kept / 2 > totalBytes ? 0 : Math.min(bufferBytes, fair);
   }
 

@@ -1,9 +1,12 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Api;
+
 /**
  * Receives the updates of a watch. Called on the client's callback threads, one call at a time. A slow listener is
  * safe, since later updates are buffered within {@link WatchLimits}.
  */
+@Api
 @FunctionalInterface
 public interface WatchListener {
   void onUpdate(WatchUpdate update);
@@ -11,8 +14,8 @@ public interface WatchListener {
   /**
    * The watch ended with an error. No further call follows. {@link Watch#close} does not call this method.
    *
-   * @param why {@link io.quorate.client.RefusedException} with code COMPACTED and the compacted revision if the next
+   * @param cause {@link io.quorate.client.RefusedException} with code COMPACTED and the compacted revision if the next
    *     events are no longer available; otherwise another permanent error
    */
-  default void onEnd(Throwable why) {}
+  default void onEnd(Throwable cause) {}
 }

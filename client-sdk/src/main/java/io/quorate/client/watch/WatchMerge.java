@@ -39,7 +39,7 @@ final class WatchMerge {
       Comparator.comparingLong(Entry::revision).thenComparingInt(Entry::sub);
 
   /** Parts that wait for each other. Their events are released in one order. */
-  private static final class Strand {
+  private static final class OrderedGroup {
     private final List<Part> parts = new ArrayList<>();
     private final PriorityQueue<Entry> held = new PriorityQueue<>(IN_ORDER);
 
@@ -48,18 +48,18 @@ final class WatchMerge {
 
     private long incompleteBytes;
     private long highestReceived;
-    private boolean begun;
+    private boolean started;
   }
 
   /** A part of the range that one region watch covers. */
   static final class Part {
     private final KeyRange range;
-    private final Strand strand;
+    private final OrderedGroup group;
     private Position next;
 
-    private Part(KeyRange range, Strand strand, Position next) {
+    private Part(KeyRange range, OrderedGroup group, Position next) {
       this.range = range;
-      this.strand = strand;
+      this.group = group;
       this.next = next;
     }
 
@@ -81,7 +81,7 @@ final class WatchMerge {
   private final boolean immediate;
   private final long revisionBytes;
   private final Set<Part> parts = new LinkedHashSet<>();
-  private final List<Strand> strands = new ArrayList<>();
+  private final List<OrderedGroup> groups = new ArrayList<>();
   private long heldBytes;
 
   /**
@@ -94,19 +94,19 @@ final class WatchMerge {
   WatchMerge(KeyRange range, Position start, boolean immediate, long revisionBytes) {
     this.immediate = immediate;
     this.revisionBytes = revisionBytes;
-    add(range, strand(), start);
+    add(range, group(), start);
   }
 
-  private Strand strand() {
-    Strand made = new Strand();
-    strands.add(made);
-    return made;
+  private OrderedGroup group() {
+    OrderedGroup created = new OrderedGroup();
+    groups.add(created);
+    return created;
   }
 
-  private Part add(KeyRange range, Strand strand, Position next) {
-    Part part = new Part(range, strand, next);
+  private Part add(KeyRange range, OrderedGroup group, Position next) {
+    Part part = new Part(range, group, next);
     parts.add(part);
-    strand.parts.add(part);
+    group.parts.add(part);
     return part;
   }
 
@@ -122,10 +122,10 @@ final class WatchMerge {
           + position + ", expected from " + part.next + " in " + part.range);
     }
     part.next = position.next();
-    Strand strand = part.strand;
-    strand.begun = true;
-    strand.held.add(entry);
-    strand.highestReceived = Math.max(strand.highestReceived, entry.revision());
+    OrderedGroup group = part.group;
+    group.started = true;
+    group.held.add(entry);
+    group.highestReceived = Math.max(group.highestReceived, entry.revision());
     heldBytes += entry.bytes();
   }
 
@@ -133,22 +133,22 @@ final class WatchMerge {
   void resolved(Part part, long revision) {
     if (revision > part.frontier()) {
       part.next = Position.after(revision);
-      part.strand.begun = true;
+      part.group.started = true;
     }
   }
 
   /** Replaces a part by several that together cover its range. They start at its position. */
   List<Part> replace(Part part, List<KeyRange> pieces) {
     parts.remove(part);
-    Strand strand = part.strand;
-    strand.parts.remove(part);
-    boolean apart = immediate && !strand.begun;
-    if (apart && strand.parts.isEmpty()) {
-      strands.remove(strand);
+    OrderedGroup group = part.group;
+    group.parts.remove(part);
+    boolean apart = immediate && !group.started;
+    if (apart && group.parts.isEmpty()) {
+      groups.remove(group);
     }
     List<Part> fresh = new ArrayList<>(pieces.size());
     for (KeyRange piece : pieces) {
-      fresh.add(add(piece, apart ? strand() : strand, part.next));
+      fresh.add(add(piece, apart ? group() : group, part.next));
     }
     return fresh;
   }
@@ -179,15 +179,15 @@ final class WatchMerge {
    */
   List<Entry> release(long upTo) {
     List<Entry> released = new ArrayList<>();
-    for (Strand strand : strands) {
-      release(strand, upTo, released);
+    for (OrderedGroup group : groups) {
+      release(group, upTo, released);
     }
     return released;
   }
 
-  private void release(Strand strand, long upTo, List<Entry> released) {
-    Position next = least(strand.parts);
-    List<Entry> incomplete = strand.incomplete;
+  private void release(OrderedGroup group, long upTo, List<Entry> released) {
+    Position next = least(group.parts);
+    List<Entry> incomplete = group.incomplete;
     if (!incomplete.isEmpty()) {
       long revision = incomplete.get(0).revision();
       if (revision > upTo) {
@@ -196,26 +196,26 @@ final class WatchMerge {
       if (revision < next.revision()) {
         released.addAll(incomplete);
         incomplete.clear();
-        strand.incompleteBytes = 0;
+        group.incompleteBytes = 0;
       }
     }
-    for (Entry first = strand.held.peek();
+    for (Entry first = group.held.peek();
         first != null && first.revision() <= upTo && first.position().isBefore(next);
-        first = strand.held.peek()) {
-      strand.held.remove();
+        first = group.held.peek()) {
+      group.held.remove();
       heldBytes -= first.bytes();
       if (first.revision() < next.revision()) {
         released.add(first);
         continue;
       }
       // An event always stays, so that the update which completes the revision is not empty.
-      if (strand.incompleteBytes >= revisionBytes) {
+      if (group.incompleteBytes >= revisionBytes) {
         released.addAll(incomplete);
         incomplete.clear();
-        strand.incompleteBytes = 0;
+        group.incompleteBytes = 0;
       }
       incomplete.add(first);
-      strand.incompleteBytes += first.bytes();
+      group.incompleteBytes += first.bytes();
     }
   }
 
@@ -223,8 +223,8 @@ final class WatchMerge {
    * Returns the highest revision among the events that wait for this part or others of its strand; 0 if there are none.
    */
   long waitsFor(Part part) {
-    Strand strand = part.strand;
-    return strand.held.isEmpty() && strand.incomplete.isEmpty() ? 0 : strand.highestReceived;
+    OrderedGroup group = part.group;
+    return group.held.isEmpty() && group.incomplete.isEmpty() ? 0 : group.highestReceived;
   }
 
   /** Returns the size of the events that wait for other parts, in bytes. */

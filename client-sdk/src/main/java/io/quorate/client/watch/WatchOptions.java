@@ -1,5 +1,6 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 
 /**
@@ -21,6 +22,7 @@ import java.time.Duration;
  *     WatchLimits#revisionBytes} on
  * @param startSub position in the first revision at which to start; 0: at its first event
  */
+@Api
 public record WatchOptions(
     long start,
     boolean previous,

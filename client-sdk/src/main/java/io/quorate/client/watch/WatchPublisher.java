@@ -1,5 +1,7 @@
 package io.quorate.client.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -7,7 +9,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes a watch as a reactive stream. Each subscriber has its own watch and demand. Thread-safe. */
+/**
+ * Publishes a watch as a reactive stream. Each subscriber has its own watch and demand. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
   private final BiFunction<WatchListener, Long, WatchClient.WatchSubscription> opener;
 
@@ -35,8 +42,13 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
 
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     // Guarded by this.
+    @GuardedBy("this")
     private WatchClient.@Nullable WatchSubscription watch;
-    private long early;
+
+    @GuardedBy("this")
+    private long earlyDemand;
+
+    @GuardedBy("this")
     private boolean cancelled;
 
     Link(Flow.Subscriber<? super WatchUpdate> subscriber) {
@@ -57,9 +69,9 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
     }
 
     @Override
-    public void onEnd(Throwable why) {
-      if (failure.compareAndSet(null, why) && signals.getAndIncrement() == 0) {
-        subscriber.onError(why);
+    public void onEnd(Throwable cause) {
+      if (failure.compareAndSet(null, cause) && signals.getAndIncrement() == 0) {
+        subscriber.onError(cause);
       }
     }
 
@@ -67,8 +79,8 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
       watch = opened;
       if (cancelled) {
         opened.watch().close();
-      } else if (early > 0) {
-        opened.request().accept(early);
+      } else if (earlyDemand > 0) {
+        opened.request().accept(earlyDemand);
       }
     }
 
@@ -84,7 +96,7 @@ public final class WatchPublisher implements Flow.Publisher<WatchUpdate> {
       synchronized (this) {
         open = watch;
         if (open == null) {
-          early = early + updates < 0 ? Long.MAX_VALUE : early + updates;
+          earlyDemand = earlyDemand + updates < 0 ? Long.MAX_VALUE : earlyDemand + updates;
         }
       }
       if (open != null) {

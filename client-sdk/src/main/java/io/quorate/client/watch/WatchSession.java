@@ -41,7 +41,7 @@ final class WatchSession implements Watch {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   // Confined to the loop.
-  private final Map<WatchMerge.Part, RegionWatch> legs = new LinkedHashMap<>();
+  private final Map<WatchMerge.Part, RegionWatch> regionWatches = new LinkedHashMap<>();
   private @Nullable WatchMerge merge;
   private long start;
   private boolean ended;
@@ -136,52 +136,52 @@ final class WatchSession implements Watch {
     }
     start = first;
     delivery.begin(first - 1);
-    WatchMerge made = new WatchMerge(
+    WatchMerge created = new WatchMerge(
         range,
         new Position(first, options.startSub()),
         options.immediate(),
         batcher.revisionBytes());
-    merge = made;
+    merge = created;
     client.callbacks().execute(() -> started.complete(first));
-    for (WatchMerge.Part part : List.copyOf(made.parts())) {
+    for (WatchMerge.Part part : List.copyOf(created.parts())) {
       add(part).route();
     }
   }
 
   RegionWatch add(WatchMerge.Part part) {
-    RegionWatch leg = new RegionWatch(this, part);
-    legs.put(part, leg);
-    return leg;
+    RegionWatch regionWatch = new RegionWatch(this, part);
+    regionWatches.put(part, regionWatch);
+    return regionWatch;
   }
 
   WatchMerge merge() {
-    WatchMerge made = merge;
-    if (made == null) {
+    WatchMerge created = merge;
+    if (created == null) {
       throw new IllegalStateException("the watch has not started");
     }
-    return made;
+    return created;
   }
 
   /** Replaces a region watch whose range is now in several regions by one for each region. */
-  List<RegionWatch> replace(RegionWatch leg, List<KeyRange> pieces) {
-    legs.remove(leg.part());
+  List<RegionWatch> replace(RegionWatch regionWatch, List<KeyRange> pieces) {
+    regionWatches.remove(regionWatch.part());
     List<RegionWatch> fresh = new ArrayList<>(pieces.size());
-    for (WatchMerge.Part part : merge().replace(leg.part(), pieces)) {
+    for (WatchMerge.Part part : merge().replace(regionWatch.part(), pieces)) {
       fresh.add(add(part));
     }
     return fresh;
   }
 
   /** Handles a response to a region watch. The session's next step runs after the whole message is processed. */
-  void heard(RegionWatch leg, WatchResponse response) {
+  void onResponse(RegionWatch regionWatch, WatchResponse response) {
     for (ByteString event : response.getEventsList()) {
       WatchMerge.Entry entry = entry(event);
-      if (!leg.isBeforeStart(entry.position())) {
-        merge().event(leg.part(), entry);
+      if (!regionWatch.isBeforeStart(entry.position())) {
+        merge().event(regionWatch.part(), entry);
       }
     }
     if (response.getResolved() != 0) {
-      merge().resolved(leg.part(), response.getResolved());
+      merge().resolved(regionWatch.part(), response.getResolved());
     }
     client.touch(this);
   }
@@ -207,8 +207,8 @@ final class WatchSession implements Watch {
 
   /** Delivers released events, requests progress where it is needed, and adjusts the flow control. */
   void step() {
-    WatchMerge made = merge;
-    if (ended || made == null) {
+    WatchMerge created = merge;
+    if (ended || created == null) {
       return;
     }
     Throwable thrown = delivery.failure();
@@ -216,16 +216,16 @@ final class WatchSession implements Watch {
       end(thrown);
       return;
     }
-    long frontier = Math.min(made.frontier(), progress.limit());
-    deliver(made.release(progress.limit()), frontier);
+    long frontier = Math.min(created.frontier(), progress.limit());
+    deliver(created.release(progress.limit()), frontier);
     reportProgress(frontier);
     long awaited = progress.isPending() ? progress.awaited() : 0;
-    for (RegionWatch leg : legs.values()) {
-      if (leg.part().frontier() < Math.max(awaited, made.waitsFor(leg.part()))) {
-        leg.ask();
+    for (RegionWatch regionWatch : regionWatches.values()) {
+      if (regionWatch.part().frontier() < Math.max(awaited, created.waitsFor(regionWatch.part()))) {
+        regionWatch.requestResolvedRevision();
       }
     }
-    makeRoom(made);
+    applyBackpressure(created);
   }
 
   private void deliver(List<WatchMerge.Entry> released, long frontier) {
@@ -258,18 +258,18 @@ final class WatchSession implements Watch {
    * Suspends region watches while the buffers are full. The one that is furthest behind continues as long as the
    * listener keeps up, since only its progress releases the buffered events.
    */
-  private void makeRoom(WatchMerge made) {
-    Position slowest = made.next();
+  private void applyBackpressure(WatchMerge created) {
+    Position slowest = created.next();
     long waiting = delivery.bytes();
-    long buffered = made.bufferedBytes();
-    long room = client.room(waiting - counted);
+    long buffered = created.bufferedBytes();
+    long capacity = client.bufferLimit(waiting - counted);
     counted = waiting;
-    for (RegionWatch leg : List.copyOf(legs.values())) {
-      boolean ahead = slowest.isBefore(leg.part().next());
-      if (waiting > room || (buffered > room && ahead)) {
-        leg.suspend();
-      } else if (waiting <= room / 2 && (buffered <= room / 2 || !ahead)) {
-        leg.resume();
+    for (RegionWatch regionWatch : List.copyOf(regionWatches.values())) {
+      boolean ahead = slowest.isBefore(regionWatch.part().next());
+      if (waiting > capacity || (buffered > capacity && ahead)) {
+        regionWatch.suspend();
+      } else if (waiting <= capacity / 2 && (buffered <= capacity / 2 || !ahead)) {
+        regionWatch.resume();
       }
     }
   }
@@ -279,8 +279,8 @@ final class WatchSession implements Watch {
     if (ended || merge == null) {
       return;
     }
-    for (RegionWatch leg : List.copyOf(legs.values())) {
-      leg.tick(nowNanos, limits.silence().toNanos());
+    for (RegionWatch regionWatch : List.copyOf(regionWatches.values())) {
+      regionWatch.tick(nowNanos, limits.silence().toNanos());
     }
     progress.tick();
     long pause = options.progressEvery().toNanos();
@@ -293,30 +293,30 @@ final class WatchSession implements Watch {
   /**
    * Ends the watch.
    *
-   * @param why the error; null if the user closed the watch
+   * @param cause the error; null if the user closed the watch
    */
-  void end(@Nullable Throwable why) {
+  void end(@Nullable Throwable cause) {
     if (ended) {
       return;
     }
     ended = true;
-    legs.values().forEach(RegionWatch::leave);
-    legs.clear();
+    regionWatches.values().forEach(RegionWatch::leave);
+    regionWatches.clear();
     client.forget(this, counted);
-    delivery.end(why);
+    delivery.end(cause);
     client.callbacks().execute(() -> {
-      if (why == null) {
+      if (cause == null) {
         started.completeExceptionally(new ClientClosedException("the watch was closed"));
         done.complete(null);
       } else {
-        started.completeExceptionally(why);
-        done.completeExceptionally(why);
+        started.completeExceptionally(cause);
+        done.completeExceptionally(cause);
       }
     });
   }
 
   /** Ends the watch after an error that the retry policy does not retry. */
-  void hopeless(Failure failure) {
+  void failPermanently(Failure failure) {
     end(
         failure instanceof Failure.Closed
             ? new ClientClosedException(failure.message())

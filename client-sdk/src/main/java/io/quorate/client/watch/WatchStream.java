@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class WatchStream {
   /** Receives the responses to one region watch. */
   interface ResponseHandler {
-    void heard(WatchResponse response);
+    void onResponse(WatchResponse response);
 
-    void broken(String why);
+    void broken(String reason);
   }
 
   private final StoreDescriptor store;
@@ -34,10 +34,10 @@ final class WatchStream {
   private final Envelope envelope;
   private final Runnable afterMessage;
   private final Map<Long, ResponseHandler> responseHandlers = new HashMap<>();
-  private WatchRequest.Builder wishes = WatchRequest.newBuilder();
+  private WatchRequest.Builder pendingRequests = WatchRequest.newBuilder();
   private @Nullable ClientCall<WatchRequest, WatchResponseBatch> call;
   private int generation;
-  private boolean greeted;
+  private boolean envelopeSent;
   private boolean flushing;
   private long lastId;
 
@@ -62,7 +62,7 @@ final class WatchStream {
   long create(WatchCreate.Builder create, ResponseHandler responseHandler) {
     long id = ++lastId;
     responseHandlers.put(id, responseHandler);
-    wishes.addCreates(create.setWatchId(id));
+    pendingRequests.addCreates(create.setWatchId(id));
     flushLater();
     return id;
   }
@@ -70,14 +70,14 @@ final class WatchStream {
   /** Ends a region watch. Its handler receives nothing more. */
   void cancel(long id) {
     if (responseHandlers.remove(id) != null) {
-      wishes.addCancels(id);
+      pendingRequests.addCancels(id);
       flushLater();
     }
   }
 
   /** Requests the resolved revision of a region watch. */
-  void ask(long id) {
-    wishes.addProgress(id);
+  void requestResolvedRevision(long id) {
+    pendingRequests.addProgress(id);
     flushLater();
   }
 
@@ -96,24 +96,27 @@ final class WatchStream {
 
   private void flush() {
     flushing = false;
-    if (wishes.getCreatesCount() + wishes.getCancelsCount() + wishes.getProgressCount() == 0) {
+    if (pendingRequests.getCreatesCount()
+            + pendingRequests.getCancelsCount()
+            + pendingRequests.getProgressCount()
+        == 0) {
       return;
     }
     ClientCall<WatchRequest, WatchResponseBatch> current = call;
     if (current == null) {
       if (responseHandlers.isEmpty()) {
-        wishes.clear();
+        pendingRequests.clear();
         return;
       }
       current = open();
     }
     if (current.isReady()) {
-      if (!greeted) {
-        greeted = true;
-        wishes.setEnvelope(envelope);
+      if (!envelopeSent) {
+        envelopeSent = true;
+        pendingRequests.setEnvelope(envelope);
       }
-      WatchRequest message = wishes.build();
-      wishes = WatchRequest.newBuilder();
+      WatchRequest message = pendingRequests.build();
+      pendingRequests = WatchRequest.newBuilder();
       current.sendMessage(message);
     }
   }
@@ -123,42 +126,42 @@ final class WatchStream {
     ClientCall<WatchRequest, WatchResponseBatch> opening =
         channel.channel().newCall(WatchServiceGrpc.getWatchMethod(), CallOptions.DEFAULT);
     call = opening;
-    greeted = false;
+    envelopeSent = false;
     opening.start(new Listener(++generation), new Metadata());
     opening.request(2);
     return opening;
   }
 
-  private void end(String why) {
+  private void end(String reason) {
     generation++;
     ClientCall<WatchRequest, WatchResponseBatch> old = call;
     call = null;
-    wishes = WatchRequest.newBuilder();
+    pendingRequests = WatchRequest.newBuilder();
     if (old != null) {
-      old.cancel(why, null);
+      old.cancel(reason, null);
     }
   }
 
-  private void broken(String why) {
-    end(why);
-    List<ResponseHandler> told = List.copyOf(responseHandlers.values());
+  private void broken(String reason) {
+    end(reason);
+    List<ResponseHandler> handlers = List.copyOf(responseHandlers.values());
     responseHandlers.clear();
-    String message = "store " + store.id() + " at " + store.clientAddress() + ": " + why;
-    told.forEach(responseHandler -> responseHandler.broken(message));
+    String message = "store " + store.id() + " at " + store.clientAddress() + ": " + reason;
+    handlers.forEach(responseHandler -> responseHandler.broken(message));
     afterMessage.run();
   }
 
   /** Handles the events of one generation of the stream. Events of older ones are ignored. */
   private final class Listener extends ClientCall.Listener<WatchResponseBatch> {
-    private final int mine;
+    private final int ownGeneration;
 
-    Listener(int mine) {
-      this.mine = mine;
+    Listener(int ownGeneration) {
+      this.ownGeneration = ownGeneration;
     }
 
     @Override
     public void onReady() {
-      if (mine == generation) {
+      if (ownGeneration == generation) {
         flush();
       }
     }
@@ -166,7 +169,7 @@ final class WatchStream {
     @Override
     public void onMessage(WatchResponseBatch batch) {
       ClientCall<WatchRequest, WatchResponseBatch> current = call;
-      if (mine != generation || current == null) {
+      if (ownGeneration != generation || current == null) {
         return;
       }
       current.request(1);
@@ -176,7 +179,7 @@ final class WatchStream {
             ? responseHandlers.remove(response.getWatchId())
             : responseHandlers.get(response.getWatchId());
         if (responseHandler != null) {
-          responseHandler.heard(response);
+          responseHandler.onResponse(response);
         }
       }
       afterMessage.run();
@@ -184,7 +187,7 @@ final class WatchStream {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (mine == generation) {
+      if (ownGeneration == generation) {
         String description = status.getDescription();
         broken(status.getCode() + (description == null ? "" : " " + description));
       }

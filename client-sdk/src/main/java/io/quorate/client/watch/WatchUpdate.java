@@ -1,5 +1,6 @@
 package io.quorate.client.watch;
 
+import io.quorate.api.Api;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  * @param nextSub for a fragment, the position in the next revision before which all events have been delivered, see
  *     {@link WatchOptions#from(long, int)}; otherwise 0
  */
+@Api
 public record WatchUpdate(List<WatchEvent> events, long revision, int nextSub) {
   public WatchUpdate {
     events = List.copyOf(events);

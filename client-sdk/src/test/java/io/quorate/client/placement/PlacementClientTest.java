@@ -78,13 +78,13 @@ class PlacementClientTest {
   }
 
   @Test
-  void followsALeaderThatNoConfigurationNamed() {
+  void followsALeaderThatIsInNoConfiguration() {
     lead(second, 6);
     assertThat(client.allocateIds(5).join()).isEqualTo(5);
   }
 
   @Test
-  void asksAgainWhenLeadershipMoves() {
+  void requestsAgainWhenLeadershipMoves() {
     assertThat(client.allocateIds(1).join()).isEqualTo(1);
     lead(second, 6);
     assertThat(client.allocateIds(1).join()).isEqualTo(1);
@@ -93,8 +93,8 @@ class PlacementClientTest {
 
   @Test
   void anotherClusterIsRefused() {
-    try (PlacementClient stranger = connect(99)) {
-      assertThatThrownBy(() -> stranger.members().join())
+    try (PlacementClient foreign = connect(99)) {
+      assertThatThrownBy(() -> foreign.members().join())
           .hasMessageContaining("serves cluster 000000000000004d, not 0000000000000063");
     }
   }
@@ -112,19 +112,19 @@ class PlacementClientTest {
   void aSilentLeaderIsLeftForTheNext() {
     client.oracle().current().join();
     first.silenceOracle(true);
-    CompletableFuture<OracleState> asked = client.oracle().current();
+    CompletableFuture<OracleState> pending = client.oracle().current();
     lead(second, 6);
-    assertThat(asked.join().term()).isEqualTo(6);
+    assertThat(pending.join().term()).isEqualTo(6);
   }
 
   @Test
-  void everyRevisionIsGivenOnceAndAsksShareMessages() {
-    List<CompletableFuture<RevisionBlock>> asked = new ArrayList<>();
+  void revisionsAreUniqueAndRequestsShareMessages() {
+    List<CompletableFuture<RevisionBlock>> pending = new ArrayList<>();
     for (int i = 0; i < 3000; i++) {
-      asked.add(client.oracle().next(1 + i % 3));
+      pending.add(client.oracle().next(1 + i % 3));
     }
     long last = 1;
-    for (CompletableFuture<RevisionBlock> each : asked) {
+    for (CompletableFuture<RevisionBlock> each : pending) {
       RevisionBlock block = each.join();
       assertThat(block.first()).isEqualTo(last + 1);
       last = block.last();
@@ -150,8 +150,8 @@ class PlacementClientTest {
   @Test
   void anOracleThatForgotIsNotBelieved() {
     client.oracle().observe(1000);
-    CompletableFuture<OracleState> asked = client.oracle().current();
-    assertThatThrownBy(asked::join)
+    CompletableFuture<OracleState> pending = client.oracle().current();
+    assertThatThrownBy(pending::join)
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(PlacementException.class);
     assertThat(client.oracle().newestKnown()).isEqualTo(OracleState.NONE);
@@ -161,18 +161,18 @@ class PlacementClientTest {
   void anOlderTermIsNotBelieved() {
     assertThat(client.oracle().current().join().term()).isEqualTo(5);
     lead(first, 3);
-    CompletableFuture<OracleState> asked = client.oracle().current();
+    CompletableFuture<OracleState> pending = client.oracle().current();
     Awaitility.await().until(() -> first.oracleMessages() > 3);
-    assertThat(asked).isNotDone();
+    assertThat(pending).isNotDone();
     lead(first, 6);
-    assertThat(asked.join().term()).isEqualTo(6);
+    assertThat(pending.join().term()).isEqualTo(6);
   }
 
   @Test
   void heartbeatsFollowTheLeader() {
-    Queue<HeartbeatResponse> answers = new ConcurrentLinkedQueue<>();
+    Queue<HeartbeatResponse> responses = new ConcurrentLinkedQueue<>();
     Queue<String> opened = new ConcurrentLinkedQueue<>();
-    HeartbeatStream beats = client.heartbeatStream(new HeartbeatListener() {
+    HeartbeatStream heartbeatStream = client.heartbeatStream(new HeartbeatListener() {
       @Override
       public void opened() {
         opened.add("opened");
@@ -180,28 +180,28 @@ class PlacementClientTest {
 
       @Override
       public void answered(HeartbeatResponse response) {
-        answers.add(response);
+        responses.add(response);
       }
 
       @Override
-      public void broken(String why) {
+      public void broken(String reason) {
         opened.add("broken");
       }
     });
     Awaitility.await().until(() -> opened.size() == 1);
-    beats.send(HeartbeatRequest.newBuilder().setFull(true));
-    Awaitility.await().until(() -> answers.size() == 1);
+    heartbeatStream.send(HeartbeatRequest.newBuilder().setFull(true));
+    Awaitility.await().until(() -> responses.size() == 1);
     lead(second, 6);
-    beats.send(HeartbeatRequest.newBuilder());
+    heartbeatStream.send(HeartbeatRequest.newBuilder());
     Awaitility.await().until(() -> opened.size() == 3);
-    beats.send(HeartbeatRequest.newBuilder());
-    Awaitility.await().until(() -> answers.size() == 2);
-    beats.close();
+    heartbeatStream.send(HeartbeatRequest.newBuilder());
+    Awaitility.await().until(() -> responses.size() == 2);
+    heartbeatStream.close();
   }
 
   @Test
-  void heartbeatsLeaveALeaderThatDoesNotAnswerThem() {
-    Queue<HeartbeatResponse> answers = new ConcurrentLinkedQueue<>();
+  void heartbeatsLeaveAnUnresponsiveLeader() {
+    Queue<HeartbeatResponse> responses = new ConcurrentLinkedQueue<>();
     Queue<String> broken = new ConcurrentLinkedQueue<>();
     AtomicReference<HeartbeatStream> stream = new AtomicReference<>();
     first.silenceHeartbeats(true);
@@ -216,12 +216,12 @@ class PlacementClientTest {
 
       @Override
       public void answered(HeartbeatResponse response) {
-        answers.add(response);
+        responses.add(response);
       }
 
       @Override
-      public void broken(String why) {
-        broken.add(why);
+      public void broken(String reason) {
+        broken.add(reason);
       }
     }));
     Awaitility.await().until(() -> {
@@ -230,16 +230,16 @@ class PlacementClientTest {
       return !broken.isEmpty();
     });
     assertThat(broken.peek()).contains("no response to a heartbeat");
-    assertThat(answers).isEmpty();
+    assertThat(responses).isEmpty();
     // The silent member still considers itself the leader of an older term.
     first.group(List.of(first.port(), second.port()), first.port(), 5);
     second.group(List.of(first.port(), second.port()), second.port(), 6);
-    Awaitility.await().until(() -> !answers.isEmpty());
+    Awaitility.await().until(() -> !responses.isEmpty());
     Objects.requireNonNull(stream.get()).close();
   }
 
   @Test
-  void nobodyThereIsSaidInOneLine() {
+  void unreachableServerIsReportedInOneLine() {
     first.stop();
     second.stop();
     assertThatThrownBy(() -> client.members().join())
@@ -248,11 +248,11 @@ class PlacementClientTest {
   }
 
   @Test
-  void closingFailsWhatWaits() {
+  void closeFailsPendingRequests() {
     first.silenceOracle(true);
-    CompletableFuture<OracleState> asked = client.oracle().current();
+    CompletableFuture<OracleState> pending = client.oracle().current();
     client.close();
-    assertThatThrownBy(asked::join)
+    assertThatThrownBy(pending::join)
         .hasCauseInstanceOf(PlacementException.class)
         .cause()
         .isInstanceOfSatisfying(

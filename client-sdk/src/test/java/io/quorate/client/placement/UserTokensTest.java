@@ -19,9 +19,9 @@ class UserTokensTest {
   private int logins;
 
   /** Issues tokens whose text is the time of the login. */
-  private final class Issuer implements AdminClient.Asker {
+  private final class Issuer implements AdminClient.LeaderCaller {
     @Override
-    public <Q, A> CompletableFuture<A> ask(
+    public <Q, A> CompletableFuture<A> request(
         MethodDescriptor<Q, A> method,
         Function<Envelope, Q> request,
         Function<A, PlacementError> errorOf) {

@@ -30,7 +30,7 @@ class RetryPolicyScript {
       List.of(Peer.voter(1, 11)));
 
   @Test
-  void theRuleBookHolds() throws IOException {
+  void allRulesHold() throws IOException {
     List<String> actual = new ArrayList<>();
     List<String> expected = Files.readAllLines(SCRIPT);
     for (String line : expected) {

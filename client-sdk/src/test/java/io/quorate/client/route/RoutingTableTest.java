@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which replica a client tries first for a region that was just created by a split. */
 class RoutingTableTest {
-  private static final Bytes CUT = Bytes.utf8("m");
+  private static final Bytes SPLIT_KEY = Bytes.utf8("m");
 
   private static final Route WHOLE = Route.of(
       new RegionDescriptor(
@@ -28,19 +28,23 @@ class RoutingTableTest {
 
   private static RegionDescriptor child(Peer... peers) {
     return new RegionDescriptor(
-        new RegionId(2), KeyRange.of(Bytes.EMPTY, CUT), new RegionEpoch(2, 1), List.of(peers));
+        new RegionId(2),
+        KeyRange.of(Bytes.EMPTY, SPLIT_KEY),
+        new RegionEpoch(2, 1),
+        List.of(peers));
   }
 
   private static Route found(RoutingTable table) {
     return Objects.requireNonNull(table.find(Bytes.EMPTY));
   }
 
-  private static @Nullable Peer leader(RegionDescriptor child, @Nullable Peer told) {
-    return found(RoutingTable.EMPTY.with(WHOLE).with(Route.of(child, told, 0))).leader();
+  private static @Nullable Peer leader(RegionDescriptor child, @Nullable Peer reported) {
+    return found(RoutingTable.EMPTY.with(WHOLE).with(Route.of(child, reported, 0)))
+        .leader();
   }
 
   @Test
-  void childIsAskedForWhereTheWholeWasLed() {
+  void childIsRoutedToTheLeaderOfItsParent() {
     RegionDescriptor child = child(Peer.voter(1, 21), Peer.voter(2, 22), Peer.voter(3, 23));
     assertThat(leader(child, null)).isEqualTo(Peer.voter(2, 22));
     Route guessed = found(RoutingTable.EMPTY.with(WHOLE).with(Route.of(child, null, 0)));
@@ -48,7 +52,7 @@ class RoutingTableTest {
   }
 
   @Test
-  void whatWasToldIsNoGuess() {
+  void reportedValueIsNotAnEstimate() {
     RegionDescriptor child = child(Peer.voter(1, 21), Peer.voter(2, 22), Peer.voter(3, 23));
     assertThat(leader(child, Peer.voter(3, 23))).isEqualTo(Peer.voter(3, 23));
     // A known leader replaces a guessed one, even with a small term.

@@ -89,13 +89,14 @@ public final class SimKeyspace {
   }
 
   public synchronized DeleteRangeResponse delete(DeleteRangeRequest request, long at) {
-    List<KeyValue> gone = select(Wire.range(request.getRange()), at);
-    for (KeyValue kv : gone) {
+    List<KeyValue> removed = select(Wire.range(request.getRange()), at);
+    for (KeyValue kv : removed) {
       keys.computeIfAbsent(Bytes.of(kv.getKey()), k -> new ArrayList<>())
           .add(new Version(at, Optional.empty()));
     }
-    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(gone.size());
-    return request.getPrevious() ? response.addAllPrevious(gone).build() : response.build();
+    DeleteRangeResponse.Builder response =
+        DeleteRangeResponse.newBuilder().setDeleted(removed.size());
+    return request.getPrevious() ? response.addAllPrevious(removed).build() : response.build();
   }
 
   public synchronized RangeResponse range(RangeRequest request, long at, int pageKeys) {

@@ -217,7 +217,7 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   public StreamObserver<HeartbeatRequest> heartbeat(StreamObserver<HeartbeatResponse> observer) {
     return new Forwarding<>(observer) {
       @Override
-      public void onNext(HeartbeatRequest beat) {
+      public void onNext(HeartbeatRequest heartbeat) {
         if (!silentHeartbeats) {
           observer.onNext(HeartbeatResponse.newBuilder()
               .setError(error())
@@ -240,16 +240,16 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
         OracleResponse.Builder response =
             OracleResponse.newBuilder().setError(error()).setTerm(term).setCompacted(1);
         if (request.getAsksList().stream()
-            .anyMatch(ask -> ask.getCount() > Protocol.MAX_REVISIONS_PER_REQUEST)) {
+            .anyMatch(call -> call.getCount() > Protocol.MAX_REVISIONS_PER_REQUEST)) {
           response.setError(PlacementError.newBuilder().setCode(PlacementError.Code.INVALID));
         } else if (leads()) {
-          for (RevisionRequest ask : request.getAsksList()) {
+          for (RevisionRequest call : request.getAsksList()) {
             response.addAnswers(RevisionResponse.newBuilder()
-                .setAskId(ask.getAskId())
+                .setAskId(call.getAskId())
                 .setRevision(
-                    ask.getCount() == 0
+                    call.getCount() == 0
                         ? cluster.keyspace().revision()
-                        : cluster.keyspace().nextRevisions(ask.getCount())));
+                        : cluster.keyspace().nextRevisions(call.getCount())));
           }
         }
         observer.onNext(response.build());

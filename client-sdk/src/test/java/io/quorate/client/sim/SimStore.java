@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implements AutoCloseable {
   /** Selects the fault for a request. Null means no fault. */
-  public interface Fault extends Function<Request, @Nullable Fate> {}
+  public interface Fault extends Function<Request, @Nullable Outcome> {}
 
   /** Fault of a request. */
-  public enum Fate {
+  public enum Outcome {
     /** Does not execute the request and never responds. */
     SWALLOW,
     /** Executes the request, then closes the stream before the response. */
@@ -124,8 +124,8 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
   }
 
   @Override
-  public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> answers) {
-    streams.add(answers);
+  public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
+    streams.add(responseObserver);
     return new StreamObserver<>() {
       @Override
       public void onNext(RequestBatch batch) {
@@ -135,38 +135,40 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
         for (Request request; (request = requests.poll()) != null; ) {
           seen.add(request);
           Fault current = fault;
-          Fate fate = current == null ? null : current.apply(request);
-          if (fate == Fate.BREAK_AFTER || fate == Fate.BREAK_BEFORE) {
-            if (fate == Fate.BREAK_AFTER) {
-              answer(request);
+          Outcome decision = current == null ? null : current.apply(request);
+          if (decision == Outcome.BREAK_AFTER || decision == Outcome.BREAK_BEFORE) {
+            if (decision == Outcome.BREAK_AFTER) {
+              respond(request);
             }
-            streams.remove(answers);
-            answers.onError(Status.UNAVAILABLE.withDescription("broken by test").asException());
+            streams.remove(responseObserver);
+            responseObserver.onError(
+                Status.UNAVAILABLE.withDescription("broken by test").asException());
             return;
           }
-          if (fate != Fate.SWALLOW) {
-            responses.addResponses(fate == null ? answer(request) : error(request, errorOf(fate)));
+          if (decision != Outcome.SWALLOW) {
+            responses.addResponses(
+                decision == null ? respond(request) : error(request, errorOf(decision)));
           }
         }
         if (responses.getResponsesCount() > 0) {
-          answers.onNext(responses.build());
+          responseObserver.onNext(responses.build());
         }
       }
 
       @Override
       public void onError(Throwable failure) {
-        streams.remove(answers);
+        streams.remove(responseObserver);
       }
 
       @Override
       public void onCompleted() {
-        answers.onCompleted();
+        responseObserver.onCompleted();
       }
     };
   }
 
-  private static RegionError errorOf(Fate fate) {
-    return fate == Fate.BUSY
+  private static RegionError errorOf(Outcome decision) {
+    return decision == Outcome.BUSY
         ? new RegionError.ServerBusy(1, "queue full")
         : new RegionError.Indeterminate("proposed, then the leader stepped down");
   }
@@ -178,7 +180,7 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
         .build();
   }
 
-  private Response answer(Request request) {
+  private Response respond(Request request) {
     Optional<RegionError> refused = admission(request);
     return refused.isPresent() ? error(request, refused.get()) : apply(request);
   }
@@ -279,11 +281,11 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
         default -> throw new IllegalArgumentException("not simulated: " + request.getBodyCase());
       }
     }
-    Response answer = response.build();
+    Response reply = response.build();
     if (request.hasNewestKnown()) {
-      keyspace.remember(request.getSequence(), answer);
+      keyspace.remember(request.getSequence(), reply);
     }
-    return answer;
+    return reply;
   }
 
   @Override

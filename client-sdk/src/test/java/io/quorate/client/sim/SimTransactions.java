@@ -104,11 +104,11 @@ final class SimTransactions {
   }
 
   private Optional<Refusal> blocking(
-      KeyRange range, boolean writing, ByteString mine, List<ByteString> passed) {
+      KeyRange range, boolean writing, ByteString own, List<ByteString> passed) {
     Refusal.Builder refusal = Refusal.newBuilder().setCode(RefusalCode.LOCKED).setMessage("locked");
     for (Lock lock : locks) {
       if (lock.range.overlaps(range)
-          && !lock.of.getTxnId().equals(mine)
+          && !lock.of.getTxnId().equals(own)
           && !passed.contains(lock.of.getTxnId())
           && (writing || lock.write.isPresent())) {
         refusal.addLocks(LockInfo.newBuilder()
@@ -267,11 +267,11 @@ final class SimTransactions {
     TreeMap<Integer, TxnMutation> writes = new TreeMap<>();
     int before = locks.size();
     locks.removeIf(lock -> {
-      boolean mine = lock.of.getTxnId().equals(id) && lock.range.overlaps(range);
-      if (mine) {
+      boolean own = lock.of.getTxnId().equals(id) && lock.range.overlaps(range);
+      if (own) {
         lock.write.ifPresent(write -> writes.put(write.getSub(), write));
       }
-      return mine;
+      return own;
     });
     if (revision > 0) {
       writes.values().forEach(write -> write(write, revision));

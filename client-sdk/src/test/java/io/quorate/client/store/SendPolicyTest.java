@@ -192,12 +192,12 @@ class SendPolicyTest {
     long messages = 0;
     for (int round = 0; round < 3_000; round++) {
       Link link = links.get(round % links.size());
-      int answered = link.messages.isEmpty() ? 0 : link.messages.remove();
-      for (int i = 0; i < answered; i++) {
+      int responseCount = link.messages.isEmpty() ? 0 : link.messages.remove();
+      for (int i = 0; i < responseCount; i++) {
         link.policy.ended(GET);
         links.get(random.nextInt(links.size())).queue();
       }
-      gets += answered;
+      gets += responseCount;
       for (Link each : links) {
         messages += each.flush() ? 1 : 0;
       }

@@ -94,7 +94,7 @@ class StoreConnectionTest {
   }
 
   @Test
-  void placeIsFreeAgainWhenItsAnswerIsHeard() {
+  void slotIsFreedWhenItsResponseArrives() {
     sendsAll(1, 1);
   }
 
@@ -106,7 +106,7 @@ class StoreConnectionTest {
 
   @Test
   void getsForABusyStoreShareOneMessage() {
-    try (StoreConnection connection = connectWithUnansweredGets(Duration.ofHours(1))) {
+    try (StoreConnection connection = connectWithPendingGets(Duration.ofHours(1))) {
       int before = store.batches();
       List<CompletableFuture<String>> ends = new ArrayList<>();
       for (int i = 0; i < SendPolicy.MANY + AT_OTHER_STORE; i++) {
@@ -121,14 +121,14 @@ class StoreConnectionTest {
 
   @Test
   void aDelayEndsWithoutAnyResponse() {
-    try (StoreConnection connection = connectWithUnansweredGets(Duration.ofMillis(20))) {
+    try (StoreConnection connection = connectWithPendingGets(Duration.ofMillis(20))) {
       assertThat(submit(connection, 0)).succeedsWithin(TIMEOUT).isEqualTo("answered");
     }
   }
 
   @Test
   void requestsOfABrokenStreamNoLongerCountAsInFlight() {
-    try (StoreConnection connection = connectWithUnansweredGets(Duration.ofHours(1))) {
+    try (StoreConnection connection = connectWithPendingGets(Duration.ofHours(1))) {
       assertThat(load.inFlight(RequestKind.GET)).hasValue(SendPolicy.MANY + AT_OTHER_STORE);
       CompletableFuture<String> delayed = submit(connection, 0);
       store.breakStreams();
@@ -138,11 +138,11 @@ class StoreConnectionTest {
   }
 
   /** Returns a connection to a busy store that has {@link SendPolicy#MANY} gets in flight and responds to later ones. */
-  private StoreConnection connectWithUnansweredGets(Duration delay) {
+  private StoreConnection connectWithPendingGets(Duration delay) {
     StoreConnection connection = connect(StoreLimits.defaults().withDelays(delay, delay));
     store.reportBusy();
     store.fault(
-        request -> request.getRequestId() <= SendPolicy.MANY ? SimStore.Fate.SWALLOW : null);
+        request -> request.getRequestId() <= SendPolicy.MANY ? SimStore.Outcome.SWALLOW : null);
     for (int i = 0; i < SendPolicy.MANY; i++) {
       var unused = submit(connection, 0);
     }

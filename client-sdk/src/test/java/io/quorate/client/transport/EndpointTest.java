@@ -15,7 +15,7 @@ class EndpointTest {
   }
 
   @Test
-  void saysWhatIsWrong() {
+  void reportsTheProblem() {
     for (String wrong : List.of("pd1", ":2381", "pd1:x", "pd1:0", "pd1:65536")) {
       assertThatThrownBy(() -> Endpoint.parse(wrong))
           .isInstanceOf(IllegalArgumentException.class)

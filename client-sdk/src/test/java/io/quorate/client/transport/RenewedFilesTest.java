@@ -39,52 +39,52 @@ class RenewedFilesTest {
     });
   }
 
-  private void lookAfter(RenewedFiles files, long millis) {
+  private void checkAfter(RenewedFiles files, long millis) {
     nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
-    files.look();
+    files.check();
   }
 
   @Test
-  void whatHasChangedIsReadAgainButNotMoreThanOnceASecond() throws Exception {
+  void changedFilesAreReloadedAtMostOnceASecond() throws Exception {
     RenewedFiles files = renewed();
     assertThat(taken).isEqualTo("first");
     Files.writeString(file, "a second one");
-    lookAfter(files, 999);
+    checkAfter(files, 999);
     assertThat(taken).isEqualTo("first");
-    lookAfter(files, 1);
+    checkAfter(files, 1);
     assertThat(taken).isEqualTo("a second one");
-    lookAfter(files, 5_000);
+    checkAfter(files, 5_000);
     assertThat(reads).isEqualTo(2);
   }
 
   @Test
-  void whatCannotBeUsedOrIsGoneLeavesTheLast() throws Exception {
+  void unusableOrMissingFilesKeepTheLastVersion() throws Exception {
     RenewedFiles files = renewed();
     Files.writeString(file, "broken");
-    lookAfter(files, 1_000);
+    checkAfter(files, 1_000);
     Files.delete(file);
-    lookAfter(files, 1_000);
+    checkAfter(files, 1_000);
     assertThat(taken).isEqualTo("first");
     Files.writeString(file, "mended");
-    lookAfter(files, 1_000);
+    checkAfter(files, 1_000);
     assertThat(taken).isEqualTo("mended");
   }
 
   /** The file was read during a write. It may then have the same time and size as the complete file. */
   @Test
-  void whatCouldNotBeUsedIsReadAgainThoughItLooksTheSame() throws Exception {
+  void unusableFileIsReloadedEvenIfItSeemsUnchanged() throws Exception {
     RenewedFiles files = renewed();
     Files.writeString(file, "broken");
     var when = Files.getLastModifiedTime(file);
-    lookAfter(files, 1_000);
+    checkAfter(files, 1_000);
     Files.writeString(file, "mended");
     Files.setLastModifiedTime(file, when);
-    lookAfter(files, 1_000);
+    checkAfter(files, 1_000);
     assertThat(taken).isEqualTo("mended");
   }
 
   @Test
-  void whatCannotBeUsedAtTheStartIsRefused() throws Exception {
+  void unusableFilesAreRefusedAtStart() throws Exception {
     Files.writeString(file, "broken");
     assertThatThrownBy(this::renewed).isInstanceOf(IOException.class).hasMessage("broken");
   }

@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SilenceRuleTest {
-  private static SilenceRule rule(Duration probeAfter, Duration answerTimeout) {
-    return SilenceRule.of(probeAfter, answerTimeout);
+  private static SilenceRule rule(Duration probeAfter, Duration responseTimeout) {
+    return SilenceRule.of(probeAfter, responseTimeout);
   }
 
   @Test
@@ -34,7 +34,7 @@ class SilenceRuleTest {
   }
 
   @Test
-  void toleratesPausesShorterThanTheAnswerTimeout() {
+  void toleratesPausesShorterThanTheResponseTimeout() {
     for (int interval = 1000; interval <= 60_000; interval += 777) {
       for (int timeout = 500; timeout <= 60_000; timeout += 1234) {
         SilenceRule rule = rule(Duration.ofMillis(interval), Duration.ofMillis(timeout));

@@ -41,7 +41,7 @@ class CoordinatorProperties {
     new World(new Random(seed)).play();
   }
 
-  private enum Fate {
+  private enum Outcome {
     NONE,
     LOCKED,
     COMMITTED,
@@ -52,7 +52,7 @@ class CoordinatorProperties {
   private static final class World {
     private final Random random;
     private final List<Bytes> keys = new ArrayList<>();
-    private final Map<Bytes, Fate> fates = new HashMap<>();
+    private final Map<Bytes, Outcome> decisions = new HashMap<>();
     private final List<Runnable> onTheWay = new ArrayList<>();
     private final Coordinator coordinator;
     private long oracle = 10;
@@ -67,7 +67,7 @@ class CoordinatorProperties {
       int count = 2 + random.nextInt(4);
       for (int i = 0; i < count; i++) {
         keys.add(Bytes.utf8("k" + i));
-        fates.put(keys.get(i), Fate.NONE);
+        decisions.put(keys.get(i), Outcome.NONE);
       }
       this.coordinator = new Coordinator(
           new TransactionId(Bytes.fromHex("00".repeat(16)), 5, keys.get(0)), random.nextInt(6));
@@ -82,12 +82,12 @@ class CoordinatorProperties {
           meddle();
         }
         onTheWay.remove(random.nextInt(onTheWay.size())).run();
-        judge();
+        evaluate();
       }
-      hear(new TimeUp("its deadline was exceeded"));
+      onEvent(new TimeUp("its deadline was exceeded"));
       while (!onTheWay.isEmpty()) {
         onTheWay.remove(random.nextInt(onTheWay.size())).run();
-        judge();
+        evaluate();
       }
       assertThat(verdict).as("it is decided in the end").isNotNull();
     }
@@ -100,42 +100,46 @@ class CoordinatorProperties {
 
     /** Simulates a reader, or another client that considers the coordinator dead. */
     private void meddle() {
-      Fate primary = fates.get(keys.get(0));
+      Outcome primary = decisions.get(keys.get(0));
       if (random.nextBoolean()) {
         minCommit = ++oracle + 1;
-      } else if (primary == Fate.LOCKED || (primary == Fate.NONE && random.nextInt(3) == 0)) {
-        fates.put(keys.get(0), Fate.ROLLED_BACK);
+      } else if (primary == Outcome.LOCKED || (primary == Outcome.NONE && random.nextInt(3) == 0)) {
+        decisions.put(keys.get(0), Outcome.ROLLED_BACK);
       }
       Bytes key = keys.get(1 + random.nextInt(keys.size() - 1));
-      if (fates.get(keys.get(0)) == Fate.ROLLED_BACK && fates.get(key) == Fate.LOCKED) {
-        fates.put(key, Fate.ROLLED_BACK);
-      } else if (fates.get(keys.get(0)) == Fate.COMMITTED && fates.get(key) == Fate.LOCKED) {
-        fates.put(key, Fate.COMMITTED);
+      if (decisions.get(keys.get(0)) == Outcome.ROLLED_BACK
+          && decisions.get(key) == Outcome.LOCKED) {
+        decisions.put(key, Outcome.ROLLED_BACK);
+      } else if (decisions.get(keys.get(0)) == Outcome.COMMITTED
+          && decisions.get(key) == Outcome.LOCKED) {
+        decisions.put(key, Outcome.COMMITTED);
       }
     }
 
-    private void judge() {
-      Fate primary = fates.get(keys.get(0));
+    private void evaluate() {
+      Outcome primary = decisions.get(keys.get(0));
       for (Bytes key : keys) {
-        if (fates.get(key) == Fate.COMMITTED) {
-          assertThat(primary).as("%s is committed", key).isEqualTo(Fate.COMMITTED);
+        if (decisions.get(key) == Outcome.COMMITTED) {
+          assertThat(primary).as("%s is committed", key).isEqualTo(Outcome.COMMITTED);
         }
-        if (primary == Fate.COMMITTED) {
-          assertThat(fates.get(key)).as("%s is lost", key).isIn(Fate.LOCKED, Fate.COMMITTED);
+        if (primary == Outcome.COMMITTED) {
+          assertThat(decisions.get(key))
+              .as("%s is lost", key)
+              .isIn(Outcome.LOCKED, Outcome.COMMITTED);
         }
       }
       if (verdict instanceof Done done) {
-        assertThat(primary).isEqualTo(Fate.COMMITTED);
+        assertThat(primary).isEqualTo(Outcome.COMMITTED);
         assertThat(done.revision()).isEqualTo(committedAt);
       } else if (verdict != null && !(verdict instanceof Unknown)) {
-        assertThat(primary).as("said to be %s", verdict).isNotEqualTo(Fate.COMMITTED);
+        assertThat(primary).as("said to be %s", verdict).isNotEqualTo(Outcome.COMMITTED);
       }
-      if (forgotten && primary == Fate.COMMITTED) {
-        assertThat(fates.values()).as("forgotten").containsOnly(Fate.COMMITTED);
+      if (forgotten && primary == Outcome.COMMITTED) {
+        assertThat(decisions.values()).as("forgotten").containsOnly(Outcome.COMMITTED);
       }
     }
 
-    private void hear(CommitEvent event) {
+    private void onEvent(CommitEvent event) {
       execute(coordinator.on(event));
     }
 
@@ -151,7 +155,7 @@ class CoordinatorProperties {
           send(back.part(), () -> rollBack(back.part()));
         } else if (step instanceof CommitStep.Stamp) {
           onTheWay.add(
-              () -> hear(random.nextInt(8) == 0 ? new Unstamped("?") : new Stamped(++oracle)));
+              () -> onEvent(random.nextInt(8) == 0 ? new Unstamped("?") : new Stamped(++oracle)));
         } else if (step instanceof CommitStep.Forget) {
           forgotten = true;
         } else if (step instanceof Decide decide) {
@@ -170,7 +174,7 @@ class CoordinatorProperties {
       if (luck == 0 && part.writes().size() > 1 && cuts < 4) {
         cuts++;
         int middle = 1 + random.nextInt(part.writes().size() - 1);
-        onTheWay.add(() -> hear(new Moved(
+        onTheWay.add(() -> onEvent(new Moved(
             part.number(),
             List.of(
                 Part.of(part.writes().subList(0, middle), List.of()),
@@ -182,16 +186,16 @@ class CoordinatorProperties {
             var unused = request.get();
           });
         }
-        onTheWay.add(() -> hear(new Silent(part.number(), "?")));
+        onTheWay.add(() -> onEvent(new Silent(part.number(), "?")));
       } else {
         onTheWay.add(() -> {
-          CommitEvent answer = request.get();
-          onTheWay.add(() -> hear(answer));
+          CommitEvent response = request.get();
+          onTheWay.add(() -> onEvent(response));
         });
         if (luck == 3) {
           onTheWay.add(() -> {
-            CommitEvent answer = request.get();
-            onTheWay.add(() -> hear(answer));
+            CommitEvent response = request.get();
+            onTheWay.add(() -> onEvent(response));
           });
         }
       }
@@ -199,26 +203,26 @@ class CoordinatorProperties {
 
     private CommitEvent prewrite(Part part) {
       for (KeyWrite write : part.writes()) {
-        Fate fate = fates.get(write.key());
-        if (fate == Fate.ROLLED_BACK || fate == Fate.COMMITTED) {
+        Outcome decision = decisions.get(write.key());
+        if (decision == Outcome.ROLLED_BACK || decision == Outcome.COMMITTED) {
           return new Conflicted(part.number(), Bytes.EMPTY, "too late");
         }
       }
-      part.writes().forEach(write -> fates.put(write.key(), Fate.LOCKED));
+      part.writes().forEach(write -> decisions.put(write.key(), Outcome.LOCKED));
       return new Prewritten(part.number());
     }
 
     private CommitEvent commitPrimary(Part part, long revision) {
-      Fate fate = fates.get(keys.get(0));
-      if (fate == Fate.ROLLED_BACK || fate == Fate.NONE) {
+      Outcome decision = decisions.get(keys.get(0));
+      if (decision == Outcome.ROLLED_BACK || decision == Outcome.NONE) {
         return new CommitRefused(part.number(), "rolled back");
       }
-      if (fate == Fate.LOCKED) {
+      if (decision == Outcome.LOCKED) {
         if (revision < minCommit) {
           return new Pushed(part.number(), revision, minCommit);
         }
         committedAt = revision;
-        part.writes().forEach(write -> fates.put(write.key(), Fate.COMMITTED));
+        part.writes().forEach(write -> decisions.put(write.key(), Outcome.COMMITTED));
       }
       return new Committed(part.number(), committedAt);
     }
@@ -226,8 +230,8 @@ class CoordinatorProperties {
     private CommitEvent commit(Part part, long revision) {
       assertThat(revision).isEqualTo(committedAt);
       part.writes().forEach(write -> {
-        if (fates.get(write.key()) == Fate.LOCKED) {
-          fates.put(write.key(), Fate.COMMITTED);
+        if (decisions.get(write.key()) == Outcome.LOCKED) {
+          decisions.put(write.key(), Outcome.COMMITTED);
         }
       });
       return new Committed(part.number(), revision);
@@ -235,8 +239,8 @@ class CoordinatorProperties {
 
     private CommitEvent rollBack(Part part) {
       part.writes().forEach(write -> {
-        assertThat(fates.get(write.key())).isNotEqualTo(Fate.COMMITTED);
-        fates.put(write.key(), Fate.ROLLED_BACK);
+        assertThat(decisions.get(write.key())).isNotEqualTo(Outcome.COMMITTED);
+        decisions.put(write.key(), Outcome.ROLLED_BACK);
       });
       return new RolledBack(part.number());
     }

@@ -42,12 +42,12 @@ class CoordinatorScript {
   private static final Bytes Z = Bytes.utf8("z");
   private static final Part FIRST = part(1, A);
   private static final Part SECOND = part(2, Z);
-  private static final ForeignLock LOCK = lockOfOneThatBeganAt(3);
+  private static final ForeignLock LOCK = lockOfTransactionStartedAt(3);
 
   private final Coordinator coordinator =
       new Coordinator(new TransactionId(Bytes.fromHex("01".repeat(16)), 5, A), 2);
 
-  private static ForeignLock lockOfOneThatBeganAt(long start) {
+  private static ForeignLock lockOfTransactionStartedAt(long start) {
     return new ForeignLock(
         new TransactionId(Bytes.fromHex("00".repeat(16)), start, Z),
         KeyRange.single(Z),
@@ -73,7 +73,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void aTransactionIsDecidedByItsPrimaryAndAnsweredBeforeTheRest() {
+  void transactionReturnsOnceItsPrimaryIsCommitted() {
     beginToCommit();
     assertThat(coordinator.on(new Committed(1, 10)))
         .containsExactly(new Decide(new Done(10)), new Commit(SECOND, 10));
@@ -82,7 +82,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void noNumberIsAskedForBeforeTheLastLock() {
+  void noRevisionIsRequestedBeforeTheLastLock() {
     begin();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
@@ -91,7 +91,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void aPrewriteWithoutAnswerIsRepeatedAndGivenUpInTheEnd() {
+  void prewriteWithoutResponseIsRetriedThenAbandoned() {
     begin();
     assertThat(coordinator.on(new Silent(2, "?"))).containsExactly(new Prewrite(SECOND));
     assertThat(coordinator.on(new Silent(2, "?"))).containsExactly(new Prewrite(SECOND));
@@ -101,7 +101,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void whoMeetsAnOlderTransactionGivesWay() {
+  void conflictWithAnOlderTransactionYields() {
     begin();
     assertThat(coordinator.on(new Locked(2, List.of(LOCK))))
         .containsExactly(new Resolve(2, List.of(LOCK)));
@@ -115,8 +115,8 @@ class CoordinatorScript {
   }
 
   @Test
-  void whoMeetsAYoungerOneWaitsWithItsLocks() {
-    ForeignLock younger = lockOfOneThatBeganAt(6);
+  void conflictWithAYoungerTransactionWaitsWithLocksHeld() {
+    ForeignLock younger = lockOfTransactionStartedAt(6);
     begin();
     assertThat(coordinator.on(new Prewritten(1))).isEmpty();
     assertThat(coordinator.on(new Locked(2, List.of(younger)))).hasSize(1);
@@ -127,7 +127,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void whoMeetsADecidedOneGoesOn() {
+  void conflictWithADecidedTransactionIsResolved() {
     begin();
     assertThat(coordinator.on(new Locked(2, List.of(LOCK)))).hasSize(1);
     assertThat(coordinator.on(new LocksGone(2))).containsExactly(new Prewrite(SECOND));
@@ -136,7 +136,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void aRefusalOfOnePartRollsAllBackBeforeItIsTold() {
+  void refusalOfOnePartRollsBackAllBeforeItIsReported() {
     begin();
     assertThat(coordinator.on(new Refused(1, RefusalCode.LEASE_NOT_FOUND, "no lease")))
         .containsExactly(new RollBack(SECOND));
@@ -166,7 +166,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void aCommitWithoutAnswerIsRepeatedAtTheSameNumberAndNeverRolledBack() {
+  void commitWithoutResponseIsRetriedAtTheSameRevisionAndNeverRolledBack() {
     beginToCommit();
     assertThat(coordinator.on(new Silent(1, "?"))).containsExactly(new CommitPrimary(FIRST, 10));
     assertThat(coordinator.on(new TimeUp("its deadline was exceeded")))
@@ -187,7 +187,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void aLateWordAboutAPrewriteIsNoneAboutTheCommit() {
+  void latePrewriteResponseIsNotTakenForTheCommitResponse() {
     beginToCommit();
     assertThat(coordinator.on(new Conflicted(1, Bytes.EMPTY, "written at 10, by itself")))
         .isEmpty();
@@ -237,7 +237,7 @@ class CoordinatorScript {
   }
 
   @Test
-  void aSecondaryThatNobodyCanReachIsLeftToOthersAndTheDecisionIsKept() {
+  void unreachableSecondaryIsLeftToResolversAndTheDecisionIsKept() {
     beginToCommit();
     assertThat(coordinator.on(new Committed(1, 10))).hasSize(2);
     assertThat(coordinator.on(new Silent(2, "?"))).containsExactly(new Commit(SECOND, 10));

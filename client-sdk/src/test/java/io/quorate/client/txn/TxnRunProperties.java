@@ -58,10 +58,10 @@ class TxnRunProperties {
     }
     List<KeyWrite> writes = TxnRun.run(path, state, direct, start).writes();
     long at = keyspace.nextRevisions(1);
-    TxnResult mine = TxnRun.run(path, state, direct, at).result();
+    TxnResult own = TxnRun.run(path, state, direct, at).result();
     SimKeyspace touched = keyspace;
     TxnResult whole = TxnModel.run(touched, txn, at);
-    assertThat(mine).isEqualTo(whole);
+    assertThat(own).isEqualTo(whole);
     assertThat(writes).isEqualTo(TxnRun.run(path, state, direct, at).writes());
     for (KeyWrite write : writes) {
       var left = touched.get(write.key(), at);

@@ -132,14 +132,14 @@ class WatchMergeProperties {
       for (int step = 0; step < 100_000 && merge.frontier() < LAST; step++) {
         List<WatchMerge.Part> parts = List.copyOf(merge.parts());
         WatchMerge.Part part = parts.get(random.nextInt(parts.size()));
-        int lot = random.nextInt(100);
-        if (lot < 70) {
+        int draw = random.nextInt(100);
+        if (draw < 70) {
           nextEvent(part).ifPresent(event -> merge.event(part, event));
-        } else if (lot < 90) {
+        } else if (draw < 90) {
           resolve(part);
-        } else if (lot < 94) {
+        } else if (draw < 94) {
           progress.tick();
-        } else if (lot < 97 && !progress.isPending()) {
+        } else if (draw < 97 && !progress.isPending()) {
           progress.request(Math.min(LAST, merge.frontier() + 1));
         } else if (parts.size() < 8) {
           split(part);

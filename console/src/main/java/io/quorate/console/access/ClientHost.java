@@ -1,5 +1,6 @@
 package io.quorate.console.access;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
@@ -24,7 +25,11 @@ public final class ClientHost implements AutoCloseable {
 
   private final ClientConfig config;
   private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
   private final Map<Optional<Login>, Entry> clients = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean closed;
 
   /** A client and who uses it now; guarded by the host. */
@@ -107,6 +112,7 @@ public final class ClientHost implements AutoCloseable {
   }
 
   /** Takes out the clients that were not used for long, and one more if there is no place for a new one. */
+  @GuardedBy("this")
   private List<QuorateClient> takeIdle(long now, Optional<Login> wanted) {
     List<Map.Entry<Optional<Login>, Entry>> unused = clients.entrySet().stream()
         .filter(each -> each.getValue().users == 0 && !each.getKey().equals(wanted))

@@ -23,7 +23,7 @@ public final class ConsoleApi implements ApiHandler {
   /** Answers one kind of request; the result becomes JSON. */
   @FunctionalInterface
   interface Endpoint {
-    Object answer(ApiRequest request, QuorateClient client);
+    Object respond(ApiRequest request, QuorateClient client);
   }
 
   private record Route(String method, List<String> path, boolean open, Endpoint endpoint) {
@@ -125,7 +125,7 @@ public final class ConsoleApi implements ApiHandler {
       return ApiErrors.error(401, "login_required", "log in again: the session has ended");
     }
     try (ClientHost.Use use = clients.use(login)) {
-      return ApiResponse.ok(route.endpoint().answer(request, use.client()));
+      return ApiResponse.ok(route.endpoint().respond(request, use.client()));
     } catch (RuntimeException e) {
       return ApiErrors.of(e);
     }

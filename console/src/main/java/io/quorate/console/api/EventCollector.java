@@ -1,5 +1,6 @@
 package io.quorate.console.api;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchUpdate;
@@ -19,10 +20,19 @@ final class EventCollector implements WatchListener {
   private final int limit;
   private final long upTo;
   private final boolean dropsOldest;
+
+  @GuardedBy("this")
   private final Deque<WatchEvent> events = new ArrayDeque<>();
+
   private final CompletableFuture<Long> done = new CompletableFuture<>();
+
+  @GuardedBy("this")
   private long reached;
+
+  @GuardedBy("this")
   private boolean dropped;
+
+  @GuardedBy("this")
   private boolean finished;
 
   private EventCollector(int limit, long upTo, boolean dropsOldest) {
@@ -62,8 +72,8 @@ final class EventCollector implements WatchListener {
   }
 
   @Override
-  public void onEnd(Throwable why) {
-    done.completeExceptionally(why);
+  public void onEnd(Throwable cause) {
+    done.completeExceptionally(cause);
   }
 
   /** Waits until it is done; false if it takes longer than that. */

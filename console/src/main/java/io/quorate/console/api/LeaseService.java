@@ -39,11 +39,11 @@ final class LeaseService {
 
   /** Those that ended meanwhile are left out. */
   private static List<LeaseStatus> statuses(QuorateClient client, List<Long> ids, int limit) {
-    List<CompletableFuture<LeaseStatus>> asked = ids.stream()
+    List<CompletableFuture<LeaseStatus>> pending = ids.stream()
         .limit(limit)
         .map(id -> client.leases().timeToLive(id, /* keys= */ true))
         .toList();
-    return asked.stream()
+    return pending.stream()
         .map(CompletableFuture::join)
         .filter(LeaseStatus::exists)
         .toList();
@@ -79,20 +79,21 @@ final class LeaseService {
     int limit = (int) Math.min(LEASES_MAX, request.number("limit", LEASES_MAX));
     List<Long> ids = client.leases().list().join();
     Map<Long, LeaseStatus> leases = new HashMap<>();
-    List<CompletableFuture<Optional<KeyValue>>> asked = new ArrayList<>();
+    List<CompletableFuture<Optional<KeyValue>>> pending = new ArrayList<>();
     for (LeaseStatus lease : statuses(client, ids, limit)) {
       leases.put(lease.id(), lease);
       lease.keys().stream()
           .filter(key -> WaitQueues.name(key, lease.id()).isPresent())
-          .limit(CANDIDATES_MAX - asked.size())
-          .forEach(key -> asked.add(client.get(key)));
+          .limit(CANDIDATES_MAX - pending.size())
+          .forEach(key -> pending.add(client.get(key)));
     }
-    List<KeyValue> candidates = asked.stream().flatMap(kv -> kv.join().stream()).toList();
+    List<KeyValue> candidates =
+        pending.stream().flatMap(kv -> kv.join().stream()).toList();
     return Map.of(
         "holders",
         WaitQueues.of(candidates).stream().map(queue -> holder(queue, leases)).toList(),
         "complete",
-        ids.size() <= limit && asked.size() < CANDIDATES_MAX);
+        ids.size() <= limit && pending.size() < CANDIDATES_MAX);
   }
 
   private static Map<String, Object> holder(

@@ -34,10 +34,10 @@ final class RegionService {
         .orElseThrow(() -> new IllegalArgumentException(
             "region " + id + " is unknown: it was merged, or never existed"));
     AdminClient admin = client.placement().admin();
-    CompletableFuture<List<String>> why = admin.why(id);
+    CompletableFuture<List<String>> reason = admin.why(id);
     CompletableFuture<List<OperatorStatus>> operators = admin.listOperators(ENDED_OPERATORS_MAX);
     Map<String, Object> json = RegionJson.of(region, BytesWriter.TEXT);
-    Permitted.put(json, "why", why);
+    Permitted.put(json, "why", reason);
     Permitted.put(
         json,
         "operators",

@@ -26,7 +26,7 @@ final class WatchService {
 
   private static final Duration WAIT = Duration.ofSeconds(15);
 
-  private final Semaphore places = new Semaphore(WAITING_MAX);
+  private final Semaphore permits = new Semaphore(WAITING_MAX);
 
   /** The changes from a revision on; returns at the first ones, or after a while without any. */
   Object next(ApiRequest request, QuorateClient client) {
@@ -36,7 +36,7 @@ final class WatchService {
       long revision = client.placement().oracle().current().join().revision();
       return Map.of("events", List.of(), "next", revision + 1);
     }
-    if (!places.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       throw new TooManyWatchesException();
     }
     try {
@@ -48,7 +48,7 @@ final class WatchService {
           "next",
           Math.max(changes.reached() + 1, from));
     } finally {
-      places.release();
+      permits.release();
     }
   }
 

@@ -15,7 +15,7 @@ public final class RegionJson {
   /** All that is known of it. */
   public static Map<String, Object> of(Located located, BytesWriter bytes) {
     Map<String, Object> json = new LinkedHashMap<>();
-    addShape(json, located, bytes);
+    addDescriptor(json, located, bytes);
     json.put("available", located.isLed());
     json.put("read_only", located.isReadOnly());
     json.put("term", located.term());
@@ -42,7 +42,7 @@ public final class RegionJson {
   /** What a table of thousands of regions shows. */
   public static Map<String, Object> row(Located located) {
     Map<String, Object> json = new LinkedHashMap<>();
-    addShape(json, located, BytesWriter.TEXT);
+    addDescriptor(json, located, BytesWriter.TEXT);
     json.put("state", state(located));
     json.put("bytes", located.approximateBytes());
     json.put("keys", located.approximateKeys());
@@ -71,7 +71,7 @@ public final class RegionJson {
     return located.pending().isEmpty() ? "ok" : "replica_behind";
   }
 
-  private static void addShape(Map<String, Object> json, Located located, BytesWriter bytes) {
+  private static void addDescriptor(Map<String, Object> json, Located located, BytesWriter bytes) {
     json.put("region", located.region().id().value());
     bytes.put(json, "start", located.region().range().start());
     bytes.put(json, "end", located.region().range().end());

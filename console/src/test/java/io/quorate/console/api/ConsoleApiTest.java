@@ -38,7 +38,7 @@ class ConsoleApiTest {
   }
 
   @Test
-  void publicConsoleAnswersOnlyUsers() {
+  void publicConsoleServesOnlyUsers() {
     assertThat(status(true, "GET", "/overview", "")).isEqualTo(401);
     assertThat(status(true, "GET", "/keys", "")).isEqualTo(401);
     assertThat(status(true, "POST", "/key/put", "")).isEqualTo(401);
@@ -60,7 +60,7 @@ class ConsoleApiTest {
   }
 
   @Test
-  void badParametersAreReportedBeforeTheClusterIsAsked() {
+  void badParametersAreReportedBeforeAnyRequest() {
     assertThat(status(false, "GET", "/key", "")).isEqualTo(400);
     assertThat(status(false, "GET", "/regions/seven", "")).isEqualTo(400);
     assertThat(status(false, "POST", "/leases/xyz/revoke", "")).isEqualTo(400);

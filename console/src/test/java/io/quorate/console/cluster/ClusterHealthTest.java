@@ -53,7 +53,7 @@ class ClusterHealthTest {
   }
 
   @Test
-  void lostDataComesFirstAndEachProblemHasACommand() {
+  void lostDataIsListedFirstAndEachProblemHasACommand() {
     ClusterHealth health = ClusterHealth.of(
         READY,
         List.of(
@@ -86,7 +86,7 @@ class ClusterHealthTest {
   }
 
   @Test
-  void stalledDisksAreNamed() {
+  void stalledDisksAreReported() {
     StoreStats stalled = SPACIOUS.toBuilder().setDiskStalled(true).build();
     MemberDisk pd = MemberDisk.newBuilder().setMemberId(2).setStalled(true).build();
 
@@ -101,7 +101,7 @@ class ClusterHealthTest {
   }
 
   @Test
-  void startingClusterSaysWhatIsMissing() {
+  void startingClusterReportsMissingParts() {
     ClusterHealth health = ClusterHealth.of(
         MembersResponse.newBuilder().setBootstrapStores(3).setJoinedStores(1).build(),
         List.of(),

@@ -1,5 +1,6 @@
 package io.quorate.datamove.archive;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,9 +16,11 @@ final class ArchiveClock {
   private record Sample(long revision, long nanos) {}
 
   /** The samples of the last seconds, oldest first. */
+  @GuardedBy("this")
   private final Deque<Sample> recent = new ArrayDeque<>();
 
   /** Revision that a current archive has reached. */
+  @GuardedBy("this")
   private long due = Long.MAX_VALUE;
 
   /** Records the newest revision of the cluster, which was requested at a time. */
@@ -36,6 +39,7 @@ final class ArchiveClock {
     return !recent.isEmpty() && revision >= due;
   }
 
+  @GuardedBy("this")
   private void expire(long nanos) {
     while (!recent.isEmpty() && nanos - recent.element().nanos() > LAG_NANOS) {
       due = recent.remove().revision();

@@ -50,8 +50,9 @@ final class BackupBarrier implements AutoCloseable {
 
   /** Throws if the barrier has expired. */
   void check() {
-    keeper.lost().ifPresent(why -> {
-      throw new BackupException("the GC barrier expired or was released: " + why + "; start again");
+    keeper.lost().ifPresent(reason -> {
+      throw new BackupException(
+          "the GC barrier expired or was released: " + reason + "; start again");
     });
   }
 

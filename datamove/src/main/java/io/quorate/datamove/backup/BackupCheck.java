@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.client.backup.BackupException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /** Reads a whole backup or snapshot without restoring it. Stateless. Blocks on I/O. */
+@Api
 public final class BackupCheck {
   private BackupCheck() {}
 

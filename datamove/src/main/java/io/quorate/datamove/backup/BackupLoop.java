@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * replica moves and lost stores do not disturb it. Used once. Blocks the caller's thread; its own threads read the
  * data.
  */
+@Api
 public final class BackupLoop {
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Source of a restore. Several threads may read its files, each one a different file. */
+@Api
 public interface BackupSource extends AutoCloseable {
   /** Returns the description of the content. */
   Manifest manifest();

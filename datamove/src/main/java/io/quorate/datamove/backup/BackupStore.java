@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /** Files of a backup. Several threads may read and write them, each one a different file. Blocks on I/O. */
+@Api
 public final class BackupStore implements BackupSource {
   private static final int BUFFER_BYTES = 1 << 20;
   private static final String AUTH_FILE = "auth.qbk";

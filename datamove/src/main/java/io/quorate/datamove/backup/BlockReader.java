@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
@@ -9,7 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads blocks one after the other. Stateless. Blocks on I/O. */
+/**
+ * Reads blocks one after the other. Stateless. Blocks on I/O.
+ *
+ * @hidden
+ */
+@Internal
 public final class BlockReader {
   private BlockReader() {}
 

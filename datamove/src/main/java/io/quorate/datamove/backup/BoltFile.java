@@ -171,8 +171,8 @@ final class BoltFile implements AutoCloseable {
     return into;
   }
 
-  private BackupException corrupt(String why) {
-    return new BackupException(path + " is corrupt: " + why + "; use another snapshot");
+  private BackupException corrupt(String reason) {
+    return new BackupException(path + " is corrupt: " + reason + "; use another snapshot");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.Role;
 import io.quorate.auth.User;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  * A snapshot file of etcd 3.4 to 3.6, in the form of a backup at its last revision. The file is ordered by revision, so
  * its keys are sorted in a temporary directory. Thread-safe. Blocks on I/O.
  */
+@Api
 public final class EtcdSnapshotSource implements BackupSource {
   /** A database is a multiple of this size; a snapshot has its checksum in addition. */
   private static final int UNIT_BYTES = 512;

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,7 +9,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Counts the keys of a source and collects its leases, for a manifest. Not thread-safe. */
+/**
+ * Counts the keys of a source and collects its leases, for a manifest. Not thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class KeyCensus {
   private final Map<Long, Long> listed = new HashMap<>();
   private final Set<Long> named = new HashSet<>();

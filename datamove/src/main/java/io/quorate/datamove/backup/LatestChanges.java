@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
@@ -24,7 +25,10 @@ import org.rocksdb.WriteOptions;
 /**
  * The last change of each key, in key order. Kept in a temporary directory, so that the number of changes is limited by
  * disk space only. Changes are added on one thread; afterwards several threads can read.
+ *
+ * @hidden
  */
+@Internal
 public final class LatestChanges implements AutoCloseable {
 
   private static final long WRITE_BUFFER_BYTES = 32L << 20;

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Internal;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
@@ -17,7 +18,10 @@ import java.util.function.Function;
 /**
  * Grants leases that existed in another cluster. They are held until their keys are copied and their owners can reach
  * this cluster, even if the copying process dies meanwhile. Stateless.
+ *
+ * @hidden
  */
+@Internal
 public final class LeaseGrants {
   /** Added to the time to live. An interrupted copy can be continued for a day. */
   private static final Duration HOLD = Duration.ofHours(25);

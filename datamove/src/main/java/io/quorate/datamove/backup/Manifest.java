@@ -2,6 +2,7 @@ package io.quorate.datamove.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.api.Api;
 import io.quorate.client.backup.BackupException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.zip.CRC32C;
  * @param leases leases that existed at the revision or had keys
  * @param files in key order
  */
+@Api
 public record Manifest(
     int format,
     String clusterId,

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
  * Puts the keys with a prefix from a backup into a cluster that is in use. They get new revisions. Under their own
  * names they keep their leases and times to live; under another prefix they are copies to look at, which never expire. Used once. Blocks.
  */
+@Api
 public final class PrefixRestore {
   private static final int PUTS_AT_ONCE = 256;
   private static final int BYTES_AT_ONCE = 4 << 20;

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -7,6 +8,8 @@ import java.util.function.LongSupplier;
 final class RateLimiter {
   private final long bytesPerSecond;
   private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
   private long free;
 
   /**

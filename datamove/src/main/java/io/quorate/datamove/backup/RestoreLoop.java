@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
  * and users their passwords. New revisions start above the backup's, and the history before them counts as compacted.
  * Used once. Blocks the caller's thread; its own threads write the data.
  */
+@Api
 public final class RestoreLoop {
   private final QuorateClient client;
   private final BackupSource source;

@@ -1,5 +1,7 @@
 package io.quorate.datamove.backup;
 
+import io.quorate.api.Api;
+
 /**
  * Options of a restore. Start with {@link #DEFAULT} and change what is needed.
  *
@@ -9,6 +11,7 @@ package io.quorate.datamove.backup;
  * @param bumpRevision number of revisions to skip after the backup's, so that no revision of the lost cluster recurs
  * @param withoutAuth whether to leave out users and roles, and to accept a target without authentication
  */
+@Api
 public record RestoreOptions(
     int parallel, long bytesPerSecond, boolean resume, long bumpRevision, boolean withoutAuth) {
   /** Leaves room for the revisions that follow. */

@@ -1,5 +1,7 @@
 package io.quorate.datamove.backup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot file, which {@code etcdctl snapshot save} writes from a store's stream. Thread-safe. Blocks on I/O. */
+@Api
 public final class SnapshotSource implements BackupSource {
   /** Default time to live for the leases of a snapshot that names them without their times. */
   public static final Duration UNKNOWN_LEASE_TTL = Duration.ofMinutes(10);
@@ -27,6 +30,8 @@ public final class SnapshotSource implements BackupSource {
 
   private final Path file;
   private final Duration unknownLeaseTtl;
+
+  @GuardedBy("this")
   private @Nullable Content content;
 
   private record Content(Manifest manifest, Optional<AuthImage> auth) {}

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.MetadataUtils;
+import io.quorate.api.Api;
 import io.quorate.auth.AuthError;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.Outage;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Blocking requests to an etcd cluster. While the cluster is unavailable, a request is repeated at the next member, for a
  * limited time. Thread-safe.
  */
+@Api
 public final class EtcdClient implements AutoCloseable {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -62,7 +64,7 @@ public final class EtcdClient implements AutoCloseable {
    * @throws BackupException if etcd refuses it
    * @throws EtcdUnavailableException if etcd is unavailable or overloaded for 20 seconds
    */
-  public <T> T ask(Function<Channel, T> call) {
+  public <T> T request(Function<Channel, T> call) {
     Outage outage = new Outage(TIMEOUT);
     while (true) {
       try {
@@ -75,7 +77,7 @@ public final class EtcdClient implements AutoCloseable {
     }
   }
 
-  /** Same as {@link #ask} with one attempt, for a write that must not take effect after a later one. */
+  /** Same as {@link #request} with one attempt, for a write that must not take effect after a later one. */
   public <T> T sendOnce(Function<Channel, T> call) {
     try {
       return call.apply(authenticated());
@@ -91,7 +93,7 @@ public final class EtcdClient implements AutoCloseable {
   public boolean isAuthEnabled() {
     AuthenticateRequest unknownUser = AuthenticateRequest.getDefaultInstance();
     try {
-      var unused = ask(to -> within(AuthGrpc.newBlockingStub(to)).authenticate(unknownUser));
+      var unused = request(to -> within(AuthGrpc.newBlockingStub(to)).authenticate(unknownUser));
       return true;
     } catch (BackupException e) {
       return !AuthError.NOT_ENABLED.text().equals(Status.fromThrowable(e).getDescription());

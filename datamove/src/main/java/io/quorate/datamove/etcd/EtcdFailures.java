@@ -1,9 +1,15 @@
 package io.quorate.datamove.etcd;
 
 import io.grpc.Status;
+import io.quorate.api.Internal;
 import java.util.List;
 
-/** Classifies the errors of etcd. Their texts are part of its API; their codes differ between versions. Pure. */
+/**
+ * Classifies the errors of etcd. Their texts are part of its API; their codes differ between versions. Pure.
+ *
+ * @hidden
+ */
+@Internal
 public final class EtcdFailures {
   private static final List<String> TEMPORARY = List.of(
       "too many requests",

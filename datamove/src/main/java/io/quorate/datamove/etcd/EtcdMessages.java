@@ -1,9 +1,15 @@
 package io.quorate.datamove.etcd;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.model.Bytes;
 
-/** Converts messages of etcd's API. Pure. */
+/**
+ * Converts messages of etcd's API. Pure.
+ *
+ * @hidden
+ */
+@Internal
 public final class EtcdMessages {
   private EtcdMessages() {}
 

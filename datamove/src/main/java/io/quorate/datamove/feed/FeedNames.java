@@ -1,5 +1,6 @@
 package io.quorate.datamove.feed;
 
+import io.quorate.api.Internal;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.StorageException;
 import java.io.IOException;
@@ -7,7 +8,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Names feeds so that each destination has a GC barrier of its own, also if the feeds have the same name. Stateless. */
+/**
+ * Names feeds so that each destination has a GC barrier of its own, also if the feeds have the same name. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class FeedNames {
   private static final int ID_CHARS = 8;
 

@@ -1,5 +1,6 @@
 package io.quorate.datamove.feed;
 
+import io.quorate.api.Internal;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.changes.ChangeFeedOptions;
 import io.quorate.client.changes.ChangeSink;
@@ -30,7 +31,10 @@ import java.util.function.Consumer;
 /**
  * Runs a feed into its sinks, with a {@link ChangeSinkLoop} and a thread for each part. The caller's thread measures the
  * lag and reports the progress, also while a sink blocks. Used once.
+ *
+ * @hidden
  */
+@Internal
 public final class FeedRunner {
   private static final Duration MEASURE_EVERY = Duration.ofSeconds(1);
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);

@@ -1,5 +1,6 @@
 package io.quorate.datamove.feed;
 
+import io.quorate.api.Api;
 import io.quorate.client.changes.Checkpoint;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param stalled for how long the slowest part has stored nothing; empty unless that is unusually long
  * @param copy progress of the copy; empty text afterwards
  */
+@Api
 public record FeedStatus(
     List<Optional<Checkpoint>> parts,
     Optional<Long> newest,

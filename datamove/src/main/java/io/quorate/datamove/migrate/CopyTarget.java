@@ -1,5 +1,6 @@
 package io.quorate.datamove.migrate;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.CopiedChange;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
@@ -21,6 +22,8 @@ final class CopyTarget {
 
   private final QuorateClient client;
   private final LeaseCopies leases;
+
+  @GuardedBy("this")
   private long raised;
 
   CopyTarget(QuorateClient client, LeaseCopies leases) {

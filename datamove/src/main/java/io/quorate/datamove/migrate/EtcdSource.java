@@ -72,7 +72,7 @@ public final class EtcdSource {
         .setLimit(1)
         .setKeysOnly(true)
         .build();
-    return etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(any));
+    return etcd.request(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(any));
   }
 
   private static RangeRequest.Builder allFrom(Bytes from) {
@@ -96,7 +96,7 @@ public final class EtcdSource {
   private Page read(Bytes from, int keys) {
     RangeRequest request = allFrom(from).setLimit(keys).build();
     RangeResponse found =
-        etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(request));
+        etcd.request(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(request));
     List<KeyValue> kvs = found.getKvsList().stream().map(EtcdMessages::keyValue).toList();
     return new Page(
         kvs,
@@ -107,7 +107,7 @@ public final class EtcdSource {
 
   List<Long> leases() {
     return etcd
-        .ask(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to))
+        .request(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to))
             .leaseLeases(LeaseLeasesRequest.getDefaultInstance()))
         .getLeasesList()
         .stream()
@@ -127,8 +127,8 @@ public final class EtcdSource {
   Optional<LeaseTime> timeToLive(long lease) {
     LeaseTimeToLiveRequest request =
         LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-    LeaseTimeToLiveResponse found =
-        etcd.ask(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to)).leaseTimeToLive(request));
+    LeaseTimeToLiveResponse found = etcd.request(
+        to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to)).leaseTimeToLive(request));
     // The remaining time is rounded down, and negative while an expired lease still has its keys.
     return found.getGrantedTTL() > 0
         ? Optional.of(new LeaseTime(
@@ -172,6 +172,6 @@ public final class EtcdSource {
   }
 
   private <T> T auth(Function<AuthGrpc.AuthBlockingStub, T> call) {
-    return etcd.ask(to -> call.apply(EtcdClient.within(AuthGrpc.newBlockingStub(to))));
+    return etcd.request(to -> call.apply(EtcdClient.within(AuthGrpc.newBlockingStub(to))));
   }
 }

@@ -60,7 +60,7 @@ public final class EtcdTarget implements MirrorTarget {
   @Override
   public void acquire(String name) throws IOException, InterruptedException {
     release();
-    lease = etcd.ask(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to))
+    lease = etcd.request(to -> EtcdClient.within(LeaseGrpc.newBlockingStub(to))
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build()))
         .getID();
     lock = OWN_KEYS.concat(Bytes.utf8(name + "/lock")).toByteString();
@@ -87,7 +87,7 @@ public final class EtcdTarget implements MirrorTarget {
 
   private TxnResponse take(TxnRequest request) throws IOException {
     try {
-      return etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(request));
+      return etcd.request(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).txn(request));
     } catch (BackupException e) {
       if (Status.fromThrowable(e).getCode() == Status.Code.NOT_FOUND) {
         throw new IOException("the lease expired while the mirror waited for its lock", e);
@@ -113,7 +113,7 @@ public final class EtcdTarget implements MirrorTarget {
 
   @Override
   public long cluster() {
-    return etcd.ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to))
+    return etcd.request(to -> EtcdClient.within(KVGrpc.newBlockingStub(to))
             .range(RangeRequest.newBuilder().setKey(OWN_KEYS.toByteString()).build()))
         .getHeader()
         .getClusterId();
@@ -164,7 +164,7 @@ public final class EtcdTarget implements MirrorTarget {
   @Override
   public Optional<Bytes> get(Bytes key) {
     return etcd
-        .ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to))
+        .request(to -> EtcdClient.within(KVGrpc.newBlockingStub(to))
             .range(RangeRequest.newBuilder().setKey(key.toByteString()).build()))
         .getKvsList()
         .stream()
@@ -182,7 +182,7 @@ public final class EtcdTarget implements MirrorTarget {
         .setLimit(OWN_KEYS_MAX)
         .build();
     return etcd
-        .ask(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(some))
+        .request(to -> EtcdClient.within(KVGrpc.newBlockingStub(to)).range(some))
         .getKvsList()
         .stream()
         .anyMatch(kv -> !Bytes.of(kv.getKey()).startsWith(OWN_KEYS));

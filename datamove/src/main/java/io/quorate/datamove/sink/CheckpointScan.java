@@ -19,14 +19,14 @@ final class CheckpointScan {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
   private boolean candidate = true;
-  private boolean damaged;
+  private boolean corrupt;
   private long position;
   private long end;
   private Optional<Checkpoint> last = Optional.empty();
 
   /** Reads the next bytes of the file. */
   void add(byte[] bytes, int length) throws IOException {
-    for (int i = 0; i < length && !damaged; i++) {
+    for (int i = 0; i < length && !corrupt; i++) {
       add(bytes[i]);
     }
   }
@@ -35,7 +35,7 @@ final class CheckpointScan {
     position++;
     if (next == 0) {
       // JSON has no such byte. After a power failure it stands for data that was not written.
-      damaged = true;
+      corrupt = true;
     } else if (next == '\n') {
       if (candidate && line.size() > START.length) {
         last = Optional.of(Checkpoint.parse(

@@ -17,20 +17,20 @@ final class S3Errors {
   /** Returns an exception that says what failed and what to do. */
   static StorageException of(String action, S3Location at, SdkException failure) {
     String failed = "cannot " + action + ": ";
-    if (!(failure instanceof AwsServiceException answer)) {
+    if (!(failure instanceof AwsServiceException response)) {
       return new StorageException(
           failed + "no valid response from the S3 server (" + rootCause(failure)
               + "); check --s3-endpoint, --s3-region, --s3-cacert and the network",
           failure);
     }
-    if (answer.statusCode() == NOT_FOUND && !code(answer).equals("NoSuchBucket")) {
+    if (response.statusCode() == NOT_FOUND && !code(response).equals("NoSuchBucket")) {
       return new StorageException.Missing(failed + "it does not exist", failure);
     }
-    return new StorageException(failed + reason(at, answer), failure);
+    return new StorageException(failed + reason(at, response), failure);
   }
 
-  private static String reason(S3Location at, AwsServiceException answer) {
-    String code = code(answer);
+  private static String reason(S3Location at, AwsServiceException response) {
+    String code = code(response);
     String text = switch (code) {
       case "NoSuchBucket" ->
         "there is no bucket " + at.bucket() + "; create it, or check the name and --s3-endpoint";
@@ -42,7 +42,7 @@ final class S3Errors {
         "bucket " + at.bucket() + " is in another region; set --s3-region";
       case "RequestTimeTooSkewed" -> "the clock of this machine is wrong; correct it";
       default ->
-        switch (answer.statusCode()) {
+        switch (response.statusCode()) {
           case MOVED -> "bucket " + at.bucket() + " is in another region; set --s3-region";
           case FORBIDDEN ->
             "access denied; the credentials need the right to list bucket " + at.bucket()
@@ -53,18 +53,18 @@ final class S3Errors {
           default -> "the server reported an error";
         };
     };
-    return text + " (" + answer.statusCode() + " " + code + serverText(answer) + ")";
+    return text + " (" + response.statusCode() + " " + code + serverText(response) + ")";
   }
 
-  private static String serverText(AwsServiceException answer) {
+  private static String serverText(AwsServiceException response) {
     String text =
-        answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorMessage();
+        response.awsErrorDetails() == null ? null : response.awsErrorDetails().errorMessage();
     return text == null || text.isBlank() ? "" : ": " + text;
   }
 
-  private static String code(AwsServiceException answer) {
+  private static String code(AwsServiceException response) {
     String code =
-        answer.awsErrorDetails() == null ? null : answer.awsErrorDetails().errorCode();
+        response.awsErrorDetails() == null ? null : response.awsErrorDetails().errorCode();
     return code == null ? "" : code;
   }
 

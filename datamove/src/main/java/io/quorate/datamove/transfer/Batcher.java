@@ -1,5 +1,6 @@
 package io.quorate.datamove.transfer;
 
+import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
@@ -15,7 +16,10 @@ import java.util.function.ToLongFunction;
 /**
  * Collects items into batches that are bounded by count and by bytes. An item that exceeds the byte limit alone is a
  * batch of its own. Not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Batcher<T> {
   /** Allows for the revisions of a key and the message around it. */
   private static final int KEY_OVERHEAD_BYTES = 64;

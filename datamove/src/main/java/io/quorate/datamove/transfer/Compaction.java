@@ -1,10 +1,16 @@
 package io.quorate.datamove.transfer;
 
+import io.quorate.api.Internal;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import java.util.concurrent.CompletionException;
 
-/** Hides the history that a copy does not have. Stateless. Blocks. */
+/**
+ * Hides the history that a copy does not have. Stateless. Blocks.
+ *
+ * @hidden
+ */
+@Internal
 public final class Compaction {
   private Compaction() {}
 

@@ -1,11 +1,13 @@
 package io.quorate.datamove.transfer;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Describes how far a copy of keys is: done, total, rate and time left. Not thread-safe. */
+@Api
 public final class Progress {
   private final long startNanos = System.nanoTime();
   private final Supplier<CompletableFuture<Long>> count;

@@ -1,5 +1,6 @@
 package io.quorate.datamove.transfer;
 
+import io.quorate.api.Internal;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.Outage;
 import io.quorate.concurrent.Futures;
@@ -9,7 +10,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Repeats idempotent requests of a backup or restore while the cluster is unavailable. Thread-safe. Blocks. */
+/**
+ * Repeats idempotent requests of a backup or restore while the cluster is unavailable. Thread-safe. Blocks.
+ *
+ * @hidden
+ */
+@Internal
 public final class Retries {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 

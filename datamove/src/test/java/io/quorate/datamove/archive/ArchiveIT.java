@@ -1,7 +1,5 @@
 package io.quorate.datamove.archive;
 
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,8 +36,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Change feeds, archives and mirrors of one cluster with several regions, compared with reads at named revisions. */
 class ArchiveIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static EmbeddedCluster cluster;
   private static QuorateClient client;
 
@@ -139,7 +139,7 @@ class ArchiveIT {
       ChangeFeedOptions options, Map<Bytes, KeyValue> copy, long revision)
       throws InterruptedException {
     try (ChangeFeed feed = ChangeFeed.open(client, options)) {
-      long deadline = System.nanoTime() + PATIENCE.toNanos();
+      long deadline = System.nanoTime() + TIMEOUT.toNanos();
       while (!feed.position().isCopied() || feed.position().revision() < revision) {
         assertThat(System.nanoTime()).as("%s", feed.position()).isLessThan(deadline);
         Optional<ChangeBatch> batch = feed.poll(Duration.ofSeconds(1));
@@ -166,7 +166,7 @@ class ArchiveIT {
     change("", 50);
     Future<?> run = archive(settings);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !new ArchiveStore(storage).bases().isEmpty());
     List<Long> revisions = new ArrayList<>();
     for (int round = 0; round < 10; round++) {
@@ -180,7 +180,7 @@ class ArchiveIT {
     Future<?> second = archive(settings);
     long last = revisions.get(revisions.size() - 1);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> new ArchiveStore(storage).timeline().baseFor(last).isPresent());
     second.cancel(true);
     assertThat(ArchiveCheck.run(storage).restorable()).hasSize(1);
@@ -221,17 +221,17 @@ class ArchiveIT {
     ArchiveStore store = new ArchiveStore(disk);
     BlockingQueue<String> messages = new LinkedBlockingQueue<>();
     Future<?> run = thread.submit(() -> new ArchiveLoop(client, settings, messages::add).run());
-    Awaitility.await().atMost(PATIENCE).until(() -> !store.bases().isEmpty());
+    Awaitility.await().atMost(TIMEOUT).until(() -> !store.bases().isEmpty());
     // There is no file of changes yet.
     disk.setFree(0);
     long last = change("", 20);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> messages.stream().anyMatch(text -> text.contains("No space left on device")));
     assertThat(ArchiveCheck.run(disk).restorable()).hasSize(1);
     disk.setFree(Long.MAX_VALUE);
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> store.timeline().baseFor(last).isPresent());
     run.cancel(true);
     assertThat(store.timeline().restorable()).hasSize(1);
@@ -255,7 +255,7 @@ class ArchiveIT {
         });
         change("m/", 50);
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .untilAsserted(
                 () -> assertThat(values(other.client(), "copy/")).isEqualTo(values(client, "m/")));
         mirror.cancel(true);
@@ -272,7 +272,7 @@ class ArchiveIT {
   }
 
   @Test
-  void aDamagedArchiveIsRefusedWithTheFile() throws Exception {
+  void aCorruptArchiveIsRefusedWithTheFile() throws Exception {
     ArchiveStore store = new ArchiveStore(storage);
     try (ChangeWriter file = store.write(4)) {
       file.append(List.of(

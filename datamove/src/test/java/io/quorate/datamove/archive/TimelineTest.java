@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class TimelineTest {
   @Test
-  void aGapBetweenFilesEndsWhatABaseCanRestore() {
+  void gapBetweenFilesLimitsTheRestorableRange() {
     Timeline timeline = new Timeline(
         List.of(10L, 60L), List.of(new Span(5, 20), new Span(20, 30), new Span(50, 70)));
     assertThat(timeline.restorable()).containsExactly(new Span(10, 30), new Span(60, 70));

@@ -39,7 +39,7 @@ class AuthPlanTest {
   }
 
   @Test
-  void theTargetLosesWhatTheSourceHasRevokedAndKeepsItsPasswords() {
+  void targetLosesRevokedPermissionsAndKeepsItsPasswords() {
     Permission read = permission(Permission.Type.READ, "a", "b");
     AuthImage source = image(
         "",

@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 final class GatewayClients {
   private static final ByteString PREFIX = ByteString.copyFromUtf8("registry/live/");
   private static final ByteString END = ByteString.copyFromUtf8("registry/live0");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Channel channel;
   private final int writers;
@@ -106,7 +106,7 @@ final class GatewayClients {
   void awaitWrites(int more) {
     int before = writes.size();
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> writes.size() >= before + more || !failures.isEmpty());
   }
 
@@ -114,9 +114,9 @@ final class GatewayClients {
   void stop() throws Exception {
     stopped = true;
     for (Future<?> writer : running) {
-      writer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      writer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
-    Awaitility.await().atMost(PATIENCE).until(() -> events.containsAll(writes));
+    Awaitility.await().atMost(TIMEOUT).until(() -> events.containsAll(writes));
   }
 
   long lastRevision() {

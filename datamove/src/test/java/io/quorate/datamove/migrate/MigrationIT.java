@@ -74,7 +74,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves the clients of a real etcd to a cluster with several regions while they write and watch. */
 class MigrationIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int KEYS = 3_000;
   private static final int TTL_SECONDS = 300;
 
@@ -175,7 +175,7 @@ class MigrationIT {
       try (EtcdClient first = client(etcd)) {
         Future<MigrationLoop.Opened> interrupted = migrate(target, first, false, progress);
         Awaitility.await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> target.count(KeyRange.prefix(Bytes.utf8("registry/"))).join() > 500);
         interrupted.cancel(true);
       }
@@ -219,7 +219,7 @@ class MigrationIT {
 
   /** Goes through the steps of a cut-over by hand, with a process that dies in the middle of the first one. */
   @Test
-  void gatewaysReturnToEtcdAfterAFailedCutOverAndNeverAfterACompletedOne() throws Exception {
+  void gatewaysReturnToEtcdOnlyAfterAFailedCutover() throws Exception {
     Optional<Path> program = EtcdProcess.installed();
     assumeTrue(program.isPresent(), "etcd is not installed");
     try (EtcdProcess etcd = EtcdProcess.start(program.get(), directory, FreePorts.take(2));
@@ -278,7 +278,7 @@ class MigrationIT {
   private static void awaitPaused(QuorateClient target, GatewayNode gateway, long revision) {
     Bytes done = Bytes.utf8(Long.toString(revision));
     Awaitility.await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> target
             .get(MigrationKeys.gateway(gateway.address()))
             .join()
@@ -302,7 +302,7 @@ class MigrationIT {
         return null;
       });
       Awaitility.await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> new EtcdSource(to)
                   .page(Bytes.EMPTY, 2 * KEYS).kvs().stream()
                       .filter(kv -> !kv.key().startsWith(MirrorTarget.OWN_KEYS))
@@ -377,7 +377,7 @@ class MigrationIT {
       // The system's client cannot administer users.
       try (QuorateClient root = QuorateClient.open(ClientConfig.of(target.processes.pdAddresses())
           .withCredentials(Credentials.user("root", AwkwardData.ROOT_PASSWORD)))) {
-        await().atMost(PATIENCE).until(() -> !source.has(AwkwardData.EXPIRING_KEY));
+        await().atMost(TIMEOUT).until(() -> !source.has(AwkwardData.EXPIRING_KEY));
         loop(root, client, true).run();
       }
       target.assertHas(source.read());
@@ -431,7 +431,7 @@ class MigrationIT {
   }
 
   @Test
-  void aQuietWatchContinuesAfterTheCutOver() throws Exception {
+  void idleWatchContinuesAfterCutover() throws Exception {
     try (EtcdProcess etcd = startEtcd();
         EtcdClient client = client(etcd);
         EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).start();

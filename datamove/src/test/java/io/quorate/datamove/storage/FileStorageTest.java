@@ -171,7 +171,7 @@ class FileStorageTest {
   }
 
   @Test
-  void errorsSayWhatToDo() {
+  void errorsIncludeARemedy() {
     FileStorage missing = at(server.endpoint());
     assertThatThrownBy(missing::list)
         .hasMessageContaining("cannot list s3://nothing/here")

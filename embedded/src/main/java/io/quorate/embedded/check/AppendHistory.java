@@ -33,7 +33,7 @@ final class AppendHistory {
     for (SeenTxn txn : history) {
       if (txn.outcome() == Outcome.COMMITTED) {
         done.add(txn);
-        judge(txn);
+        evaluate(txn);
       } else if (txn.outcome() == Outcome.UNKNOWN
           && appends(txn).stream().anyMatch(append -> seen.containsKey(append.value()))) {
         // Another transaction has read its append, so it was committed. Its end is unknown, and its
@@ -91,15 +91,15 @@ final class AppendHistory {
     return reads;
   }
 
-  private void judge(SeenTxn txn) {
-    judgeInside(txn);
+  private void evaluate(SeenTxn txn) {
+    checkOwnAppends(txn);
     for (Read read : foreign(txn)) {
-      judgeRead(txn, read);
+      checkRead(txn, read);
     }
   }
 
   /** Checks that each read contains the transaction's own appends and its earlier reads. */
-  private void judgeInside(SeenTxn txn) {
+  private void checkOwnAppends(SeenTxn txn) {
     Map<String, List<Long>> expected = new HashMap<>();
     Map<String, List<Long>> own = new HashMap<>();
     for (Step step : txn.steps()) {
@@ -126,7 +126,7 @@ final class AppendHistory {
     }
   }
 
-  private void judgeRead(SeenTxn reader, Read read) {
+  private void checkRead(SeenTxn reader, Read read) {
     HashSet<Long> once = new HashSet<>();
     for (long value : read.values()) {
       SeenTxn writer = writers.get(value);

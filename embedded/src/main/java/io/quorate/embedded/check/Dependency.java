@@ -11,9 +11,9 @@ enum Dependency {
   /** It ended before the other started. */
   RT("had ended before");
 
-  final String words;
+  final String description;
 
-  Dependency(String words) {
-    this.words = words;
+  Dependency(String description) {
+    this.description = description;
   }
 }

@@ -21,7 +21,7 @@ import java.util.Set;
  * nodes. A transaction precedes the node of its end, and the last end before its start precedes the transaction.
  */
 final class DependencyGraph {
-  private record Edge(int to, Dependency kind, String why) {}
+  private record Edge(int to, Dependency kind, String reason) {}
 
   private final List<SeenTxn> txns;
   private final List<List<Edge>> edges = new ArrayList<>();
@@ -35,9 +35,9 @@ final class DependencyGraph {
     addByTime();
   }
 
-  private void add(int from, int to, Dependency kind, String why) {
+  private void add(int from, int to, Dependency kind, String reason) {
     if (from != to) {
-      edges.get(from).add(new Edge(to, kind, why));
+      edges.get(from).add(new Edge(to, kind, reason));
     }
   }
 
@@ -206,22 +206,22 @@ final class DependencyGraph {
     }
 
     /** Describes each dependency with its reason, then the complete transactions. */
-    String told() {
-      StringBuilder told = new StringBuilder();
+    String describe() {
+      StringBuilder message = new StringBuilder();
       Set<Integer> concerned = new java.util.LinkedHashSet<>();
       for (Hop hop : hops) {
         boolean fromTxn = hop.from() < txns.size();
         if (fromTxn) {
           concerned.add(hop.from());
-          told.append("T").append(txns.get(hop.from()).id());
-          told.append(" ").append(hop.edge().kind().words);
-          told.append(hop.edge().why().isEmpty() ? "" : " (" + hop.edge().why() + ")");
-          told.append(" ");
+          message.append("T").append(txns.get(hop.from()).id());
+          message.append(" ").append(hop.edge().kind().description);
+          message.append(hop.edge().reason().isEmpty() ? "" : " (" + hop.edge().reason() + ")");
+          message.append(" ");
         }
       }
-      told.append("T").append(txns.get(hops.get(0).from()).id());
-      concerned.forEach(number -> told.append("\n    ").append(txns.get(number)));
-      return told.toString();
+      message.append("T").append(txns.get(hops.get(0).from()).id());
+      concerned.forEach(number -> message.append("\n    ").append(txns.get(number)));
+      return message.toString();
     }
   }
 }

@@ -21,19 +21,19 @@ public final class StrictSerializability {
   /** Returns descriptions of the anomalies; empty if the history is strictly serializable. */
   public static List<String> anomalies(List<SeenTxn> history) {
     AppendHistory appends = new AppendHistory(history);
-    List<String> told = new ArrayList<>(appends.anomalies());
+    List<String> reported = new ArrayList<>(appends.anomalies());
     DependencyGraph graph = new DependencyGraph(appends);
     // Start with the fewest kinds of dependencies, since they give the most precise name of the
     // anomaly.
     for (Level level : Level.values()) {
       Optional<String> cycle =
-          graph.cycle(level.kinds()).map(edges -> level.name(edges) + edges.told());
+          graph.cycle(level.kinds()).map(edges -> level.name(edges) + edges.describe());
       if (cycle.isPresent()) {
-        told.add(cycle.get());
+        reported.add(cycle.get());
         break;
       }
     }
-    return told.size() > TOLD_MAX ? told.subList(0, TOLD_MAX) : told;
+    return reported.size() > TOLD_MAX ? reported.subList(0, TOLD_MAX) : reported;
   }
 
   private enum Level {

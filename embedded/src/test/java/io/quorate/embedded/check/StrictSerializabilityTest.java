@@ -32,18 +32,18 @@ class StrictSerializabilityTest {
     return new Read(key, list);
   }
 
-  private void txn(long began, long ended, Step... steps) {
-    txn(Outcome.COMMITTED, began, ended, steps);
+  private void txn(long startedAt, long ended, Step... steps) {
+    txn(Outcome.COMMITTED, startedAt, ended, steps);
   }
 
-  private void txn(Outcome outcome, long began, long ended, Step... steps) {
-    history.add(new SeenTxn(history.size() + 1, List.of(steps), outcome, began, ended));
+  private void txn(Outcome outcome, long startedAt, long ended, Step... steps) {
+    history.add(new SeenTxn(history.size() + 1, List.of(steps), outcome, startedAt, ended));
   }
 
   private void broken(String name, String... words) {
     assertThat(StrictSerializability.anomalies(history))
-        .anyMatch(
-            told -> told.startsWith(name + ": ") && Arrays.stream(words).allMatch(told::contains));
+        .anyMatch(message ->
+            message.startsWith(name + ": ") && Arrays.stream(words).allMatch(message::contains));
   }
 
   private void fine() {
@@ -74,7 +74,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void whatSomeOrderExplainsIsFine() {
+  void serializableHistoryIsAccepted() {
     txn(0, 10, append("x", 1), read("x", 1));
     txn(5, 20, read("x"), append("y", 2));
     txn(21, 30, read("x", 1), read("y", 2), append("x", 3), append("x", 4), read("x", 1, 3, 4));
@@ -138,7 +138,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void anUpdateThatNobodySeesIsFound() {
+  void lostUpdateIsDetected() {
     txn(0, 100, append("x", 1));
     txn(101, 200, append("x", 2));
     txn(201, 300, read("x", 1));
@@ -178,7 +178,7 @@ class StrictSerializabilityTest {
   }
 
   @Test
-  void ordersThatDoNotFitAreFound() {
+  void inconsistentOrdersAreDetected() {
     txn(0, 100, append("x", 1));
     txn(0, 100, append("x", 2));
     txn(0, 100, read("x", 1, 2));

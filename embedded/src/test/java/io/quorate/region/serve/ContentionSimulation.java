@@ -94,7 +94,7 @@ class ContentionSimulation {
   static final class Run {
     private final SimScheduler scheduler = new SimScheduler(7);
     private final SimOracle oracle = new SimOracle(scheduler, 0, MILLISECOND / 5);
-    private final SimTerritory land;
+    private final SimRegions cluster;
     private final int keys;
     private final long[] done;
     private long attempts;
@@ -103,7 +103,7 @@ class ContentionSimulation {
     Run(List<RaftDatabase> databases, int clients, int keys) {
       this.keys = keys;
       this.done = new long[clients];
-      this.land = new SimTerritory(
+      this.cluster = new SimRegions(
           scheduler,
           oracle,
           new SimFaults(0, 0, 0, MILLISECOND / 10, MILLISECOND * 3 / 10),
@@ -112,7 +112,7 @@ class ContentionSimulation {
     }
 
     Result play() {
-      cut(Math.min(REGIONS_MAX, keys));
+      split(Math.min(REGIONS_MAX, keys));
       for (int number = 0; number < done.length; number++) {
         begin(number);
       }
@@ -125,27 +125,28 @@ class ContentionSimulation {
       return result;
     }
 
-    private void cut(int regions) {
-      land.electMissing();
+    private void split(int regions) {
+      cluster.electMissing();
       scheduler.runFor(100 * MILLISECOND);
-      List<Bytes> cuts = new ArrayList<>();
+      List<Bytes> splitKeys = new ArrayList<>();
       for (int region = 1; region < regions; region++) {
-        cuts.add(key(region * keys / regions));
+        splitKeys.add(key(region * keys / regions));
       }
-      while (land.groups.size() < regions) {
-        land.cut(land.first.id(), cuts);
+      while (cluster.groups.size() < regions) {
+        cluster.cut(cluster.first.id(), splitKeys);
         scheduler.runFor(200 * MILLISECOND);
-        land.electMissing();
+        cluster.electMissing();
         scheduler.runFor(50 * MILLISECOND);
       }
     }
 
     private Bytes key(int number) {
-      return land.prefix.concat(Bytes.utf8(String.format("%04d", number)));
+      return cluster.prefix.concat(Bytes.utf8(String.format("%04d", number)));
     }
 
     private void begin(int number) {
-      SimWire wire = new SimWire(land, SimWire.Weather.FINE, number + 1, new SimProcess(scheduler));
+      SimWire wire =
+          new SimWire(cluster, SimWire.Weather.FINE, number + 1, new SimProcess(scheduler));
       SimTxnCalls calls = new SimTxnCalls(wire, oracle.port(1), number + 1);
       TransactionClient transactions = new TransactionClient(
           calls,

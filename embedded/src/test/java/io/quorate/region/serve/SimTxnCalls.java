@@ -83,25 +83,25 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
 
   @Override
   public CompletableFuture<Long> current(long deadlineNanos) {
-    return heard(oracle.current()).thenApply(OracleState::revision);
+    return onMessage(oracle.current()).thenApply(OracleState::revision);
   }
 
   @Override
   public CompletableFuture<Long> next(long deadlineNanos) {
-    return heard(oracle.next(1)).thenApply(RevisionBatch::first);
+    return onMessage(oracle.next(1)).thenApply(RevisionBatch::first);
   }
 
   /** Delays the response while the process is paused. */
-  private <T> CompletableFuture<T> heard(CompletableFuture<T> answer) {
-    CompletableFuture<T> heard = new CompletableFuture<>();
-    var unused = answer.whenComplete((value, failure) -> wire.process().run(() -> {
+  private <T> CompletableFuture<T> onMessage(CompletableFuture<T> response) {
+    CompletableFuture<T> received = new CompletableFuture<>();
+    var unused = response.whenComplete((value, failure) -> wire.process().run(() -> {
       if (failure == null) {
-        heard.complete(value);
+        received.complete(value);
       } else {
-        heard.completeExceptionally(failure);
+        received.completeExceptionally(failure);
       }
     }));
-    return heard;
+    return received;
   }
 
   /** Reads the complete range at the revision of the options, and then applies the other options here. */
@@ -109,17 +109,17 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   public CompletableFuture<RangeResult> range(
       KeyRange range,
       RangeOptions options,
-      boolean givesWay,
+      boolean yields,
       long deadlineNanos,
       AnswerMemory memory) {
-    return read(new Scan(range, options.revision(), givesWay), List.of(), 0)
+    return read(new Scan(range, options.revision(), yields), List.of(), 0)
         .thenApply(kvs -> Selecting.of(kvs, options, options.revision()));
   }
 
   /** Range and revision of a read, and whether the read gives way to live locks. */
-  private record Scan(KeyRange range, long revision, boolean givesWay) {
+  private record Scan(KeyRange range, long revision, boolean yields) {
     Scan of(KeyRange piece) {
-      return new Scan(piece, revision, givesWay);
+      return new Scan(piece, revision, yields);
     }
   }
 
@@ -130,7 +130,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
           RangeRequest.newBuilder().setRange(Wire.range(piece)).setRevision(scan.revision());
       Request.Builder request = Request.newBuilder().setRange(body);
       past.forEach(txn -> request.addPastTxns(txn.toByteString()));
-      all.add(wire.ask(piece.start(), piece, true, request)
+      all.add(wire.request(piece.start(), piece, true, request)
           .thenCompose(response -> found(response, scan.of(piece), past, tries))
           .exceptionallyCompose(failure -> cause(failure) instanceof SimWire.Spanning
               ? read(scan.of(piece), past, tries)
@@ -152,7 +152,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     }
     List<ForeignLock> locks =
         response.getRefusal().getLocksList().stream().map(ForeignLock::of).toList();
-    if (scan.givesWay()) {
+    if (scan.yields()) {
       return resolver
           .settle(locks, never())
           .thenCompose(stay -> stay.isEmpty()
@@ -216,7 +216,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return event(
         part,
         0,
-        wire.ask(
+        wire.request(
             part.key(),
             part.span(),
             false,
@@ -233,7 +233,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return event(
         part,
         0,
-        wire.ask(part.key(), part.span(), true, Request.newBuilder().setPrewrite(body)),
+        wire.request(part.key(), part.span(), true, Request.newBuilder().setPrewrite(body)),
         response -> new CommitEvent.Prewritten(part.number()));
   }
 
@@ -274,7 +274,8 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return event(
         part,
         revision,
-        wire.ask(head.id().primary(), part.span(), true, Request.newBuilder().setCommit(body)),
+        wire.request(
+            head.id().primary(), part.span(), true, Request.newBuilder().setCommit(body)),
         response ->
             new CommitEvent.Committed(part.number(), response.getCommit().getCommitRevision()));
   }
@@ -289,7 +290,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return event(
         part,
         revision,
-        wire.ask(
+        wire.request(
             part.span().start(),
             part.span(),
             true,
@@ -309,7 +310,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return event(
         part,
         0,
-        wire.ask(key, part.span(), true, Request.newBuilder().setRollback(body)),
+        wire.request(key, part.span(), true, Request.newBuilder().setRollback(body)),
         response -> new CommitEvent.RolledBack(part.number()));
   }
 
@@ -336,13 +337,14 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         .thenApply(response -> state(response.getTxnState()));
   }
 
-  private static PrimaryState state(TxnStateResponse told) {
-    List<KeyRange> spans = told.getSpansList().stream().map(Wire::range).toList();
-    return switch (told.getStateCase()) {
-      case COMMITTED -> new PrimaryState.Committed(told.getCommitted(), spans);
+  private static PrimaryState state(TxnStateResponse response) {
+    List<KeyRange> spans = response.getSpansList().stream().map(Wire::range).toList();
+    return switch (response.getStateCase()) {
+      case COMMITTED -> new PrimaryState.Committed(response.getCommitted(), spans);
       case ROLLED_BACK -> new PrimaryState.RolledBack(spans);
       case LIVE ->
-        new PrimaryState.Live(told.getLive().getTtlLeftMs(), told.getLive().getMinCommit(), spans);
+        new PrimaryState.Live(
+            response.getLive().getTtlLeftMs(), response.getLive().getMinCommit(), spans);
       case ABSENT, STATE_NOT_SET -> new PrimaryState.Absent();
     };
   }
@@ -378,7 +380,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     } else {
       resolution.setRolledBack(true);
     }
-    return wire.ask(
+    return wire.request(
             piece.start(),
             piece,
             true,
@@ -398,7 +400,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         .setSince(wait.since())
         .setTxnId(wait.self().toByteString())
         .setWrites(wait.writes());
-    return wire.ask(
+    return wire.request(
             wait.range().start(), wait.range(), true, Request.newBuilder().setLockWait(body))
         .thenApply(response -> new Waited(
             response.getLockWait().getFree(),
@@ -411,12 +413,12 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
         .setRange(Wire.range(KeyRange.single(key)))
         .setTxnId(self.toByteString())
         .setOver(true);
-    return wire.ask(key, KeyRange.single(key), true, Request.newBuilder().setLockWait(body))
+    return wire.request(key, KeyRange.single(key), true, Request.newBuilder().setLockWait(body))
         .thenAccept(done -> {});
   }
 
   private CompletableFuture<Response> atPrimary(TransactionId id, Request.Builder request) {
-    return wire.ask(id.primary(), KeyRange.single(id.primary()), true, request)
+    return wire.request(id.primary(), KeyRange.single(id.primary()), true, request)
         .thenApply(response -> {
           if (response.hasRefusal()) {
             throw new IllegalStateException("refused: " + response.getRefusal());
@@ -433,9 +435,9 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   private static CompletableFuture<CommitEvent> event(
       Part part,
       long revision,
-      CompletableFuture<Response> answer,
+      CompletableFuture<Response> reply,
       Function<Response, CommitEvent> reading) {
-    return answer
+    return reply
         .thenApply(response -> response.hasRefusal()
             ? refused(part.number(), response.getRefusal(), revision)
             : reading.apply(response))

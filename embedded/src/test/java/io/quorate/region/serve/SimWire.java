@@ -26,10 +26,10 @@ final class SimWire {
    * @param late fraction of messages that are delayed by seconds
    * @param astray fraction of requests that go to a random replica
    * @param slowest maximum delay of all other messages, in nanoseconds
-   * @param patience minimum response timeout, in milliseconds
+   * @param timeout minimum response timeout, in milliseconds
    */
   record Weather(
-      double lost, double doubled, double late, double astray, long slowest, int patience) {
+      double lost, double doubled, double late, double astray, long slowest, int timeout) {
     static final Weather CALM = new Weather(0, 0, 0, 0.05, 3 * MILLISECOND, 30);
 
     /** Stores and clients are close together and have no other load. */
@@ -37,9 +37,9 @@ final class SimWire {
   }
 
   /** Thrown if a request got no response. The request may have been executed. */
-  static final class NoAnswer extends RuntimeException {
-    NoAnswer(String why) {
-      super(why);
+  static final class NoResponse extends RuntimeException {
+    NoResponse(String reason) {
+      super(reason);
     }
   }
 
@@ -50,16 +50,16 @@ final class SimWire {
     }
   }
 
-  private final SimTerritory land;
+  private final SimRegions cluster;
   private final SimScheduler scheduler;
   private final Weather weather;
   private final long clientId;
   private final SimProcess process;
   private long requests;
 
-  SimWire(SimTerritory land, Weather weather, long clientId, SimProcess process) {
-    this.land = land;
-    this.scheduler = land.scheduler;
+  SimWire(SimRegions cluster, Weather weather, long clientId, SimProcess process) {
+    this.cluster = cluster;
+    this.scheduler = cluster.scheduler;
     this.weather = weather;
     this.clientId = clientId;
     this.process = process;
@@ -71,7 +71,7 @@ final class SimWire {
 
   /** Returns the region that contains the key now. */
   RegionDescriptor owner(Bytes key) {
-    return land.freshest(key);
+    return cluster.freshest(key);
   }
 
   /**
@@ -79,12 +79,12 @@ final class SimWire {
    *
    * @param repeatable whether the request may be retried and delivered twice
    */
-  CompletableFuture<Response> ask(
+  CompletableFuture<Response> request(
       Bytes key, KeyRange span, boolean repeatable, Request.Builder body) {
-    CompletableFuture<Response> answer = new CompletableFuture<>();
+    CompletableFuture<Response> response = new CompletableFuture<>();
     Request request = body.build();
-    process.run(() -> attempt(key, span, repeatable, request, 1, answer));
-    return answer;
+    process.run(() -> attempt(key, span, repeatable, request, 1, response));
+    return response;
   }
 
   private void attempt(
@@ -93,46 +93,47 @@ final class SimWire {
       boolean repeatable,
       Request body,
       int number,
-      CompletableFuture<Response> answer) {
+      CompletableFuture<Response> reply) {
     if (number > TRIES_MAX) {
-      answer.completeExceptionally(new NoAnswer("no answer in " + TRIES_MAX + " tries"));
+      reply.completeExceptionally(new NoResponse("no answer in " + TRIES_MAX + " tries"));
       return;
     }
     RegionDescriptor region = owner(key);
     if (!region.range().contains(span)) {
-      answer.completeExceptionally(new Spanning());
+      reply.completeExceptionally(new Spanning());
       return;
     }
-    int leader = land.leaderStore(region.id());
+    int leader = cluster.leaderStore(region.id());
     int store = leader == 0 || scheduler.chance(weather.astray())
-        ? (int) scheduler.pick(1, land.stores())
+        ? (int) scheduler.pick(1, cluster.stores())
         : leader;
-    int patience = (int) scheduler.pick(weather.patience(), 20L * weather.patience());
+    int timeout = (int) scheduler.pick(weather.timeout(), 20L * weather.timeout());
     Request request = body.toBuilder()
         .setRequestId(++requests)
         .setRegionId(region.id().value())
         .setEpoch(Wire.epoch(region.epoch()))
-        .setTimeoutMs(patience)
+        .setTimeoutMs(timeout)
         .build();
     boolean[] over = {false};
     Runnable again =
-        () -> process.run(() -> attempt(key, span, repeatable, body, number + 1, answer));
+        () -> process.run(() -> attempt(key, span, repeatable, body, number + 1, reply));
     int copies = repeatable && scheduler.chance(weather.doubled()) ? 2 : 1;
     for (int copy = 0; copy < copies; copy++) {
-      deliver(() -> land.host(store, region.id())
+      deliver(() -> cluster
+          .host(store, region.id())
           .ifPresent(host -> host.handle(
               new RegionRequest(request, "", 0, clientId),
               response -> deliver(() -> process.run(() -> {
                 if (!over[0]) {
                   over[0] = true;
-                  heard(response, repeatable, again, answer);
+                  onMessage(response, repeatable, again, reply);
                 }
               })))));
     }
-    process.after(patience * MILLISECOND * 2, () -> {
+    process.after(timeout * MILLISECOND * 2, () -> {
       if (!over[0]) {
         over[0] = true;
-        unanswered("silence", repeatable, again, answer);
+        pendingRequests("silence", repeatable, again, reply);
       }
     });
   }
@@ -147,23 +148,23 @@ final class SimWire {
     }
   }
 
-  private void heard(
-      Response response, boolean repeatable, Runnable again, CompletableFuture<Response> answer) {
+  private void onMessage(
+      Response response, boolean repeatable, Runnable again, CompletableFuture<Response> reply) {
     if (!response.hasRegionError()) {
-      answer.complete(response);
+      reply.complete(response);
     } else if (response.getRegionError().hasIndeterminate()) {
-      unanswered(response.getRegionError().getMessage(), repeatable, again, answer);
+      pendingRequests(response.getRegionError().getMessage(), repeatable, again, reply);
     } else {
       scheduler.after(scheduler.pick(MILLISECOND, 60 * MILLISECOND), again);
     }
   }
 
-  private void unanswered(
-      String why, boolean repeatable, Runnable again, CompletableFuture<Response> answer) {
+  private void pendingRequests(
+      String reason, boolean repeatable, Runnable again, CompletableFuture<Response> response) {
     if (repeatable) {
       scheduler.after(scheduler.pick(MILLISECOND, 30 * MILLISECOND), again);
     } else {
-      answer.completeExceptionally(new NoAnswer(why));
+      response.completeExceptionally(new NoResponse(reason));
     }
   }
 }

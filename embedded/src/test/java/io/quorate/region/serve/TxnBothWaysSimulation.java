@@ -98,7 +98,7 @@ class TxnBothWaysSimulation {
   private static final class Run {
     private final long seed;
     private final SimScheduler scheduler;
-    private final SimTerritory land;
+    private final SimRegions cluster;
     private final SimWire wire;
     private final SimTxnCalls calls;
     private final TransactionClient transactions;
@@ -109,9 +109,9 @@ class TxnBothWaysSimulation {
       this.seed = seed;
       scheduler = new SimScheduler(seed);
       SimOracle oracle = new SimOracle(scheduler, 0, 2_000_000);
-      land = new SimTerritory(
+      cluster = new SimRegions(
           scheduler, oracle, SimFaults.none(), DATABASES, RegionHostConfig.defaults());
-      wire = new SimWire(land, SimWire.Weather.CALM, 1, new SimProcess(scheduler));
+      wire = new SimWire(cluster, SimWire.Weather.CALM, 1, new SimProcess(scheduler));
       calls = new SimTxnCalls(wire, oracle.port(1), 1);
       transactions = new TransactionClient(
           calls,
@@ -119,17 +119,17 @@ class TxnBothWaysSimulation {
           TransactionLimits.defaults(),
           Duration.ofSeconds(10),
           step -> true);
-      one = new Side(land.prefix, "b", "c", "d");
-      two = new Side(land.prefix, "l", "n", "o");
+      one = new Side(cluster.prefix, "b", "c", "d");
+      two = new Side(cluster.prefix, "l", "n", "o");
     }
 
     void play() {
-      land.electMissing();
+      cluster.electMissing();
       scheduler.runFor(SECOND / 10);
-      for (int i = 0; land.groups.size() < 2 && i < 50; i++) {
-        land.cut(land.first.id(), List.of(land.prefix.concat(Bytes.utf8("m"))));
+      for (int i = 0; cluster.groups.size() < 2 && i < 50; i++) {
+        cluster.cut(cluster.first.id(), List.of(cluster.prefix.concat(Bytes.utf8("m"))));
         scheduler.runFor(SECOND / 5);
-        land.electMissing();
+        cluster.electMissing();
         scheduler.runFor(SECOND / 20);
       }
       for (int number = 0; number < TXNS; number++) {
@@ -146,17 +146,17 @@ class TxnBothWaysSimulation {
       RangeResult right = range(two);
       learn(one, left.kvs(), byRegion);
       learn(two, right.kvs(), byClient);
-      assertThat(told(byClient, two)).as("%s", here).isEqualTo(told(byRegion, one));
-      assertThat(told(right, two)).as("after %s", here).isEqualTo(told(left, one));
+      assertThat(message(byClient, two)).as("%s", here).isEqualTo(message(byRegion, one));
+      assertThat(message(right, two)).as("after %s", here).isEqualTo(message(left, one));
     }
 
     /**
      * Records the revision of the last transaction. At most one new revision is visible, either in the written keys or,
      * if the transaction only deleted keys, in the result.
      */
-    private static void learn(Side side, List<KeyValue> state, Object answer) {
+    private static void learn(Side side, List<KeyValue> state, Object response) {
       long newest = state.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
-      if (answer instanceof TxnResult result && wrote(result)) {
+      if (response instanceof TxnResult result && wrote(result)) {
         assertThat(newest).isLessThanOrEqualTo(result.revision());
         side.revisions.add(result.revision());
       }
@@ -165,12 +165,12 @@ class TxnBothWaysSimulation {
     private static boolean wrote(TxnResult result) {
       return result.results().stream()
           .anyMatch(each -> each instanceof PutResult
-              || (each instanceof DeleteResult gone && gone.deleted() > 0)
+              || (each instanceof DeleteResult removed && removed.deleted() > 0)
               || (each instanceof TxnResult nested && wrote(nested)));
     }
 
     private CompletableFuture<Object> inRegion(Txn txn) {
-      return wire.ask(
+      return wire.request(
               one.keys.get(0), one.all, false, Request.newBuilder().setTxn(TxnWire.request(txn)))
           .thenApply(response -> {
             if (response.hasRefusal()) {
@@ -203,33 +203,33 @@ class TxnBothWaysSimulation {
       return all.range(0);
     }
 
-    private Object await(CompletableFuture<Object> answer) {
-      assertThat(scheduler.runUntil(answer::isDone, 60 * SECOND)).isTrue();
-      return answer.join();
+    private Object await(CompletableFuture<Object> response) {
+      assertThat(scheduler.runUntil(response::isDone, 60 * SECOND)).isTrue();
+      return response.join();
     }
 
     /** Returns the result without names of keys and revisions, which always differ. */
-    private static String told(Object answer, Side side) {
-      if (answer instanceof TxnResult result) {
-        return result.succeeded() + told(result.results(), side);
-      } else if (answer instanceof RangeResult range) {
-        return "range " + told(range.kvs(), side) + " more " + range.more() + " count "
+    private static String message(Object response, Side side) {
+      if (response instanceof TxnResult result) {
+        return result.succeeded() + message(result.results(), side);
+      } else if (response instanceof RangeResult range) {
+        return "range " + message(range.kvs(), side) + " more " + range.more() + " count "
             + range.count();
-      } else if (answer instanceof PutResult put) {
-        return "put " + put.previous().map(kv -> told(kv, side));
-      } else if (answer instanceof DeleteResult gone) {
-        return "deleted " + gone.deleted() + told(gone.previous(), side);
-      } else if (answer instanceof KeyValue kv) {
+      } else if (response instanceof PutResult put) {
+        return "put " + put.previous().map(kv -> message(kv, side));
+      } else if (response instanceof DeleteResult removed) {
+        return "deleted " + removed.deleted() + message(removed.previous(), side);
+      } else if (response instanceof KeyValue kv) {
         return side.keys.indexOf(kv.key()) + "=" + kv.value().toUtf8() + " created by "
             + side.number(kv.createRevision()) + " changed by " + side.number(kv.modRevision())
             + " version " + kv.version() + " lease " + kv.lease();
       }
-      return String.valueOf(answer);
+      return String.valueOf(response);
     }
 
-    private static String told(Collection<?> answers, Side side) {
-      return answers.stream()
-          .map(each -> told(each, side))
+    private static String message(Collection<?> responses, Side side) {
+      return responses.stream()
+          .map(each -> message(each, side))
           .collect(Collectors.joining(", ", "[", "]"));
     }
   }

@@ -89,7 +89,7 @@ class TxnSimulation {
 
   /** Two concurrent transactions without faults. Only the order of the messages is random. */
   @Seeds(100)
-  void twoTransactionsThatMeetInPeace(long seed) {
+  void twoConflictingTransactionsWithoutFaults(long seed) {
     new Run(seed, 2, 1, false, false).play();
   }
 
@@ -110,7 +110,7 @@ class TxnSimulation {
    * region had been merged into a third one.
    */
   @Test
-  void whoTookInTheLeftRegionTellsHowItsMergesWentOut() {
+  void absorbingRegionReportsTheMergeOutcomesOfTheLeftRegion() {
     new Run(9602, 4, 4, true, true).play();
   }
 
@@ -120,7 +120,7 @@ class TxnSimulation {
 
     private final SimScheduler scheduler;
     private final SimOracle oracle;
-    private final SimTerritory land;
+    private final SimRegions cluster;
     private final boolean bad;
     private final boolean shapes;
     private final int clients;
@@ -138,7 +138,7 @@ class TxnSimulation {
       this.shapes = shapes;
       scheduler = new SimScheduler(seed);
       oracle = new SimOracle(scheduler, bad ? 0.02 : 0, 2 * MILLISECOND);
-      land = new SimTerritory(
+      cluster = new SimRegions(
           scheduler,
           oracle,
           bad ? SimFaults.bad() : SimFaults.none(),
@@ -147,13 +147,13 @@ class TxnSimulation {
     }
 
     private Bytes key(String name) {
-      return land.prefix.concat(Bytes.utf8(name));
+      return cluster.prefix.concat(Bytes.utf8(name));
     }
 
     void play() {
-      land.electMissing();
+      cluster.electMissing();
       scheduler.runFor(SECOND / 10);
-      cutInTwo();
+      splitInTwo();
       for (int number = 1; number <= clients; number++) {
         Client client = new Client(number, bad);
         busy++;
@@ -168,43 +168,43 @@ class TxnSimulation {
       scheduler.runUntil(() -> busy == 0, 20 * SECOND);
       heal();
       settle();
-      judge();
+      evaluate();
     }
 
-    private void cutInTwo() {
-      for (int i = 0; land.groups.size() < 2 && i < 50; i++) {
-        land.cut(land.first.id(), List.of(key("m")));
+    private void splitInTwo() {
+      for (int i = 0; cluster.groups.size() < 2 && i < 50; i++) {
+        cluster.cut(cluster.first.id(), List.of(key("m")));
         scheduler.runFor(SECOND / 5);
-        land.electMissing();
+        cluster.electMissing();
         scheduler.runFor(SECOND / 20);
       }
-      assertThat(land.groups).hasSizeGreaterThanOrEqualTo(2);
+      assertThat(cluster.groups).hasSizeGreaterThanOrEqualTo(2);
     }
 
     private void strike() {
       if (over) {
         return;
       }
-      int lot = (int) scheduler.pick(0, 9);
-      if (lot < 4) {
-        var groups = List.copyOf(land.groups.values());
+      int draw = (int) scheduler.pick(0, 9);
+      if (draw < 4) {
+        var groups = List.copyOf(cluster.groups.values());
         groups.get(scheduler.random().nextInt(groups.size())).electAny();
-      } else if (lot < 6) {
+      } else if (draw < 6) {
         oracle.failOver();
       } else {
-        int victim = (int) scheduler.pick(1, land.stores());
+        int victim = (int) scheduler.pick(1, cluster.stores());
         boolean allUp = true;
-        for (int store = 1; store <= land.stores(); store++) {
-          allUp &= land.isUp(store);
+        for (int store = 1; store <= cluster.stores(); store++) {
+          allUp &= cluster.isUp(store);
         }
         if (allUp) {
-          land.crash(victim);
+          cluster.crash(victim);
           scheduler.after(scheduler.pick(0, SECOND), () -> {
-            if (!land.isUp(victim)) {
-              land.start(victim);
+            if (!cluster.isUp(victim)) {
+              cluster.start(victim);
             }
           });
-          scheduler.after(SECOND / 10, land::electMissing);
+          scheduler.after(SECOND / 10, cluster::electMissing);
         }
       }
       scheduler.after(scheduler.pick(SECOND / 50, SECOND / 2), this::strike);
@@ -215,11 +215,11 @@ class TxnSimulation {
         return;
       }
       String at = KEYS.get(scheduler.random().nextInt(KEYS.size()));
-      RegionDescriptor region = land.freshest(key(at));
+      RegionDescriptor region = cluster.freshest(key(at));
       if (scheduler.chance(0.5)) {
-        land.cut(region.id(), List.of(key(at + (scheduler.chance(0.5) ? "" : "0"))));
+        cluster.cut(region.id(), List.of(key(at + (scheduler.chance(0.5) ? "" : "0"))));
       } else {
-        land.join(region.id());
+        cluster.join(region.id());
       }
       scheduler.after(scheduler.pick(SECOND / 20, SECOND / 2), this::reshape);
     }
@@ -228,12 +228,12 @@ class TxnSimulation {
       over = true;
       for (int round = 0; round < 6; round++) {
         scheduler.runFor(SECOND);
-        for (int store = 1; store <= land.stores(); store++) {
-          if (!land.isUp(store)) {
-            land.start(store);
+        for (int store = 1; store <= cluster.stores(); store++) {
+          if (!cluster.isUp(store)) {
+            cluster.start(store);
           }
         }
-        land.electMissing();
+        cluster.electMissing();
       }
     }
 
@@ -254,12 +254,12 @@ class TxnSimulation {
               .clear(lock.owner(), List.of(lock.range()), lock.isOld(), SimTxnCalls.never());
         }
         scheduler.runFor(2 * SECOND);
-        land.electMissing();
+        cluster.electMissing();
       }
       throw new AssertionError("locks stand for ever: " + locks);
     }
 
-    private void judge() {
+    private void evaluate() {
       Client reader = new Client(1001, false);
       boolean[] done = {false};
       // The simulation may also lose the oracle requests of this read.
@@ -279,12 +279,12 @@ class TxnSimulation {
       // Retry: some replicas may not yet have applied late entries. Real differences remain.
       for (int round = 0; round < 5; round++) {
         scheduler.runFor(2 * SECOND);
-        if (land.sums(2).equals(land.sums(1)) && land.sums(3).equals(land.sums(1))) {
+        if (cluster.sums(2).equals(cluster.sums(1)) && cluster.sums(3).equals(cluster.sums(1))) {
           return;
         }
       }
-      for (int store = 2; store <= land.stores(); store++) {
-        assertThat(land.sums(store)).as("ReplicasAreEqual").isEqualTo(land.sums(1));
+      for (int store = 2; store <= cluster.stores(); store++) {
+        assertThat(cluster.sums(store)).as("ReplicasAreEqual").isEqualTo(cluster.sums(1));
       }
     }
 
@@ -296,11 +296,11 @@ class TxnSimulation {
       private final SimProcess process = new SimProcess(scheduler);
       private boolean gone;
 
-      Client(int number, boolean mortal) {
-        SimWire.Weather weather = bad && mortal
+      Client(int number, boolean crashing) {
+        SimWire.Weather weather = bad && crashing
             ? new SimWire.Weather(0.05, 0.15, 0.05, 0.05, 3 * MILLISECOND, 30)
             : SimWire.Weather.CALM;
-        wire = new SimWire(land, weather, number, process);
+        wire = new SimWire(cluster, weather, number, process);
         calls = new SimTxnCalls(wire, oracle.port(1), number);
         transactions = new TransactionClient(
             calls,
@@ -308,11 +308,11 @@ class TxnSimulation {
             TransactionLimits.defaults(),
             Duration.ofSeconds(10),
             step -> true);
-        if (mortal && scheduler.chance(0.5)) {
+        if (crashing && scheduler.chance(0.5)) {
           // Most clients die within the few round trips of a transaction.
           long life = scheduler.pick(0, scheduler.chance(0.8) ? 60 * MILLISECOND : 2 * SECOND);
           scheduler.after(life, process::die);
-        } else if (mortal && scheduler.chance(0.3)) {
+        } else if (crashing && scheduler.chance(0.3)) {
           // Pause the process for longer than its lock TTL, then continue as if nothing had
           // happened.
           long still =
@@ -328,7 +328,7 @@ class TxnSimulation {
         }
         long id = ++nextTxn;
         List<List<Step>> runs = new ArrayList<>();
-        long[] began = {scheduler.nanos()};
+        long[] started = {scheduler.nanos()};
         int place = history.size();
         history.add(new SeenTxn(id, List.of(), Outcome.ABORTED, 0, 0));
         List<Integer> drawn = draw();
@@ -340,10 +340,10 @@ class TxnSimulation {
                   // The transaction may be committed from here on, whatever happens to this
                   // process.
                   history.set(
-                      place, new SeenTxn(id, List.of(), Outcome.ABORTED, began[0], began[0]));
+                      place, new SeenTxn(id, List.of(), Outcome.ABORTED, started[0], started[0]));
                   return body(tx, drawn, 0, steps).thenApply(done -> {
                     history.set(
-                        place, new SeenTxn(id, steps, Outcome.UNKNOWN, began[0], SeenTxn.NEVER));
+                        place, new SeenTxn(id, steps, Outcome.UNKNOWN, started[0], SeenTxn.NEVER));
                     return done;
                   });
                 },
@@ -362,7 +362,7 @@ class TxnSimulation {
                       id,
                       steps,
                       outcome,
-                      began[0],
+                      started[0],
                       outcome == Outcome.UNKNOWN ? SeenTxn.NEVER : scheduler.nanos()));
               scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> next(left - 1));
             });
@@ -394,7 +394,7 @@ class TxnSimulation {
         while (cause instanceof CompletionException && cause.getCause() != null) {
           cause = cause.getCause();
         }
-        return cause instanceof OutcomeUnknownException || cause instanceof SimWire.NoAnswer;
+        return cause instanceof OutcomeUnknownException || cause instanceof SimWire.NoResponse;
       }
 
       /** Selects two to four steps. Each contains the number of the key and whether to append to it. */
@@ -426,22 +426,22 @@ class TxnSimulation {
 
       /** Runs a transaction that reads all keys. */
       CompletableFuture<Boolean> readAll() {
-        long began = scheduler.nanos();
+        long startedAt = scheduler.nanos();
         List<Step> steps = new ArrayList<>();
         return transactions
             .transact(tx -> body(tx, List.of(0, 1, 2, 3), 0, steps), SimTxnCalls.never())
             .thenApply(done -> history.add(
-                new SeenTxn(++nextTxn, steps, Outcome.COMMITTED, began, scheduler.nanos())));
+                new SeenTxn(++nextTxn, steps, Outcome.COMMITTED, startedAt, scheduler.nanos())));
       }
 
       /** Returns all existing locks. */
       List<ForeignLock> locks() {
         List<ForeignLock> found = new ArrayList<>();
-        Bytes at = land.first.range().start();
-        while (!at.equals(land.first.range().end())) {
-          RegionDescriptor region = land.freshest(at);
+        Bytes at = cluster.first.range().start();
+        while (!at.equals(cluster.first.range().end())) {
+          RegionDescriptor region = cluster.freshest(at);
           boolean[] done = {false};
-          var unused = wire.ask(
+          var unused = wire.request(
                   at,
                   region.range(),
                   true,

@@ -184,8 +184,8 @@ public record ClusterImage(
     return changed(builder -> builder.regions = all);
   }
 
-  ClusterImage withPlanning(SchedulerOverrides notes) {
-    return changed(builder -> builder.planning = notes);
+  ClusterImage withPlanning(SchedulerOverrides overrides) {
+    return changed(builder -> builder.planning = overrides);
   }
 
   ClusterImage bootstrapped(List<BootstrapRegion> first, long ids) {

@@ -43,12 +43,12 @@ public final class PlacementCodec {
   private static final byte EXTEND_REVISIONS = 5;
   private static final byte UPDATE_REGIONS = 6;
   private static final byte CHANGE_STORE_STATE = 7;
-  private static final byte NOTE_PLANNING = 8;
+  private static final byte SCHEDULER_OVERRIDES = 8;
   private static final byte COMPACT = 9;
   private static final byte HOLD_BARRIER = 10;
   private static final byte RENEW_BARRIER = 11;
   private static final byte DROP_BARRIER = 12;
-  private static final byte NOTE_TIME = 13;
+  private static final byte REVISION_TIME = 13;
   private static final byte CHANGE_AUTH = 14;
   private static final byte RESTORE_CLUSTER = 15;
   private static final byte RAISE_FEATURE_LEVEL = 16;
@@ -98,13 +98,13 @@ public final class PlacementCodec {
         out.writeLong(drop.renewals());
       });
     } else if (record instanceof RecordRevisionTime note) {
-      return seal(NOTE_TIME, out -> HistoryCodec.write(out, note.sample()));
+      return seal(REVISION_TIME, out -> HistoryCodec.write(out, note.sample()));
     }
     if (record instanceof ChangeAuth auth) {
       return seal(CHANGE_AUTH, out -> writeBytes(out, auth.change().toByteArray()));
     }
     if (record instanceof UpdateSchedulerOverrides note) {
-      return seal(NOTE_PLANNING, out -> writePlanning(out, note.notes()));
+      return seal(SCHEDULER_OVERRIDES, out -> writePlanning(out, note.notes()));
     }
     if (record instanceof RaiseFeatureLevel raise) {
       return seal(RAISE_FEATURE_LEVEL, out -> out.writeLong(raise.level()));
@@ -225,7 +225,7 @@ public final class PlacementCodec {
             new StoreId(in.readLong()),
             StoreDescriptor.State.valueOf(in.readUTF()),
             StoreDescriptor.State.valueOf(in.readUTF()));
-      case NOTE_PLANNING -> new UpdateSchedulerOverrides(readPlanning(in));
+      case SCHEDULER_OVERRIDES -> new UpdateSchedulerOverrides(readPlanning(in));
       case COMPACT -> new Compact(in.readLong(), in.readLong());
       case HOLD_BARRIER -> new SetGcBarrier(HistoryCodec.readBarrier(in));
       case RENEW_BARRIER -> new RenewGcBarrier(in.readUTF());
@@ -233,7 +233,7 @@ public final class PlacementCodec {
       case CHANGE_AUTH -> new ChangeAuth(AdministerRequest.parseFrom(readBytes(in)));
       case RESTORE_CLUSTER -> RestoreCodec.read(in);
       case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.readLong());
-      case NOTE_TIME -> new RecordRevisionTime(HistoryCodec.readSample(in));
+      case REVISION_TIME -> new RecordRevisionTime(HistoryCodec.readSample(in));
       default ->
         throw new CorruptDataException("a placement record has unknown type " + type
             + ": run the newer version that wrote it");
@@ -338,15 +338,15 @@ public final class PlacementCodec {
     return regions;
   }
 
-  private static void writePlanning(DataOutputStream out, SchedulerOverrides notes)
+  private static void writePlanning(DataOutputStream out, SchedulerOverrides overrides)
       throws IOException {
-    out.writeInt(notes.paused().size());
-    for (Map.Entry<String, Long> paused : notes.paused().entrySet()) {
+    out.writeInt(overrides.paused().size());
+    for (Map.Entry<String, Long> paused : overrides.paused().entrySet()) {
       out.writeUTF(paused.getKey());
       out.writeLong(paused.getValue());
     }
-    out.writeInt(notes.scattered().size());
-    for (Map.Entry<KeyRange, Long> scattered : notes.scattered().entrySet()) {
+    out.writeInt(overrides.scattered().size());
+    for (Map.Entry<KeyRange, Long> scattered : overrides.scattered().entrySet()) {
       writeBytes(out, scattered.getKey().start().toByteArray());
       writeBytes(out, scattered.getKey().end().toByteArray());
       out.writeLong(scattered.getValue());

@@ -29,9 +29,9 @@ public record RegisterStore(StoreDescriptor store) implements PlacementRecord {
         return new ReplayResult(image, retired(id));
       }
     } else {
-      Optional<ProposalResult.Refused> stranger = stranger(image.stores());
-      if (stranger.isPresent()) {
-        return new ReplayResult(image, stranger.get());
+      Optional<ProposalResult.Refused> rejection = rejectUnknown(image.stores());
+      if (rejection.isPresent()) {
+        return new ReplayResult(image, rejection.get());
       }
     }
     Optional<ProposalResult.Refused> taken = addressTaken(image.stores(), id);
@@ -66,7 +66,7 @@ public record RegisterStore(StoreDescriptor store) implements PlacementRecord {
   }
 
   /** Rejects a store whose id or incarnation is not the registered one. */
-  private Optional<ProposalResult.Refused> stranger(Map<StoreId, StoreDescriptor> stores) {
+  private Optional<ProposalResult.Refused> rejectUnknown(Map<StoreId, StoreDescriptor> stores) {
     StoreDescriptor known = stores.get(store.id());
     if (known == null) {
       return refused(

@@ -45,7 +45,7 @@ public record SetGcBarrier(GcBarrier gcBarrier) implements PlacementRecord {
         image.withHistory(image.history().with(gcBarrier)), gcBarrier.revision());
   }
 
-  private static ReplayResult invalid(ClusterImage image, String why) {
-    return ReplayResult.refused(image, ProposalResult.Reason.INVALID, why);
+  private static ReplayResult invalid(ClusterImage image, String reason) {
+    return ReplayResult.refused(image, ProposalResult.Reason.INVALID, reason);
   }
 }

@@ -28,15 +28,15 @@ public record UpdateRegions(List<RegionDescriptor> regions) implements Placement
     TreeMap<Bytes, RegionDescriptor> byStart = new TreeMap<>();
     byId.values().forEach(known -> byStart.put(known.range().start(), known));
     for (RegionDescriptor region : regions) {
-      List<RegionDescriptor> rivals = rivals(region, byId, byStart);
-      Optional<String> refusal = StaleRegionCheck.refusal(region, rivals);
+      List<RegionDescriptor> overlapping = overlapping(region, byId, byStart);
+      Optional<String> refusal = StaleRegionCheck.refusal(region, overlapping);
       if (refusal.isPresent()) {
         refusals.add(refusal.get());
         continue;
       }
-      for (RegionDescriptor rival : rivals) {
-        byId.remove(rival.id());
-        byStart.remove(rival.range().start());
+      for (RegionDescriptor other : overlapping) {
+        byId.remove(other.id());
+        byStart.remove(other.range().start());
       }
       byId.put(region.id(), region);
       byStart.put(region.range().start(), region);
@@ -48,11 +48,11 @@ public record UpdateRegions(List<RegionDescriptor> regions) implements Placement
   }
 
   /** Returns the previous descriptor of the region and all regions that overlap it. */
-  private static List<RegionDescriptor> rivals(
+  private static List<RegionDescriptor> overlapping(
       RegionDescriptor region,
       SortedMap<RegionId, RegionDescriptor> byId,
       TreeMap<Bytes, RegionDescriptor> byStart) {
-    List<RegionDescriptor> rivals = new ArrayList<>();
+    List<RegionDescriptor> overlapping = new ArrayList<>();
     Bytes from = byStart.floorKey(region.range().start());
     for (RegionDescriptor other :
         byStart.tailMap(from == null ? region.range().start() : from).values()) {
@@ -61,13 +61,13 @@ public record UpdateRegions(List<RegionDescriptor> regions) implements Placement
         break;
       }
       if (other.range().overlaps(region.range()) && !other.id().equals(region.id())) {
-        rivals.add(other);
+        overlapping.add(other);
       }
     }
     RegionDescriptor same = byId.get(region.id());
     if (same != null) {
-      rivals.add(same);
+      overlapping.add(same);
     }
-    return rivals;
+    return overlapping;
   }
 }

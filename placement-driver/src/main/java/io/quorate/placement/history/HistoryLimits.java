@@ -23,8 +23,8 @@ public record HistoryLimits(
   }
 
   /** Creates settings with which only root may compact. */
-  public HistoryLimits(Retention retention, long sampleMillis, long noteMillis, long lookMillis) {
-    this(retention, sampleMillis, noteMillis, lookMillis, false);
+  public HistoryLimits(Retention retention, long sampleMillis, long noteMillis, long checkMillis) {
+    this(retention, sampleMillis, noteMillis, checkMillis, false);
   }
 
   public HistoryLimits withUsersMayCompact(boolean allowed) {

@@ -32,14 +32,14 @@ public final class RetentionTracker {
   public record Expired(String name, long renewals) implements Due {}
 
   private final HistoryLimits limits;
-  private final long beganNanos;
-  private final TimeMap.Sample began;
+  private final long startNanos;
+  private final TimeMap.Sample started;
   private final long firstRevision;
   private final Map<String, Watched> watched = new HashMap<>();
   private TimeMap times;
-  private long notedAge;
-  private long notedRevision;
-  private long lookedAge;
+  private long recordedAge;
+  private long recordedRevision;
+  private long checkedAge;
 
   /**
    * Starts a term.
@@ -51,18 +51,18 @@ public final class RetentionTracker {
   public RetentionTracker(HistoryLimits limits, History history, long revision, long nowNanos) {
     this.limits = limits;
     this.times = history.times();
-    this.began = history.times().last();
+    this.started = history.times().last();
     this.firstRevision = revision;
-    this.beganNanos = nowNanos;
-    this.notedAge = began.age();
-    this.notedRevision = began.revision();
-    this.lookedAge = began.age();
+    this.startNanos = nowNanos;
+    this.recordedAge = started.age();
+    this.recordedRevision = started.revision();
+    this.checkedAge = started.age();
   }
 
   /** Returns the current sample. */
   public TimeMap.Sample now(long revision, long nowNanos, long wallMillis) {
-    long age = began.age() + (nowNanos - beganNanos) / NANOS_PER_MILLI;
-    long drawn = began.drawn() + Math.max(0, revision - firstRevision);
+    long age = started.age() + (nowNanos - startNanos) / NANOS_PER_MILLI;
+    long drawn = started.drawn() + Math.max(0, revision - firstRevision);
     return new TimeMap.Sample(age, revision, drawn, wallMillis);
   }
 
@@ -77,7 +77,6 @@ public final class RetentionTracker {
    * @deprecated use {@link #sample(TimeMap.Sample)}
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
   public void sample(TimeMap.Sample now, long compacted) {
     sample(now);
   }
@@ -87,18 +86,18 @@ public final class RetentionTracker {
    * writes one record at a time gets to every change soon.
    */
   public Optional<Due> due(History history, TimeMap.Sample now, long compacted, long nowNanos) {
-    if (now.age() - lookedAge >= limits.lookMillis()) {
-      lookedAge = now.age();
+    if (now.age() - checkedAge >= limits.lookMillis()) {
+      checkedAge = now.age();
       long to = limits.retention().compactTo(times, now);
       if (to > compacted) {
         return Optional.of(new Compaction(to));
       }
     }
     TimeMap.Sample last = times.last();
-    long interval = last.revision() == notedRevision ? IDLE_NOTE_MILLIS : limits.noteMillis();
-    if (last.age() - notedAge >= interval) {
-      notedAge = last.age();
-      notedRevision = last.revision();
+    long interval = last.revision() == recordedRevision ? IDLE_NOTE_MILLIS : limits.noteMillis();
+    if (last.age() - recordedAge >= interval) {
+      recordedAge = last.age();
+      recordedRevision = last.revision();
       return Optional.of(new Note(last));
     }
     return expired(history, nowNanos).stream().findFirst().map(over -> over);

@@ -61,7 +61,6 @@ public record TimeMap(List<Sample> samples) {
    * @deprecated keys with a time to live need the times of compacted revisions; use {@link #with(Sample)}
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
   public TimeMap with(Sample sample, long compacted) {
     return new TimeMap(with(sample).since(compacted));
   }

@@ -19,15 +19,15 @@ public final class PlacementMetrics {
   private final Counter revisions;
   private final Counter oracleRequests;
   /** The same value under its former name. */
-  private final Counter oracleAsks;
+  private final Counter deprecatedOracleRequests;
 
   private final Counter oracleRefusals;
   private final DistributionSummary oracleBatch;
   private final Timer oracleBarrier;
   private final Counter windowExtensions;
-  private final Counter storeBeats;
-  private final Counter regionBeats;
-  private final Counter regionBeatsRefused;
+  private final Counter storeHeartbeats;
+  private final Counter regionHeartbeats;
+  private final Counter regionHeartbeatsRefused;
   private final Counter operatorsPlanned;
   private final Timer planningRound;
   private final AtomicInteger operatorsRunning = new AtomicInteger();
@@ -43,7 +43,7 @@ public final class PlacementMetrics {
     oracleRequests = Counter.builder("quorate.pd.oracle.requests")
         .description("successful revision requests")
         .register(registry);
-    oracleAsks = Counter.builder("quorate.pd.oracle.asks")
+    deprecatedOracleRequests = Counter.builder("quorate.pd.oracle.asks")
         .description("deprecated: quorate.pd.oracle.requests")
         .register(registry);
     oracleRefusals = Counter.builder("quorate.pd.oracle.refusals")
@@ -58,13 +58,13 @@ public final class PlacementMetrics {
     windowExtensions = Counter.builder("quorate.pd.oracle.extensions")
         .description("revision limits committed by this member as leader")
         .register(registry);
-    storeBeats = Counter.builder("quorate.pd.heartbeats.stores")
+    storeHeartbeats = Counter.builder("quorate.pd.heartbeats.stores")
         .description("store heartbeats accepted")
         .register(registry);
-    regionBeats = Counter.builder("quorate.pd.heartbeats.regions")
+    regionHeartbeats = Counter.builder("quorate.pd.heartbeats.regions")
         .description("region heartbeats accepted")
         .register(registry);
-    regionBeatsRefused = Counter.builder("quorate.pd.heartbeats.refused")
+    regionHeartbeatsRefused = Counter.builder("quorate.pd.heartbeats.refused")
         .description("rejected region heartbeats with an outdated epoch or term")
         .register(registry);
     operatorsPlanned = Counter.builder("quorate.pd.schedule.planned")
@@ -107,18 +107,18 @@ public final class PlacementMetrics {
         .register(registry);
   }
 
-  public void answered(int asks, long numbers) {
-    oracleRequests.increment(asks);
-    oracleAsks.increment(asks);
+  public void answered(int requestCount, long numbers) {
+    oracleRequests.increment(requestCount);
+    deprecatedOracleRequests.increment(requestCount);
     revisions.increment((double) numbers);
   }
 
-  public void refused(int asks) {
-    oracleRefusals.increment(asks);
+  public void refused(int requestCount) {
+    oracleRefusals.increment(requestCount);
   }
 
-  public void confirmed(int asks, long nanos) {
-    oracleBatch.record(asks);
+  public void confirmed(int requestCount, long nanos) {
+    oracleBatch.record(requestCount);
     oracleBarrier.record(nanos, TimeUnit.NANOSECONDS);
   }
 
@@ -127,7 +127,7 @@ public final class PlacementMetrics {
   }
 
   public void storeBeat() {
-    storeBeats.increment();
+    storeHeartbeats.increment();
   }
 
   public void operatorsRunning(int count) {
@@ -149,7 +149,7 @@ public final class PlacementMetrics {
   }
 
   public void regionBeats(int accepted, int refused) {
-    regionBeats.increment(accepted);
-    regionBeatsRefused.increment(refused);
+    regionHeartbeats.increment(accepted);
+    regionHeartbeatsRefused.increment(refused);
   }
 }

@@ -72,11 +72,11 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
         : foreign;
   }
 
-  static PlacementError invalid(String why) {
-    return PlacementErrors.of(PlacementError.Code.INVALID, why);
+  static PlacementError invalid(String reason) {
+    return PlacementErrors.of(PlacementError.Code.INVALID, reason);
   }
 
-  static <T> void answer(StreamObserver<T> out, T response) {
+  static <T> void respond(StreamObserver<T> out, T response) {
     out.onNext(response);
     out.onCompleted();
   }
@@ -97,7 +97,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
     } else {
       schedules.running(new RegionId(region)).map(this::status).ifPresent(response::addOperators);
     }
-    answer(out, response.build());
+    respond(out, response.build());
   }
 
   private Optional<PlacementError> submit(AdminOperators.Order order) {
@@ -107,7 +107,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
     return order
         .operator()
         .flatMap(schedules::submit)
-        .map(why -> PlacementErrors.of(PlacementError.Code.STALE, why));
+        .map(reason -> PlacementErrors.of(PlacementError.Code.STALE, reason));
   }
 
   private Optional<RegionInfo> region(long id) {
@@ -126,14 +126,14 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
       refusal = Optional.of(invalid("one request may contain at most " + SPLIT_KEYS_MAX + " keys"));
     }
     if (refusal.isPresent()) {
-      answer(out, response.setError(refusal.get()).build());
+      respond(out, response.setError(refusal.get()).build());
       return;
     }
-    Map<RegionInfo, List<Bytes>> cuts = cuts(request);
-    if (cuts.isEmpty()) {
+    Map<RegionInfo, List<Bytes>> splitKeys = splitKeys(request);
+    if (splitKeys.isEmpty()) {
       response.setError(invalid("no region is known for the range"));
     }
-    cuts.forEach((region, keys) -> {
+    splitKeys.forEach((region, keys) -> {
       Optional<PlacementError> refused = submit(AdminOperators.split(region, keys));
       if (refused.isPresent()) {
         response.setError(refused.get());
@@ -149,29 +149,29 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
       }
     });
     if (!request.getScatter() || response.getOperatorsCount() == 0) {
-      answer(out, response.build());
+      respond(out, response.build());
       return;
     }
     // Persist the range, so that the next leader continues to scatter it.
     group.propose(
-        new UpdateSchedulerOverrides(schedules.notes()),
-        error -> answer(out, response.setError(error).build()),
-        proposalResult -> answer(out, response.build()));
+        new UpdateSchedulerOverrides(schedules.overrides()),
+        error -> respond(out, response.setError(error).build()),
+        proposalResult -> respond(out, response.build()));
   }
 
   /** Groups split keys by their region. Keys that already are a region boundary are omitted later. */
-  private Map<RegionInfo, List<Bytes>> cuts(SplitRegionsRequest request) {
-    Map<RegionInfo, List<Bytes>> cuts = new LinkedHashMap<>();
+  private Map<RegionInfo, List<Bytes>> splitKeys(SplitRegionsRequest request) {
+    Map<RegionInfo, List<Bytes>> splitKeys = new LinkedHashMap<>();
     if (request.getKeysCount() == 0) {
-      region(request.getRegionId()).ifPresent(region -> cuts.put(region, List.of()));
-      return cuts;
+      region(request.getRegionId()).ifPresent(region -> splitKeys.put(region, List.of()));
+      return splitKeys;
     }
     request.getKeysList().stream().map(Bytes::of).sorted().distinct().forEach(key -> {
       List<RegionInfo> found = group.registry().regions(KeyRange.single(key), 1);
       found.forEach(
-          region -> cuts.computeIfAbsent(region, any -> new ArrayList<>()).add(key));
+          region -> splitKeys.computeIfAbsent(region, any -> new ArrayList<>()).add(key));
     });
-    return cuts;
+    return splitKeys;
   }
 
   @Override
@@ -225,7 +225,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
     CheckRegionsResponse.Builder response = CheckRegionsResponse.newBuilder();
     Optional<PlacementError> refusal = refusal(request.getEnvelope());
     if (refusal.isPresent()) {
-      answer(out, response.setError(refusal.get()).build());
+      respond(out, response.setError(refusal.get()).build());
       return;
     }
     long revision = Math.max(request.getRevision(), group.image().marks().compacted());
@@ -252,7 +252,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
               .build());
     }
     orders.forEach(group.registry()::order);
-    answer(out, response.setRevision(revision).build());
+    respond(out, response.setRevision(revision).build());
   }
 
   @Override
@@ -260,7 +260,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
     ChangeStoreResponse.Builder response = ChangeStoreResponse.newBuilder();
     Optional<PlacementError> refusal = refusal(request.getEnvelope());
     if (refusal.isPresent()) {
-      answer(out, response.setError(refusal.get()).build());
+      respond(out, response.setError(refusal.get()).build());
       return;
     }
     StoreDescriptor.State up = StoreDescriptor.State.UP;
@@ -278,8 +278,8 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
     };
     group.propose(
         change,
-        error -> answer(out, response.setError(error).build()),
-        proposalResult -> answer(
+        error -> respond(out, response.setError(error).build()),
+        proposalResult -> respond(
             out, response.setState(StoreState.valueOf(change.to().name())).build()));
   }
 
@@ -292,7 +292,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
             () -> schedules
                 .operators(Math.min(ENDED_MAX, request.getEndedMax()))
                 .forEach(progress -> response.addOperators(status(progress))));
-    answer(out, response.build());
+    respond(out, response.build());
   }
 
   @Override
@@ -310,7 +310,7 @@ final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
           .map(this::status)
           .forEach(response::addOperators);
     }
-    answer(out, response.build());
+    respond(out, response.build());
   }
 
   private OperatorStatus status(OperatorController.Progress progress) {

@@ -41,20 +41,21 @@ final class AuditInterceptor implements ServerInterceptor {
   /** One call, which has one request and one response. */
   private final class Audited<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final String method;
-    private final Principal who;
+    private final Principal principal;
     private volatile @Nullable Q request;
 
-    Audited(ServerCall<Q, A> call, String method, Principal who) {
+    Audited(ServerCall<Q, A> call, String method, Principal principal) {
       super(call);
       this.method = method;
-      this.who = who;
+      this.principal = principal;
     }
 
     @Override
     public void sendMessage(A response) {
-      if (request instanceof Message asked && response instanceof Message answered) {
+      if (request instanceof Message request && response instanceof Message reply) {
         String from = String.valueOf(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-        AuditText.of(method, who, from.replaceFirst("^/", ""), asked, answered).ifPresent(log);
+        AuditText.of(method, principal, from.replaceFirst("^/", ""), request, reply)
+            .ifPresent(log);
       }
       super.sendMessage(response);
     }

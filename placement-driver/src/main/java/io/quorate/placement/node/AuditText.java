@@ -62,7 +62,7 @@ final class AuditText {
    * @return empty for a request that only reads, and for one that another member must answer
    */
   static Optional<String> of(
-      String method, Principal who, String from, Message request, Message response) {
+      String method, Principal principal, String from, Message request, Message response) {
     boolean reads = (request instanceof AdministerRequest administer
             && READS.contains(administer.getCallCase()))
         || (request instanceof RebuildRequest rebuild && !rebuild.getFinish());
@@ -70,21 +70,21 @@ final class AuditText {
     if (reads || result.equals(PlacementError.Code.NOT_LEADER.name())) {
       return Optional.empty();
     }
-    return Optional.of("user=" + user(who, request) + " from=" + from + " operation="
+    return Optional.of("user=" + user(principal, request) + " from=" + from + " operation="
         + method.substring(method.indexOf('/') + 1) + " result=" + result + " request={"
         + text(request) + "}");
   }
 
-  private static String user(Principal who, Message request) {
+  private static String user(Principal principal, Message request) {
     // A process of the cluster vouches for the user of etcd's API.
-    if (who.isSystem()
+    if (principal.isSystem()
         && request instanceof AdministerRequest administer
         && !administer.getAsUser().isEmpty()) {
       return administer.getAsUser();
     }
-    return who.kind() == Principal.Kind.USER
-        ? who.name()
-        : "(" + who.kind().name().toLowerCase(Locale.ROOT) + ")";
+    return principal.kind() == Principal.Kind.USER
+        ? principal.name()
+        : "(" + principal.kind().name().toLowerCase(Locale.ROOT) + ")";
   }
 
   private static String result(Message response) {

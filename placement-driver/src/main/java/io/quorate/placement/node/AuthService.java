@@ -63,7 +63,7 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     this.tokenTtl = tokenTtl;
   }
 
-  private static <T> void answer(StreamObserver<T> out, T response) {
+  private static <T> void respond(StreamObserver<T> out, T response) {
     out.onNext(response);
     out.onCompleted();
   }
@@ -78,7 +78,7 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     }
     group
         .oracle()
-        .ask(
+        .handleRequests(
             response -> {
               if (response.hasError()) {
                 refuse.accept(response.getError());
@@ -93,8 +93,8 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   public void showRules(ShowRulesRequest request, StreamObserver<ShowRulesResponse> out) {
     confirmed(
         request.getEnvelope(),
-        error -> answer(out, ShowRulesResponse.newBuilder().setError(error).build()),
-        image -> answer(
+        error -> respond(out, ShowRulesResponse.newBuilder().setError(error).build()),
+        image -> respond(
             out,
             ShowRulesResponse.newBuilder()
                 .setRules(image.message(/* hashes= */ false))
@@ -107,44 +107,44 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   public void logIn(LogInRequest request, StreamObserver<LogInResponse> out) {
     confirmed(
         request.getEnvelope(),
-        error -> answer(out, LogInResponse.newBuilder().setError(error).build()),
+        error -> respond(out, LogInResponse.newBuilder().setError(error).build()),
         image -> logIn(image, request, out));
   }
 
   private void logIn(AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
     ClusterKey signing = key;
     if (!image.enabled() || signing == null) {
-      answer(out, refusedLogIn(AuthError.NOT_ENABLED.text()));
+      respond(out, refusedLogIn(AuthError.NOT_ENABLED.text()));
       return;
     }
     User user = image.users().get(request.getName());
     if (user == null || user.noPassword() || user.passwordHash().isEmpty()) {
-      answer(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
+      respond(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
       return;
     }
     var unused = passwords
         .matches(request.getPassword(), user.passwordHash())
         .whenComplete((right, failure) -> {
           if (failure != null) {
-            answer(out, refusedLogIn(AuthError.TOO_MANY_REQUESTS.text()));
+            respond(out, refusedLogIn(AuthError.TOO_MANY_REQUESTS.text()));
           } else if (right) {
             // The revision at which the password was looked up: a later change of the password
             // invalidates the token.
-            Principal who = Principal.user(user.name(), image.revision());
-            answer(
+            Principal principal = Principal.user(user.name(), image.revision());
+            respond(
                 out,
                 LogInResponse.newBuilder()
-                    .setToken(signing.tokens().user(who, tokenTtl))
+                    .setToken(signing.tokens().user(principal, tokenTtl))
                     .setTtlSeconds((int) tokenTtl.toSeconds())
                     .build());
           } else {
-            answer(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
+            respond(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
           }
         });
   }
 
-  private static LogInResponse refusedLogIn(String why) {
-    return LogInResponse.newBuilder().setRefusal(why).build();
+  private static LogInResponse refusedLogIn(String reason) {
+    return LogInResponse.newBuilder().setRefusal(reason).build();
   }
 
   // ------------------------------------------------------------------ administration
@@ -153,15 +153,16 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   public void administer(AdministerRequest request, StreamObserver<AdministerResponse> out) {
     Principal caller = Callers.current();
     // A gateway exports for a snapshot, whose caller it has checked itself.
-    Principal who = caller.isSystem() && !request.hasExportRules() ? vouchedFor(request) : caller;
+    Principal principal =
+        caller.isSystem() && !request.hasExportRules() ? delegatedUser(request) : caller;
     confirmed(
         request.getEnvelope(),
-        error -> answer(out, AdministerResponse.newBuilder().setError(error).build()),
-        image -> administer(image, who, request, out));
+        error -> respond(out, AdministerResponse.newBuilder().setError(error).build()),
+        image -> administer(image, principal, request, out));
   }
 
   /** Returns the user for whom a gateway sends the request. */
-  private static Principal vouchedFor(AdministerRequest request) {
+  private static Principal delegatedUser(AdministerRequest request) {
     return request.getAsUser().isEmpty()
         ? Principal.ANONYMOUS
         : Principal.certified(request.getAsUser());
@@ -169,22 +170,22 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   private void administer(
       AuthImage image,
-      Principal who,
+      Principal principal,
       AdministerRequest request,
       StreamObserver<AdministerResponse> out) {
-    Optional<AuthError> refusal = refusal(image, who, request);
+    Optional<AuthError> refusal = refusal(image, principal, request);
     if (refusal.isPresent()) {
-      answer(out, refused(refusal.get().text()));
+      respond(out, refused(refusal.get().text()));
     } else if (!AuthChange.isChange(request)) {
-      answer(out, told(image, request));
+      respond(out, response(image, request));
     } else if (request.hasEnable() && key == null) {
-      answer(out, refused(NEEDS_KEY));
+      respond(out, refused(NEEDS_KEY));
     } else {
       var unused = withHash(request).whenComplete((change, failure) -> {
         if (failure != null) {
-          answer(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
+          respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
         } else if (change == null) {
-          answer(out, refused("quorate: a password may have at most 72 bytes"));
+          respond(out, refused("quorate: a password may have at most 72 bytes"));
         } else {
           change(image, change, out);
         }
@@ -193,29 +194,29 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   }
 
   private static Optional<AuthError> refusal(
-      AuthImage image, Principal who, AdministerRequest request) {
+      AuthImage image, Principal principal, AdministerRequest request) {
     PermissionChecker permissionChecker = new PermissionChecker(image);
     return switch (request.getCallCase()) {
       case STATUS -> Optional.empty();
       case USER_GET ->
-        request.getUserGet().getName().equals(who.name())
-            ? permissionChecker.refusal(who)
-            : permissionChecker.refusalToAdminister(who);
+        request.getUserGet().getName().equals(principal.name())
+            ? permissionChecker.refusal(principal)
+            : permissionChecker.refusalToAdminister(principal);
       case ROLE_GET -> {
-        User user = image.users().get(who.name());
+        User user = image.users().get(principal.name());
         yield user != null && user.roles().contains(request.getRoleGet().getRole())
-            ? permissionChecker.refusal(who)
-            : permissionChecker.refusalToAdminister(who);
+            ? permissionChecker.refusal(principal)
+            : permissionChecker.refusalToAdminister(principal);
       }
-      default -> permissionChecker.refusalToAdminister(who);
+      default -> permissionChecker.refusalToAdminister(principal);
     };
   }
 
-  private static AdministerResponse refused(String why) {
-    return AdministerResponse.newBuilder().setRefusal(why).build();
+  private static AdministerResponse refused(String reason) {
+    return AdministerResponse.newBuilder().setRefusal(reason).build();
   }
 
-  private AdministerResponse told(AuthImage image, AdministerRequest request) {
+  private AdministerResponse response(AuthImage image, AdministerRequest request) {
     AdministerResponse.Builder response = AdministerResponse.newBuilder()
         .setEnabled(image.enabled())
         .setAuthRevision(image.revision());
@@ -301,7 +302,7 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   private void change(
       AuthImage before, AdministerRequest change, StreamObserver<AdministerResponse> out) {
-    Consumer<PlacementError> refuse = error -> answer(
+    Consumer<PlacementError> refuse = error -> respond(
         out,
         error.getCode() == PlacementError.Code.INVALID
             ? refused(error.getMessage())
@@ -317,9 +318,9 @@ final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
         var unused = passwords
             .timer()
             .schedule(
-                () -> answer(out, done), AuthLease.ACK_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                () -> respond(out, done), AuthLease.ACK_AFTER.toMillis(), TimeUnit.MILLISECONDS);
       } else {
-        answer(out, done);
+        respond(out, done);
       }
     });
   }

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ClusterImage;
@@ -34,9 +35,16 @@ final class FeatureLevelHost {
   private final MemberClient client;
   private final LongSupplier nanoTime;
 
+  @GuardedBy("this")
   private final Map<StoreId, Report> stores = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<Long, Report> members = new HashMap<>();
+
+  @GuardedBy("this")
   private long term;
+
+  @GuardedBy("this")
   private long roundAt;
 
   private record Report(long level, long atNanos) {}
@@ -64,7 +72,7 @@ final class FeatureLevelHost {
   }
 
   /** A store sent a heartbeat. */
-  synchronized void heard(Envelope envelope) {
+  synchronized void onHeartbeat(Envelope envelope) {
     stores.put(
         new StoreId(envelope.getFromStore()),
         new Report(supported(envelope), nanoTime.getAsLong()));
@@ -119,7 +127,7 @@ final class FeatureLevelHost {
     } else {
       addresses.forEach((member, address) -> {
         if (member != own) {
-          ask(member, address);
+          request(member, address);
         }
       });
     }
@@ -133,7 +141,7 @@ final class FeatureLevelHost {
         done -> LOG.info("feature level raised: level={}", level));
   }
 
-  private void ask(long member, String address) {
+  private void request(long member, String address) {
     var unused = client
         .members(address, MembersRequest.getDefaultInstance())
         .whenComplete((response, failure) -> {

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.placement.registry.ReplySink;
 
@@ -11,7 +12,11 @@ import io.quorate.placement.registry.ReplySink;
  */
 class GrpcSink<T> implements ReplySink<T> {
   private final ServerCallStreamObserver<T> out;
+
+  @GuardedBy("this")
   private boolean closed;
+
+  @GuardedBy("this")
   private boolean owesRequest;
 
   /** Must be called within the service method, before it returns. */

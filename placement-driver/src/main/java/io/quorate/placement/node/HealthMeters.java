@@ -13,20 +13,21 @@ final class HealthMeters {
 
   static void bind(PlacementMetrics metrics, RegistryHost registry, DiskSpaceLoop space) {
     metrics.disk(() -> space.space().available(), space::isFull);
-    judged(metrics, registry, "stores.up", "stores that send heartbeats", HealthCounts::storesUp);
-    judged(
+    evaluated(
+        metrics, registry, "stores.up", "stores that send heartbeats", HealthCounts::storesUp);
+    evaluated(
         metrics,
         registry,
         "stores.full",
         "live stores that are out of disk space",
         HealthCounts::storesFull);
-    judged(
+    evaluated(
         metrics,
         registry,
         "regions.readonly",
         "regions that reject writes because a store is out of disk space",
         HealthCounts::readOnly);
-    judged(
+    evaluated(
         metrics,
         registry,
         "regions.leaderless",
@@ -34,7 +35,7 @@ final class HealthMeters {
         HealthCounts::leaderless);
   }
 
-  private static void judged(
+  private static void evaluated(
       PlacementMetrics metrics,
       RegistryHost registry,
       String name,

@@ -43,7 +43,7 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   @Override
   public void onNext(HeartbeatRequest request) {
     if (rebuild.isCollecting()) {
-      rebuild.meet(request.getEnvelope());
+      rebuild.adoptClusterId(request.getEnvelope());
     }
     ClusterImage now = image.get();
     Optional<PlacementError> refusal = Envelopes.refusal(request.getEnvelope(), now);
@@ -55,8 +55,9 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
     if (refusal.isPresent()) {
       send(HeartbeatResponse.newBuilder().setError(refusal.get()).build());
     } else {
-      recovery.heard(new StoreId(request.getEnvelope().getFromStore()), request.getReportsList());
-      levels.heard(request.getEnvelope());
+      recovery.onHeartbeat(
+          new StoreId(request.getEnvelope().getFromStore()), request.getReportsList());
+      levels.onHeartbeat(request.getEnvelope());
       registry.beat(this, request);
     }
     requestNext();

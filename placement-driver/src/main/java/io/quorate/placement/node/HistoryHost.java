@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
@@ -30,8 +31,13 @@ final class HistoryHost {
   private final HistoryLimits limits;
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
+
+  @GuardedBy("this")
   private @Nullable RetentionTracker retentionTracker;
+
+  @GuardedBy("this")
   private long term;
+
   private boolean proposing;
 
   HistoryHost(
@@ -73,8 +79,8 @@ final class HistoryHost {
   private static PlacementRecord record(RetentionTracker.Due due) {
     if (due instanceof RetentionTracker.Compaction compaction) {
       return new Compact(compaction.to(), 0);
-    } else if (due instanceof RetentionTracker.Note note) {
-      return new RecordRevisionTime(note.sample());
+    } else if (due instanceof RetentionTracker.Note sample) {
+      return new RecordRevisionTime(sample.sample());
     }
     RetentionTracker.Expired over = (RetentionTracker.Expired) due;
     return new DeleteGcBarrier(over.name(), over.renewals());

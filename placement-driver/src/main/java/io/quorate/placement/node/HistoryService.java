@@ -58,7 +58,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
     return Envelopes.refusal(envelope, group.image());
   }
 
-  private static <T> void answer(StreamObserver<T> out, T response) {
+  private static <T> void respond(StreamObserver<T> out, T response) {
     out.onNext(response);
     out.onCompleted();
   }
@@ -68,7 +68,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
     RevisionRequest current = RevisionRequest.newBuilder().setAskId(1).build();
     group
         .oracle()
-        .ask(
+        .handleRequests(
             response -> {
               if (response.hasError()) {
                 refuse.accept(response.getError());
@@ -81,7 +81,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
 
   @Override
   public void compact(CompactRequest request, StreamObserver<CompactResponse> out) {
-    Consumer<PlacementError> refuse = error -> answer(
+    Consumer<PlacementError> refuse = error -> respond(
         out,
         CompactResponse.newBuilder()
             .setError(error)
@@ -101,7 +101,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
         group.propose(
             new Compact(request.getRevision(), request.getNonce()),
             refuse,
-            proposalResult -> answer(
+            proposalResult -> respond(
                 out,
                 CompactResponse.newBuilder().setCompacted(request.getRevision()).build()));
       }
@@ -151,13 +151,13 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
   }
 
   private static Consumer<PlacementError> refusing(StreamObserver<BarrierResponse> out) {
-    return error -> answer(out, BarrierResponse.newBuilder().setError(error).build());
+    return error -> respond(out, BarrierResponse.newBuilder().setError(error).build());
   }
 
   private void propose(PlacementRecord record, StreamObserver<BarrierResponse> out) {
     group.propose(record, refusing(out), proposalResult -> {
       long revision = proposalResult instanceof ProposalResult.Given given ? given.value() : 0;
-      answer(out, BarrierResponse.newBuilder().setRevision(revision).build());
+      respond(out, BarrierResponse.newBuilder().setRevision(revision).build());
     });
   }
 
@@ -167,7 +167,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
     OptionalLong revision = group.oracle().newest();
     if (refusal.isPresent() || revision.isEmpty()) {
       PlacementError error = refusal.orElseGet(group::notLeader);
-      answer(out, ShowHistoryResponse.newBuilder().setError(error).build());
+      respond(out, ShowHistoryResponse.newBuilder().setError(error).build());
       return;
     }
     ClusterImage image = group.image();
@@ -195,14 +195,14 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
             .setTtlMs(gcBarrier.ttlMillis())
             .setCreatedMs(gcBarrier.createdMillis())
             .setLeftMs(left.getOrDefault(gcBarrier.name(), 0L))));
-    answer(out, response.build());
+    respond(out, response.build());
   }
 
   @Override
   public void raiseRevision(
       RaiseRevisionRequest request, StreamObserver<RaiseRevisionResponse> out) {
     Consumer<PlacementError> refuse =
-        error -> answer(out, RaiseRevisionResponse.newBuilder().setError(error).build());
+        error -> respond(out, RaiseRevisionResponse.newBuilder().setError(error).build());
     Optional<PlacementError> refusal = refusal(request.getEnvelope());
     if (refusal.isEmpty() && (request.getAbove() < 0 || request.getAbove() > LAST_REVISION_MAX)) {
       refusal = Optional.of(PlacementErrors.of(
@@ -219,7 +219,7 @@ final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
       group.oracle().raise(request.getAbove() + 1);
       newest(
           refuse,
-          current -> answer(
+          current -> respond(
               out, RaiseRevisionResponse.newBuilder().setRevision(current).build()));
     });
   }

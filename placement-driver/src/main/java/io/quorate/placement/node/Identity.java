@@ -112,7 +112,7 @@ record Identity(
     summed.remove("checksum");
     if (!sum.equals(checksum(summed))) {
       throw new PlacementStartException(
-          file + " is corrupt (checksum mismatch). " + MemberJoinLoop.WAY_BACK);
+          file + " is corrupt (checksum mismatch). " + MemberJoinLoop.REMEDY);
     }
     return new Identity(
         Long.parseLong(properties.getProperty("member")),

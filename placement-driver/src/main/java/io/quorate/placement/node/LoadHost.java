@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.placement.load.CommitTimes;
 import io.quorate.placement.load.LoadLimits;
 import io.quorate.placement.load.LoadRecorder;
@@ -19,7 +20,11 @@ final class LoadHost {
   private final long sliceNanos;
   private final LoadRecorder recorder;
   private final CommitTimes commits = new CommitTimes();
+
+  @GuardedBy("this")
   private long startedNanos;
+
+  @GuardedBy("this")
   private boolean started;
 
   /** @param nanoTime monotonic */

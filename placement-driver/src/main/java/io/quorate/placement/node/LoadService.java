@@ -24,7 +24,7 @@ final class LoadService extends LoadHistoryGrpc.LoadHistoryImplBase {
     if (refusal.isEmpty() && !group.registry().isLeading()) {
       refusal = Optional.of(group.notLeader());
     }
-    AdminService.answer(
+    AdminService.respond(
         out,
         refusal
             .map(error -> ShowLoadResponse.newBuilder().setError(error).build())

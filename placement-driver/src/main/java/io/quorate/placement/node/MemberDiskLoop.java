@@ -62,7 +62,7 @@ final class MemberDiskLoop implements AutoCloseable {
     this.host = host;
     this.thread = Executors.newSingleThreadScheduledExecutor(
         DaemonThreads.named("pd-" + self + "-member-disks"));
-    host.setStoreMessageListener(this::heard);
+    host.setStoreMessageListener(this::onHeartbeat);
   }
 
   /**
@@ -72,10 +72,10 @@ final class MemberDiskLoop implements AutoCloseable {
    */
   void start(Consumer<Set<Long>> moveLeadership) {
     var unused = thread.scheduleWithFixedDelay(
-        () -> beat(moveLeadership), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        () -> sendHeartbeat(moveLeadership), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void heard(long from, byte[] message) {
+  private void onHeartbeat(long from, byte[] message) {
     try {
       MemberDisk disk = MemberDisk.parseFrom(message);
       if (disk.getMemberId() == from) {
@@ -86,12 +86,12 @@ final class MemberDiskLoop implements AutoCloseable {
     }
   }
 
-  private void beat(Consumer<Set<Long>> moveLeadership) {
+  private void sendHeartbeat(Consumer<Set<Long>> moveLeadership) {
     try {
       reportNow();
-      Set<Long> roomy = withRoom(disks());
-      if (space.isFull() && !roomy.isEmpty()) {
-        moveLeadership.accept(roomy);
+      Set<Long> withSpace = withSpace(disks());
+      if (space.isFull() && !withSpace.isEmpty()) {
+        moveLeadership.accept(withSpace);
       }
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed round must not stop the loop.
@@ -109,7 +109,7 @@ final class MemberDiskLoop implements AutoCloseable {
     }
   }
 
-  static Set<Long> withRoom(Collection<MemberDisk> disks) {
+  static Set<Long> withSpace(Collection<MemberDisk> disks) {
     return disks.stream()
         .filter(disk -> !disk.getFull() && !disk.getStalled() && !disk.getJoining())
         .map(MemberDisk::getMemberId)

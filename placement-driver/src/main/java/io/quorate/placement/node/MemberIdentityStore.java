@@ -69,7 +69,7 @@ final class MemberIdentityStore implements AutoCloseable {
     Optional<byte[]> stored = directory.readIdentity();
     if (stored.isEmpty()) {
       long group = members.size() == 1 ? draw.getAsLong() : groupName(config);
-      Identity made = new Identity(
+      Identity created = new Identity(
           config.memberId(),
           draw.getAsLong(),
           group,
@@ -79,13 +79,13 @@ final class MemberIdentityStore implements AutoCloseable {
           config.rebuild(),
           /* joining= */ members.size() > 1,
           new TreeSet<>());
-      write(directory, made);
-      if (!made.rebuild().isEmpty()) {
+      write(directory, created);
+      if (!created.rebuild().isEmpty()) {
         LOG.warn(
             "data directory created for a rebuild, users and roles are lost and authentication is off after it: rebuild={}",
-            made.rebuild());
+            created.rebuild());
       }
-      return made;
+      return created;
     }
     Properties properties = new Properties();
     properties.load(new ByteArrayInputStream(stored.get()));

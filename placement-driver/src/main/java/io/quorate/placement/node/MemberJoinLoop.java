@@ -30,7 +30,7 @@ final class MemberJoinLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberJoinLoop.class);
 
   /** The solution for a member of a group that has lost its data. */
-  static final String WAY_BACK =
+  static final String REMEDY =
       "Start it with an empty --data-dir and --rejoin while the other members run. If the majority has lost its data, use --rebuild";
 
   private static final long PERIOD_MILLIS = 100;
@@ -105,7 +105,7 @@ final class MemberJoinLoop implements AutoCloseable {
             "PD member " + config.memberId() + " has voted before, as member "
                 + refuse.witness() + " knows, but " + config.dataDir()
                 + " does not contain its data. Check that the right disk is mounted. If the data is lost: "
-                + WAY_BACK);
+                + REMEDY);
       }
       if (step instanceof JoinRule.Step.CatchUp target) {
         LOG.info(

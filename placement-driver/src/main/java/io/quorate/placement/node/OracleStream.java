@@ -44,10 +44,10 @@ final class OracleStream extends GrpcSink<OracleResponse>
       request
           .getAsksList()
           .forEach(
-              ask -> response.addAnswers(RevisionResponse.newBuilder().setAskId(ask.getAskId())));
+              call -> response.addAnswers(RevisionResponse.newBuilder().setAskId(call.getAskId())));
       reply(response.build());
     } else {
-      oracle.ask(this, request.getAsksList());
+      oracle.handleRequests(this, request.getAsksList());
     }
     requestNext();
   }

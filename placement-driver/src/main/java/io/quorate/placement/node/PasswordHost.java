@@ -33,10 +33,10 @@ final class PasswordHost implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   PasswordHost(long member) {
-    ThreadFactory made = DaemonThreads.named("pd-" + member + "-password");
+    ThreadFactory created = DaemonThreads.named("pd-" + member + "-password");
     this.thread = new ThreadPoolExecutor(
-        1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), made);
-    this.timer = Executors.newSingleThreadScheduledExecutor(made);
+        1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), created);
+    this.timer = Executors.newSingleThreadScheduledExecutor(created);
   }
 
   /** Returns a timer for short tasks. */

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -80,7 +81,7 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
     this.image = image;
   }
 
-  private Optional<Status> refusal(Level level, Principal who) {
+  private Optional<Status> refusal(Level level, Principal principal) {
     AuthImage now = image.get();
     if (level == Level.OPEN) {
       return Optional.empty();
@@ -91,9 +92,9 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
     PermissionChecker permissionChecker = new PermissionChecker(now);
     return switch (level) {
       case OPEN -> Optional.empty();
-      case SYSTEM -> who.isSystem() ? Optional.empty() : Optional.of(NOT_OF_THE_CLUSTER);
-      case USER -> permissionChecker.refusal(who).map(AuthError::status);
-      case ROOT -> permissionChecker.refusalToAdminister(who).map(AuthError::status);
+      case SYSTEM -> principal.isSystem() ? Optional.empty() : Optional.of(NOT_OF_THE_CLUSTER);
+      case USER -> permissionChecker.refusal(principal).map(AuthError::status);
+      case ROOT -> permissionChecker.refusalToAdminister(principal).map(AuthError::status);
     };
   }
 
@@ -106,30 +107,32 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
         : usersMayCompact && method.equals(COMPACT)
             ? Level.USER
             : LEVELS.getOrDefault(method, Level.ROOT);
-    Principal who = Callers.current();
-    Optional<Status> refusal = refusal(level, who);
+    Principal principal = Callers.current();
+    Optional<Status> refusal = refusal(level, principal);
     if (refusal.isPresent()) {
       call.close(refusal.get(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     boolean unary = call.getMethodDescriptor().getType().clientSendsOneMessage()
         && call.getMethodDescriptor().getType().serverSendsOneMessage();
-    if (unary || !keyed || level == Level.OPEN || who.isSystem()) {
+    if (unary || !keyed || level == Level.OPEN || principal.isSystem()) {
       return next.startCall(call, headers);
     }
-    return new Watched<>(call, level, who).listen(headers, next);
+    return new Watched<>(call, level, principal).listen(headers, next);
   }
 
   /** A call that is closed when its caller loses the permission. */
   private final class Watched<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Level level;
-    private final Principal who;
+    private final Principal principal;
+
+    @GuardedBy("this")
     private boolean over;
 
-    Watched(ServerCall<Q, A> call, Level level, Principal who) {
+    Watched(ServerCall<Q, A> call, Level level, Principal principal) {
       super(call);
       this.level = level;
-      this.who = who;
+      this.principal = principal;
     }
 
     ServerCall.Listener<Q> listen(Metadata headers, ServerCallHandler<Q, A> next) {
@@ -146,7 +149,7 @@ final class PlacementAuthInterceptor implements ServerInterceptor {
     }
 
     private synchronized boolean passes() {
-      Optional<Status> refusal = over ? Optional.empty() : refusal(level, who);
+      Optional<Status> refusal = over ? Optional.empty() : refusal(level, principal);
       if (refusal.isPresent()) {
         over = true;
         super.close(refusal.get(), new Metadata());

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
@@ -49,6 +50,7 @@ import java.util.function.Consumer;
  * @param tracer makes a span of each request that its caller traces
  * @param rejoin whether a new data directory replaces the lost one of this member
  */
+@Api
 public record PlacementConfig(
     long memberId,
     String listen,
@@ -253,11 +255,11 @@ public record PlacementConfig(
     Duration down = schedules.time(Setting.MAX_STORE_DOWN_TIME);
     Duration half = down.dividedBy(2);
     Duration silent = registry.liveness().disconnectedAfter();
-    RegistryLimits heeding = registry
+    RegistryLimits effective = registry
         .withLiveness(new LivenessLimits(half.compareTo(silent) < 0 ? half : silent, down))
         .withStaleReplicaAge(schedules.time(Setting.STALE_REPLICA_AGE));
     return with(builder -> {
-      builder.registry = heeding;
+      builder.registry = effective;
       builder.scheduleConfig = schedules;
     });
   }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PlacementHandover {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementHandover.class);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final ReplicatedLog<?> log;
   private final byte[] probe;
@@ -49,20 +49,20 @@ final class PlacementHandover {
    * just died may still have the most complete known log. So a probe entry is appended first: only live members
    * acknowledge it.
    *
-   * @param patience timeout for all members together
+   * @param timeout timeout for all members together
    * @param perMember timeout for each member
    * @return whether another member is the leader as far as this one knows, or this one was not the leader
    */
-  boolean run(Duration patience, Duration perMember) {
+  boolean run(Duration timeout, Duration perMember) {
     if (!log.leadership().leading()) {
       return true;
     }
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     probe(perMember);
-    for (ReplicaId heir : heirs()) {
+    for (ReplicaId successor : successors()) {
       long until = Math.min(deadline, System.nanoTime() + perMember.toNanos());
-      CompletableFuture<Void> asked = log.transferLeadership(heir);
-      while (!asked.isCompletedExceptionally() && System.nanoTime() - until < 0) {
+      CompletableFuture<Void> pending = log.transferLeadership(successor);
+      while (!pending.isCompletedExceptionally() && System.nanoTime() - until < 0) {
         if (handedOver()) {
           LOG.info(
               "PD leadership transferred: pd={} to={}",
@@ -71,7 +71,7 @@ final class PlacementHandover {
           return true;
         }
         new CompletableFuture<Void>()
-            .completeOnTimeout(null, LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS)
+            .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
             .join();
       }
     }
@@ -97,7 +97,7 @@ final class PlacementHandover {
         .isPresent();
   }
 
-  private List<ReplicaId> heirs() {
+  private List<ReplicaId> successors() {
     List<ReplicaId> voters = log.membership().voters();
     return log.progress().stream()
         .filter(other -> voters.contains(other.replica()) && !other.replica().equals(log.self()))

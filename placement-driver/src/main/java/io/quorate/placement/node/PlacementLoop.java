@@ -68,17 +68,17 @@ final class PlacementLoop implements AutoCloseable {
 
   void start() {
     long millis = config.tick().toMillis();
-    var unused = thread.scheduleWithFixedDelay(this::tickOrSay, 0, millis, TimeUnit.MILLISECONDS);
+    var unused = thread.scheduleWithFixedDelay(this::tickOrLog, 0, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Runs a tick immediately after an event that may allow progress. */
   void wake() {
     if (!thread.isShutdown()) {
-      thread.execute(this::tickOrSay);
+      thread.execute(this::tickOrLog);
     }
   }
 
-  private void tickOrSay() {
+  private void tickOrLog() {
     try {
       tick();
     } catch (RuntimeException e) {
@@ -114,7 +114,7 @@ final class PlacementLoop implements AutoCloseable {
     } else if (!image.isBootstrapped()) {
       bootstrapIfEnough(image);
     } else {
-      recordShapes();
+      recordDescriptors();
     }
   }
 
@@ -148,10 +148,10 @@ final class PlacementLoop implements AutoCloseable {
             alive));
   }
 
-  private void recordShapes() {
-    List<RegionDescriptor> shapes = group.registry().unrecorded(REGIONS_PER_RECORD);
-    if (!shapes.isEmpty()) {
-      propose(new UpdateRegions(shapes), proposalResult -> {});
+  private void recordDescriptors() {
+    List<RegionDescriptor> descriptors = group.registry().unrecorded(REGIONS_PER_RECORD);
+    if (!descriptors.isEmpty()) {
+      propose(new UpdateRegions(descriptors), proposalResult -> {});
     }
   }
 

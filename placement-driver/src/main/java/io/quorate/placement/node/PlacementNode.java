@@ -1,6 +1,7 @@
 package io.quorate.placement.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.api.Internal;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.UpdateSchedulerOverrides;
@@ -20,7 +21,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A running PD member: data directory, Raft group, and one gRPC port for stores, clients and other members. Only the
  * owning thread may call {@link #start} and {@link #close}.
+ *
+ * @hidden
  */
+@Internal
 public final class PlacementNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementNode.class);
 

@@ -216,7 +216,7 @@ final class PlacementNodeAssembly {
 
   private PlacementStartException lostData(String finding) {
     return new PlacementStartException(finding + ". PD member " + config.memberId()
-        + " has lost data and must not use this directory again. " + MemberJoinLoop.WAY_BACK);
+        + " has lost data and must not use this directory again. " + MemberJoinLoop.REMEDY);
   }
 
   private RaftConfig raftConfig(Identity identity) {

@@ -7,6 +7,7 @@ import io.grpc.ServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.api.Internal;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.raft.transport.ChannelFactory;
@@ -27,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * @param certificates whether a caller without a token is identified by the name in its certificate; use it only if
  *     client certificates are required
  * @param tokenTtl how long a user's token stays valid after its last use; 1 s to 365 days
+ *
+ * @hidden
  */
+@Internal
 public record PlacementParts(
     ServerFactory servers,
     ChannelFactory channels,

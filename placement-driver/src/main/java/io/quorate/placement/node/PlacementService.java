@@ -50,7 +50,7 @@ import java.util.function.Supplier;
  * never blocks.
  */
 final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBase {
-  private static final int IDS_PER_ASK_MAX = 10_000;
+  private static final int IDS_PER_REQUEST_MAX = 10_000;
 
   private final PlacementConfig config;
   private final PlacementGroup group;
@@ -111,7 +111,7 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
     new TreeMap<>(group.addresses())
         .forEach((id, address) ->
             response.addMembers(PlacementMember.newBuilder().setMemberId(id).setAddress(address)));
-    answer(out, response.build());
+    respond(out, response.build());
   }
 
   @Override
@@ -139,7 +139,7 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
   @Override
   public void joinStore(JoinStoreRequest request, StreamObserver<JoinStoreResponse> out) {
     if (group.rebuild().isCollecting()) {
-      answer(
+      respond(
           out,
           group.registry().isLeading()
               ? group.rebuild().join(request)
@@ -156,16 +156,16 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
       refusal = FeatureLevelHost.refusalOfOldBuild(request.getEnvelope(), image);
     }
     if (refusal.isPresent()) {
-      answer(out, JoinStoreResponse.newBuilder().setError(refusal.get()).build());
+      respond(out, JoinStoreResponse.newBuilder().setError(refusal.get()).build());
       return;
     }
     Consumer<PlacementError> refuse =
-        error -> answer(out, JoinStoreResponse.newBuilder().setError(error).build());
+        error -> respond(out, JoinStoreResponse.newBuilder().setError(error).build());
     registration.register(
         Wire.store(request.getStore()),
         Duration.ofMillis(request.getWaitedMs()),
         refuse,
-        id -> answer(
+        id -> respond(
             out,
             JoinStoreResponse.newBuilder()
                 .setClusterId(group.image().clusterId())
@@ -176,12 +176,12 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
   @Override
   public void allocateIds(AllocateIdsRequest request, StreamObserver<AllocateIdsResponse> out) {
     Consumer<PlacementError> refuse =
-        error -> answer(out, AllocateIdsResponse.newBuilder().setError(error).build());
+        error -> respond(out, AllocateIdsResponse.newBuilder().setError(error).build());
     Optional<PlacementError> refusal = Envelopes.refusal(request.getEnvelope(), group.image());
-    if (refusal.isEmpty() && (request.getCount() < 1 || request.getCount() > IDS_PER_ASK_MAX)) {
+    if (refusal.isEmpty() && (request.getCount() < 1 || request.getCount() > IDS_PER_REQUEST_MAX)) {
       refusal = Optional.of(PlacementErrors.of(
           PlacementError.Code.INVALID,
-          "one request must allocate 1 to " + IDS_PER_ASK_MAX + " ids"));
+          "one request must allocate 1 to " + IDS_PER_REQUEST_MAX + " ids"));
     }
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());
@@ -189,7 +189,7 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
     }
     group.propose(new AllocateIds(request.getCount()), refuse, proposalResult -> {
       if (proposalResult instanceof ProposalResult.Given given) {
-        answer(out, AllocateIdsResponse.newBuilder().setLast(given.value()).build());
+        respond(out, AllocateIdsResponse.newBuilder().setLast(given.value()).build());
       }
     });
   }
@@ -197,15 +197,15 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
   @Override
   public void askSplit(AskSplitRequest request, StreamObserver<AskSplitResponse> out) {
     Consumer<PlacementError> refuse =
-        error -> answer(out, AskSplitResponse.newBuilder().setError(error).build());
+        error -> respond(out, AskSplitResponse.newBuilder().setError(error).build());
     int peers = request.getRegion().getPeersCount();
     long ids = request.getCount() * (1L + peers);
     Optional<PlacementError> refusal = Envelopes.refusal(request.getEnvelope(), group.image());
-    if (refusal.isEmpty() && (request.getCount() < 1 || peers < 1 || ids > IDS_PER_ASK_MAX)) {
+    if (refusal.isEmpty() && (request.getCount() < 1 || peers < 1 || ids > IDS_PER_REQUEST_MAX)) {
       refusal = Optional.of(PlacementErrors.of(
           PlacementError.Code.INVALID,
           "a split needs at least one new region and a region with peers, and may allocate up to "
-              + IDS_PER_ASK_MAX + " ids"));
+              + IDS_PER_REQUEST_MAX + " ids"));
     }
     if (refusal.isEmpty()) {
       // A member that is not the leader knows no regions. The proposal below then fails with
@@ -213,7 +213,7 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
       refusal = group
           .registry()
           .stale(Wire.region(request.getRegion()))
-          .map(why -> PlacementErrors.of(PlacementError.Code.STALE, why));
+          .map(reason -> PlacementErrors.of(PlacementError.Code.STALE, reason));
     }
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());
@@ -230,7 +230,7 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
           }
           response.addChildren(child);
         }
-        answer(out, response.build());
+        respond(out, response.build());
       }
     });
   }
@@ -244,10 +244,10 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
       refusal = Optional.of(PlacementErrors.notBootstrapped(image, config.bootstrapStores()));
     }
     if (refusal.isPresent()) {
-      answer(out, LookupRegionsResponse.newBuilder().setError(refusal.get()).build());
+      respond(out, LookupRegionsResponse.newBuilder().setError(refusal.get()).build());
       return;
     }
-    answer(
+    respond(
         out,
         switch (request.getByCase()) {
           case RANGE -> group.registry().lookup(Wire.range(request.getRange()), request.getLimit());
@@ -291,10 +291,10 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
               stores -> response.addAllStores(stores).addAllMemberDisks(disks.get()),
               () -> response.setError(group.notLeader()));
     }
-    answer(out, response.build());
+    respond(out, response.build());
   }
 
-  private static <T> void answer(StreamObserver<T> out, T response) {
+  private static <T> void respond(StreamObserver<T> out, T response) {
     out.onNext(response);
     out.onCompleted();
   }

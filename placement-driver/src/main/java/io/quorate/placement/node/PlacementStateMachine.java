@@ -1,5 +1,7 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.ProposalResult;
@@ -17,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies the records of PD's log to the {@link ClusterImage}. The group's apply thread changes the state; every thread
  * may read it.
+ *
+ * @hidden
  */
+@Internal
 public final class PlacementStateMachine implements StateMachine<ProposalResult>, SnapshotHooks {
   /** Receives events on the apply thread. Implementations must be fast. */
   public interface Listener {
@@ -32,8 +37,11 @@ public final class PlacementStateMachine implements StateMachine<ProposalResult>
   }
 
   private volatile ClusterImage image = ClusterImage.EMPTY;
+
+  @GuardedBy("this")
   private @Nullable Listener listener;
   /** Term in which this member was reported as the leader; 0 if none. */
+  @GuardedBy("this")
   private long leading;
 
   /** Sets the listener and reports the current state to it. */
@@ -70,10 +78,10 @@ public final class PlacementStateMachine implements StateMachine<ProposalResult>
 
   private void publish(ClusterImage before, ClusterImage now) {
     image = now;
-    boolean told = before.stores() == now.stores()
+    boolean reported = before.stores() == now.stores()
         && before.regions() == now.regions()
         && before.clusterId() == now.clusterId();
-    if (!told) {
+    if (!reported) {
       synchronized (this) {
         if (listener != null) {
           listener.onImage();

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreDescriptor;
@@ -37,8 +38,13 @@ final class RebuildHost {
 
   private final boolean rebuilding;
   private final Supplier<ClusterImage> recorded;
+
+  @GuardedBy("this")
   private final Map<StoreId, StoreDescriptor> stores = new TreeMap<>();
+
+  @GuardedBy("this")
   private long clusterId;
+
   private volatile ClusterImage collected = ClusterImage.EMPTY;
 
   /**
@@ -63,7 +69,7 @@ final class RebuildHost {
   }
 
   /** Takes the cluster id from the first store that connects. */
-  synchronized void meet(Envelope envelope) {
+  synchronized void adoptClusterId(Envelope envelope) {
     if (clusterId == 0 && envelope.getClusterId() != 0 && envelope.getFromStore() != 0) {
       clusterId = envelope.getClusterId();
       collected = provisional();
@@ -79,7 +85,8 @@ final class RebuildHost {
           PlacementError.Code.UNAVAILABLE,
           "the placement drivers are being rebuilt: add new stores after the rebuild");
     }
-    meet(request.getEnvelope().toBuilder().setFromStore(store.id().value()).build());
+    adoptClusterId(
+        request.getEnvelope().toBuilder().setFromStore(store.id().value()).build());
     if (request.getEnvelope().getClusterId() != clusterId) {
       return refused(
           PlacementError.Code.WRONG_CLUSTER,
@@ -103,12 +110,13 @@ final class RebuildHost {
         .build();
   }
 
-  private static JoinStoreResponse refused(PlacementError.Code code, String why) {
+  private static JoinStoreResponse refused(PlacementError.Code code, String reason) {
     return JoinStoreResponse.newBuilder()
-        .setError(PlacementErrors.of(code, why))
+        .setError(PlacementErrors.of(code, reason))
         .build();
   }
 
+  @GuardedBy("this")
   private ClusterImage provisional() {
     return ClusterImage.EMPTY
         .with(new RestoreCluster(
@@ -127,14 +135,15 @@ final class RebuildHost {
    * has joined.
    */
   synchronized Optional<RebuildPlan> plan(RegistryHost registry) {
-    Optional<ClusterInfo> heard = registry.heard();
-    if (heard.isEmpty() || clusterId == 0) {
+    Optional<ClusterInfo> clusterInfo = registry.heard();
+    if (clusterInfo.isEmpty() || clusterId == 0) {
       return Optional.empty();
     }
-    List<StoreStats> stats =
-        heard.get().stores().stream().flatMap(store -> store.stats().stream()).toList();
+    List<StoreStats> stats = clusterInfo.get().stores().stream()
+        .flatMap(store -> store.stats().stream())
+        .toList();
     List<RegionDescriptor> regions =
-        heard.get().regions().stream().map(RegionInfo::descriptor).toList();
+        clusterInfo.get().regions().stream().map(RegionInfo::descriptor).toList();
     return Optional.of(RebuildPlan.of(new RebuildPlan.Told(
         clusterId,
         stores.values(),
@@ -147,7 +156,7 @@ final class RebuildHost {
   /** Returns the stores that joined and have not reported their regions yet. */
   synchronized List<StoreId> silent(RegistryHost registry) {
     return registry.heard().stream()
-        .flatMap(heard -> heard.stores().stream())
+        .flatMap(clusterInfo -> clusterInfo.stores().stream())
         .filter(store -> store.stats().isEmpty())
         .map(store -> store.store().id())
         .toList();

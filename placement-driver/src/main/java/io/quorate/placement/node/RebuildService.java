@@ -36,7 +36,7 @@ final class RebuildService {
     this.keyed = keyed;
   }
 
-  void answer(RebuildRequest request, StreamObserver<RebuildResponse> out) {
+  void respond(RebuildRequest request, StreamObserver<RebuildResponse> out) {
     if (!group.registry().isLeading()) {
       refuse(out, group.notLeader());
       return;
@@ -106,8 +106,8 @@ final class RebuildService {
     return response;
   }
 
-  private static PlacementError invalid(String why) {
-    return PlacementErrors.of(PlacementError.Code.INVALID, why);
+  private static PlacementError invalid(String reason) {
+    return PlacementErrors.of(PlacementError.Code.INVALID, reason);
   }
 
   private static void refuse(StreamObserver<RebuildResponse> out, PlacementError error) {

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.GivenUp;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -53,9 +54,16 @@ final class RecoveryHost {
   private final PlacementGroup group;
   private final LongSupplier nanoTime;
 
+  @GuardedBy("this")
   private final Map<RegionId, Map<StoreId, Report>> reports = new HashMap<>();
+
+  @GuardedBy("this")
   private Set<StoreId> suspected = Set.of();
+
+  @GuardedBy("this")
   private long wantedUntil;
+
+  @GuardedBy("this")
   private long roundAt;
 
   private record Report(Optional<Survivor> survivor, long atNanos) {}
@@ -71,22 +79,22 @@ final class RecoveryHost {
   }
 
   /** Records the reports of a store. */
-  synchronized void heard(StoreId store, List<ReplicaReport> answers) {
+  synchronized void onHeartbeat(StoreId store, List<ReplicaReport> responses) {
     long now = nanoTime.getAsLong();
-    for (ReplicaReport answer : answers) {
-      Optional<Survivor> survivor = answer.hasRegion()
+    for (ReplicaReport response : responses) {
+      Optional<Survivor> survivor = response.hasRegion()
           ? Optional.of(new Survivor(
               store,
-              answer.getReplicaId(),
-              Wire.region(answer.getRegion()),
-              answer.getLogTerm(),
-              answer.getLogIndex(),
-              answer.getAppliedIndex(),
-              answer.getRevision(),
-              answer.getLeading()))
+              response.getReplicaId(),
+              Wire.region(response.getRegion()),
+              response.getLogTerm(),
+              response.getLogIndex(),
+              response.getAppliedIndex(),
+              response.getRevision(),
+              response.getLeading()))
           : Optional.empty();
       reports
-          .computeIfAbsent(new RegionId(answer.getRegionId()), any -> new TreeMap<>())
+          .computeIfAbsent(new RegionId(response.getRegionId()), any -> new TreeMap<>())
           .put(store, new Report(survivor, now));
     }
   }
@@ -103,20 +111,20 @@ final class RecoveryHost {
       wantedUntil = nanoTime.getAsLong() + INTEREST_NANOS;
       suspected = lost;
     }
-    return cluster.map(heard -> view(heard, allLost(heard, lost)));
+    return cluster.map(clusterInfo -> view(clusterInfo, allLost(clusterInfo, lost)));
   }
 
-  private View view(ClusterInfo heard, Set<StoreId> lost) {
+  private View view(ClusterInfo clusterInfo, Set<StoreId> lost) {
     List<RegionDescriptor> regions =
-        heard.regions().stream().map(RegionInfo::descriptor).toList();
+        clusterInfo.regions().stream().map(RegionInfo::descriptor).toList();
     return new View(lost, new RecoveryPlanner(regions, lost, fresh()).plan());
   }
 
-  private Set<StoreId> allLost(ClusterInfo heard, Set<StoreId> named) {
+  private Set<StoreId> allLost(ClusterInfo clusterInfo, Set<StoreId> named) {
     Set<StoreId> lost = new TreeSet<>(named);
     lost.addAll(givenUp());
     if (named.isEmpty()) {
-      heard.stores().stream()
+      clusterInfo.stores().stream()
           .filter(store -> store.liveness() != StoreDescriptor.State.UP)
           .filter(store -> store.store().state() != StoreDescriptor.State.RETIRED)
           .forEach(store -> lost.add(store.store().id()));
@@ -138,12 +146,12 @@ final class RecoveryHost {
     Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh = new HashMap<>();
     reports
         .values()
-        .forEach(
-            told -> told.values().removeIf(report -> now - report.atNanos() > REPORT_AGE_NANOS));
+        .forEach(reported ->
+            reported.values().removeIf(report -> now - report.atNanos() > REPORT_AGE_NANOS));
     reports.values().removeIf(Map::isEmpty);
-    reports.forEach((region, told) -> {
+    reports.forEach((region, reported) -> {
       Map<StoreId, Optional<Survivor>> survivors = new TreeMap<>();
-      told.forEach((store, report) -> survivors.put(store, report.survivor()));
+      reported.forEach((store, report) -> survivors.put(store, report.survivor()));
       fresh.put(region, survivors);
     });
     return fresh;
@@ -165,10 +173,11 @@ final class RecoveryHost {
       roundAt = now;
       named = wanted ? suspected : Set.of();
     }
-    group.registry().heard().ifPresent(heard -> {
-      Map<StoreId, List<PlacementCommand>> orders = questions(heard, allLost(heard, named));
+    group.registry().heard().ifPresent(clusterInfo -> {
+      Map<StoreId, List<PlacementCommand>> orders =
+          queries(clusterInfo, allLost(clusterInfo, named));
       if (!givenUp.isEmpty()) {
-        view(heard, givenUp).regions().forEach(region -> addOrder(region, orders));
+        view(clusterInfo, givenUp).regions().forEach(region -> addOrder(region, orders));
       }
       // One message per store: a store drops commands that arrive while it executes others.
       orders.forEach((store, all) -> group.registry().order(store, all));
@@ -176,25 +185,25 @@ final class RecoveryHost {
   }
 
   /** Returns the report requests for the surviving replicas of all regions without a majority. */
-  private Map<StoreId, List<PlacementCommand>> questions(ClusterInfo heard, Set<StoreId> lost) {
-    Map<StoreId, List<Long>> asked = new HashMap<>();
-    for (RegionInfo region : heard.regions()) {
+  private Map<StoreId, List<PlacementCommand>> queries(ClusterInfo clusterInfo, Set<StoreId> lost) {
+    Map<StoreId, List<Long>> requested = new HashMap<>();
+    for (RegionInfo region : clusterInfo.regions()) {
       if (RecoveryPlanner.isStuck(region.descriptor(), lost)) {
         region.descriptor().peers().stream()
             .filter(peer -> !lost.contains(peer.store()))
-            .forEach(peer -> asked
+            .forEach(peer -> requested
                 .computeIfAbsent(peer.store(), any -> new ArrayList<>())
                 .add(region.descriptor().id().value()));
       }
     }
     group
         .registry()
-        .read(book -> book.unlisted(UNLISTED_MAX))
+        .read(heartbeatTracker -> heartbeatTracker.unlisted(UNLISTED_MAX))
         .orElse(Map.of())
-        .forEach((store, regions) -> regions.forEach(
-            region -> asked.computeIfAbsent(store, any -> new ArrayList<>()).add(region.value())));
+        .forEach((store, regions) -> regions.forEach(region ->
+            requested.computeIfAbsent(store, any -> new ArrayList<>()).add(region.value())));
     Map<StoreId, List<PlacementCommand>> orders = new HashMap<>();
-    asked.forEach((store, regions) -> orders.put(
+    requested.forEach((store, regions) -> orders.put(
         store,
         new ArrayList<>(List.of(PlacementCommand.newBuilder()
             .setReport(PlacementCommand.ReportReplicas.newBuilder().addAllRegionIds(regions))

@@ -40,30 +40,30 @@ final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
   private final PlacementGroup group;
   private final RecoveryHost recovery;
   private final FeatureLevelHost levels;
-  private final Duration patience;
+  private final Duration timeout;
   private final RebuildService rebuild;
 
   /**
-   * @param patience a store that was heard more lately is alive and cannot be given up
+   * @param timeout a store that was heard more lately is alive and cannot be given up
    * @param keyed whether this member has the cluster's key
    */
   RecoveryService(
       PlacementGroup group,
       RecoveryHost recovery,
       FeatureLevelHost levels,
-      Duration patience,
+      Duration timeout,
       boolean keyed) {
     this.group = group;
     this.recovery = recovery;
     this.levels = levels;
-    this.patience = patience;
+    this.timeout = timeout;
     this.rebuild = new RebuildService(group, keyed);
   }
 
   @Override
   public void showRecovery(RecoveryRequest request, StreamObserver<RecoveryResponse> out) {
     Optional<PlacementError> refusal = refusal(request);
-    answer(out, refusal.isPresent() ? error(refusal.get()) : view(lost(request)));
+    respond(out, refusal.isPresent() ? error(refusal.get()) : view(lost(request)));
   }
 
   @Override
@@ -81,7 +81,7 @@ final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
           + " run a version that cannot recover regions: upgrade them first, then retry"));
     }
     if (refusal.isPresent()) {
-      answer(out, error(refusal.get()));
+      respond(out, error(refusal.get()));
     } else {
       LOG.warn("stores removed permanently by an administrator: stores={}", lost);
       giveUp(lost, out);
@@ -90,7 +90,7 @@ final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
 
   @Override
   public void rebuildPlacement(RebuildRequest request, StreamObserver<RebuildResponse> out) {
-    rebuild.answer(request, out);
+    rebuild.respond(request, out);
   }
 
   /**
@@ -103,10 +103,10 @@ final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
         .flatMap(store -> GiveUpStore.next(store).stream())
         .findFirst();
     if (next.isEmpty()) {
-      answer(out, view(lost));
+      respond(out, view(lost));
     } else {
       group.propose(
-          next.get(), error -> answer(out, error(error)), proposalResult -> giveUp(lost, out));
+          next.get(), error -> respond(out, error(error)), proposalResult -> giveUp(lost, out));
     }
   }
 
@@ -124,10 +124,10 @@ final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
         .mapToLong(StoreStatus::getSilenceMs)
         .findFirst()
         .orElse(0);
-    return silence >= patience.toMillis()
+    return silence >= timeout.toMillis()
         ? Optional.empty()
         : Optional.of(invalid("store " + store + " sent a heartbeat " + silence / 1_000
-            + " s ago: stop it, and retry after " + patience.toSeconds() + " s"));
+            + " s ago: stop it, and retry after " + timeout.toSeconds() + " s"));
   }
 
   private Optional<PlacementError> refusal(RecoveryRequest request) {
@@ -185,15 +185,15 @@ final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBase {
         .build();
   }
 
-  private static PlacementError invalid(String why) {
-    return PlacementErrors.of(PlacementError.Code.INVALID, why);
+  private static PlacementError invalid(String reason) {
+    return PlacementErrors.of(PlacementError.Code.INVALID, reason);
   }
 
   private static RecoveryResponse error(PlacementError error) {
     return RecoveryResponse.newBuilder().setError(error).build();
   }
 
-  private static void answer(StreamObserver<RecoveryResponse> out, RecoveryResponse response) {
+  private static void respond(StreamObserver<RecoveryResponse> out, RecoveryResponse response) {
     out.onNext(response);
     out.onCompleted();
   }

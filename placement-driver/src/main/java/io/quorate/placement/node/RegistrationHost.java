@@ -29,14 +29,14 @@ final class RegistrationHost {
   private static final int STEPS_MAX = 8;
 
   private final PlacementGroup group;
-  private final Duration patience;
+  private final Duration timeout;
 
   /**
-   * @param patience time without heartbeats after which a store loses its address to a new store
+   * @param timeout time without heartbeats after which a store loses its address to a new store
    */
-  RegistrationHost(PlacementGroup group, Duration patience) {
+  RegistrationHost(PlacementGroup group, Duration timeout) {
     this.group = group;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -55,13 +55,13 @@ final class RegistrationHost {
       Consumer<PlacementError> refuse,
       LongConsumer done,
       int steps) {
-    Optional<List<StoreStatus>> heard = group.registry().stores();
-    if (heard.isEmpty()) {
+    Optional<List<StoreStatus>> reported = group.registry().stores();
+    if (reported.isEmpty()) {
       refuse.accept(group.notLeader());
       return;
     }
     AddressClaim claim = store.id().equals(StoreId.NONE)
-        ? AddressClaim.judge(group.image(), store, hearing(heard.get()), waited, patience)
+        ? AddressClaim.judge(group.image(), store, heartbeatState(reported.get()), waited, timeout)
         : new AddressClaim.Free();
     if (claim instanceof AddressClaim.Taken taken) {
       refuse.accept(PlacementErrors.of(PlacementError.Code.INVALID, taken.message()));
@@ -103,7 +103,7 @@ final class RegistrationHost {
     };
   }
 
-  private static Function<StoreId, AddressClaim.Heard> hearing(List<StoreStatus> stores) {
+  private static Function<StoreId, AddressClaim.Heard> heartbeatState(List<StoreStatus> stores) {
     Map<StoreId, AddressClaim.Heard> byId = new HashMap<>();
     stores.forEach(status -> byId.put(
         new StoreId(status.getStore().getStoreId()),

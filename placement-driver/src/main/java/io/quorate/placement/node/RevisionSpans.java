@@ -25,15 +25,15 @@ final class RevisionSpans {
   }
 
   /** Begins the spans of the requests in one message. Must be called before the requests are processed. */
-  void begin(List<RevisionRequest> asks) {
+  void begin(List<RevisionRequest> requests) {
     if (tracer == RequestTracer.NONE) {
       return;
     }
-    for (RevisionRequest ask : asks) {
-      if (ask.getTracesCount() > 0) {
+    for (RevisionRequest request : requests) {
+      if (request.getTracesCount() > 0) {
         open.put(
-            ask.getAskId(),
-            ask.getTracesList().stream()
+            request.getAskId(),
+            request.getTracesList().stream()
                 .map(trace -> tracer.begin(Side.SERVER, NAME, trace))
                 .toList());
       }
@@ -49,8 +49,8 @@ final class RevisionSpans {
     String failure = error.getCode() == PlacementError.Code.OK
         ? null
         : error.getCode() + " " + error.getMessage();
-    for (RevisionResponse answer : response.getAnswersList()) {
-      List<Span> spans = open.remove(answer.getAskId());
+    for (RevisionResponse reply : response.getAnswersList()) {
+      List<Span> spans = open.remove(reply.getAskId());
       if (spans != null) {
         spans.forEach(span -> span.end(failure));
       }

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
@@ -54,21 +55,30 @@ final class ScheduleHost implements PlacementCommandSource {
   /** Number of replica ids that are allocated at once. */
   private static final int IDS_PER_BLOCK = 1_000;
 
-  private static final double HEARD_ENOUGH = 0.9;
+  private static final double MIN_REPORTED_SHARE = 0.9;
   private static final int SCATTERED_RANGES_MAX = 64;
 
   private final PlacementGroup group;
   private final ScheduleConfig scheduleConfig;
   private final LongSupplier nanoTime;
   private final PlacementMetrics metrics;
-  private final AtomicBoolean askingIds = new AtomicBoolean();
+  private final AtomicBoolean requestingIds = new AtomicBoolean();
   private final AtomicBoolean retiring = new AtomicBoolean();
 
+  @GuardedBy("this")
   private long term;
-  private @Nullable OperatorController book;
+
+  @GuardedBy("this")
+  private @Nullable OperatorController operatorController;
+
   private final ReplicaIds ids = new ReplicaIds();
+
+  @GuardedBy("this")
   private long round;
+
+  @GuardedBy("this")
   private long roundNanos;
+
   private boolean planning;
   /** Values of the operator counters that were already added to the metrics. */
   private final Map<OperatorController.State, Long> counted = new HashMap<>();
@@ -92,11 +102,11 @@ final class ScheduleHost implements PlacementCommandSource {
   }
 
   synchronized void onLeading(long newTerm) {
-    if (book != null && term >= newTerm) {
+    if (operatorController != null && term >= newTerm) {
       return;
     }
     term = newTerm;
-    book = new OperatorController(scheduleConfig);
+    operatorController = new OperatorController(scheduleConfig);
     ids.forget();
     round = 0;
     planning = false;
@@ -104,10 +114,10 @@ final class ScheduleHost implements PlacementCommandSource {
     paused.clear();
     scattered.clear();
     // Settings from the previous leader's term, with the remaining times when they were recorded.
-    SchedulerOverrides told = group.image().planning();
+    SchedulerOverrides reported = group.image().planning();
     long now = nanoTime.getAsLong();
-    told.paused().forEach((name, left) -> paused.put(name, left == 0 ? 0 : until(now, left)));
-    told.scattered().forEach((range, left) -> scattered.put(range, until(now, left)));
+    reported.paused().forEach((name, left) -> paused.put(name, left == 0 ? 0 : until(now, left)));
+    reported.scattered().forEach((range, left) -> scattered.put(range, until(now, left)));
   }
 
   private static long until(long nowNanos, long millis) {
@@ -116,7 +126,7 @@ final class ScheduleHost implements PlacementCommandSource {
   }
 
   /** Returns the current settings of administrators for the log. */
-  synchronized SchedulerOverrides notes() {
+  synchronized SchedulerOverrides overrides() {
     long now = nanoTime.getAsLong();
     TreeMap<String, Long> pauses = new TreeMap<>();
     paused.forEach((name, until) -> pauses.put(name, until == 0 ? 0 : left(now, until)));
@@ -131,7 +141,7 @@ final class ScheduleHost implements PlacementCommandSource {
 
   synchronized void onLeadershipLost(long oldTerm) {
     if (term <= oldTerm) {
-      book = null;
+      operatorController = null;
     }
   }
 
@@ -141,10 +151,11 @@ final class ScheduleHost implements PlacementCommandSource {
 
   @Override
   public synchronized List<PlacementCommand> heard(StoreId from, RegionInfo region) {
-    if (book == null) {
+    if (operatorController == null) {
       return List.of();
     }
-    return book.heard(region, nanoTime.getAsLong())
+    return operatorController
+        .heard(region, nanoTime.getAsLong())
         .filter(dispatch -> dispatch.store().equals(from))
         .map(dispatch -> List.of(dispatch.order()))
         .orElse(List.of());
@@ -152,8 +163,8 @@ final class ScheduleHost implements PlacementCommandSource {
 
   @Override
   public synchronized boolean isExpected(RegionId region, StoreId store) {
-    return book != null
-        && book.running(region).stream()
+    return operatorController != null
+        && operatorController.running(region).stream()
             .flatMap(progress -> progress.operator().steps().stream())
             .anyMatch(step -> step instanceof Step.AddLearner add && add.store().equals(store));
   }
@@ -170,7 +181,7 @@ final class ScheduleHost implements PlacementCommandSource {
     if (seen.isEmpty()) {
       return false;
     }
-    long began = nanoTime.getAsLong();
+    long startedAt = nanoTime.getAsLong();
     ClusterView view = seen.get();
     tick(view);
     retire(view);
@@ -180,24 +191,26 @@ final class ScheduleHost implements PlacementCommandSource {
         ready ? Planner.plan(view, scheduleConfig, rules, pausedNow()) : List.of();
     for (Operator operator : planned) {
       submit(operator)
-          .ifPresent(why -> LOG.debug("operator rejected: operator={} cause={}", operator, why));
+          .ifPresent(
+              reason -> LOG.debug("operator rejected: operator={} cause={}", operator, reason));
     }
-    long took = nanoTime.getAsLong() - began;
+    long took = nanoTime.getAsLong() - startedAt;
     metrics.planned(planned.size(), took);
     synchronized (this) {
       planning = ready;
       roundNanos = took;
       count();
-      return !planned.isEmpty() || (book != null && !book.running().isEmpty());
+      return !planned.isEmpty()
+          || (operatorController != null && !operatorController.running().isEmpty());
     }
   }
 
   private synchronized void count() {
-    if (book == null) {
+    if (operatorController == null) {
       return;
     }
-    metrics.operatorsRunning(book.running().size());
-    book.endedCounts().forEach((how, total) -> {
+    metrics.operatorsRunning(operatorController.running().size());
+    operatorController.endedCounts().forEach((how, total) -> {
       Long before = counted.put(how, total);
       if (before == null || total > before) {
         metrics.operatorsEnded(
@@ -208,17 +221,17 @@ final class ScheduleHost implements PlacementCommandSource {
 
   /** Returns the current input for the schedulers; empty if this member is not the leader. Changes nothing. */
   Optional<ClusterView> view() {
-    Optional<ClusterInfo> heard = registry().heard();
-    if (heard.isEmpty() || !group.image().isBootstrapped()) {
+    Optional<ClusterInfo> clusterInfo = registry().heard();
+    if (clusterInfo.isEmpty() || !group.image().isBootstrapped()) {
       return Optional.empty();
     }
-    ClusterInfo cluster = heard.get();
+    ClusterInfo cluster = clusterInfo.get();
     long now = cluster.nowNanos();
     List<StoreView> stores = new ArrayList<>();
     ClusterView.Busy busy;
     long number;
     synchronized (this) {
-      OperatorController open = book;
+      OperatorController open = operatorController;
       if (open == null) {
         return Optional.empty();
       }
@@ -232,11 +245,11 @@ final class ScheduleHost implements PlacementCommandSource {
         .withDamaged(cluster.damaged()));
   }
 
-  private static StoreView storeView(ClusterInfo.StoreInfo heard, StoreView.Quota quota) {
-    StoreStats stats = heard.stats().orElse(StoreStats.getDefaultInstance());
+  private static StoreView storeView(ClusterInfo.StoreInfo reported, StoreView.Quota quota) {
+    StoreStats stats = reported.stats().orElse(StoreStats.getDefaultInstance());
     return new StoreView(
-        heard.store(),
-        heard.liveness(),
+        reported.store(),
+        reported.liveness(),
         new StoreView.Disk(
             stats.getCapacityBytes(),
             stats.getAvailableBytes(),
@@ -254,12 +267,12 @@ final class ScheduleHost implements PlacementCommandSource {
    * their stores as empty.
    */
   private boolean isReady(ClusterView view) {
-    if (planning || view.heardShare() >= HEARD_ENOUGH) {
+    if (planning || view.heardShare() >= MIN_REPORTED_SHARE) {
       return true;
     }
     return registry()
         .heard()
-        .filter(heard -> heard.nowNanos() - heard.sinceNanos()
+        .filter(clusterInfo -> clusterInfo.nowNanos() - clusterInfo.sinceNanos()
             >= scheduleConfig.nanos(Setting.SCHEDULE_COLLECT_TIME))
         .isPresent();
   }
@@ -268,7 +281,7 @@ final class ScheduleHost implements PlacementCommandSource {
     Map<RegionId, RegionInfo> known = new HashMap<>();
     List<OperatorController.Progress> running;
     synchronized (this) {
-      running = book == null ? List.of() : List.copyOf(book.running());
+      running = operatorController == null ? List.of() : List.copyOf(operatorController.running());
     }
     // Look up regions that are being merged first. If one disappears in between, the lookup of its
     // left neighbour shows the merge.
@@ -278,9 +291,9 @@ final class ScheduleHost implements PlacementCommandSource {
     synchronized (this) {
       // Only operators whose regions were looked up: one that was admitted since would seem to have
       // no region.
-      due = book == null
+      due = operatorController == null
           ? List.of()
-          : book.tick(
+          : operatorController.tick(
               running,
               id -> Optional.ofNullable(known.get(id)),
               store -> view.store(store).filter(StoreView::isGivenUp).isPresent(),
@@ -309,44 +322,45 @@ final class ScheduleHost implements PlacementCommandSource {
     }
     Optional<OperatorController.Dispatch> first;
     synchronized (this) {
-      if (book == null) {
+      if (operatorController == null) {
         return Optional.of("this PD is not the leader");
       }
       if (ids.isLow(operator.id(), operator.idsWanted())) {
-        askIds();
+        requestIds();
       }
       if (!ids.suffices(operator.id(), operator.idsWanted())) {
         return Optional.of("no replica ids are allocated yet; retry");
       }
       long at = nanoTime.getAsLong();
-      Optional<String> refusal = book.admit(operator, now.get(), ids::take, at);
+      Optional<String> refusal = operatorController.admit(operator, now.get(), ids::take, at);
       if (refusal.isPresent()) {
         return refusal;
       }
       LOG.info("operator started: {}", operator);
-      first = book.heard(now.get(), at);
+      first = operatorController.heard(now.get(), at);
     }
     first.ifPresent(dispatch -> registry().order(dispatch.store(), List.of(dispatch.order())));
     return Optional.empty();
   }
 
-  private void askIds() {
-    if (!askingIds.compareAndSet(false, true)) {
+  @GuardedBy("this")
+  private void requestIds() {
+    if (!requestingIds.compareAndSet(false, true)) {
       return;
     }
-    long asked = term;
+    long requestedAt = term;
     group.propose(
         new AllocateIds(IDS_PER_BLOCK),
         error -> {
-          askingIds.set(false);
+          requestingIds.set(false);
           LOG.info("allocating replica ids failed: cause={}", error.getMessage());
         },
         proposalResult -> {
-          askingIds.set(false);
+          requestingIds.set(false);
           if (proposalResult instanceof ProposalResult.Given given) {
             synchronized (this) {
               // Ids that were allocated for another term are dropped. They are never reused.
-              if (term == asked) {
+              if (term == requestedAt) {
                 ids.give(given.value(), IDS_PER_BLOCK);
               }
             }
@@ -359,8 +373,8 @@ final class ScheduleHost implements PlacementCommandSource {
     for (StoreView store : view.stores()) {
       boolean empty = store.tally().replicas() == 0
           && (store.held() == 0 || store.liveness() == StoreDescriptor.State.DOWN);
-      boolean heard = store.liveness() != StoreDescriptor.State.DISCONNECTED;
-      if (store.isDraining() && empty && heard && retiring.compareAndSet(false, true)) {
+      boolean reported = store.liveness() != StoreDescriptor.State.DISCONNECTED;
+      if (store.isDraining() && empty && reported && retiring.compareAndSet(false, true)) {
         group.propose(
             new ChangeStoreState(
                 store.id(), StoreDescriptor.State.DRAINING, StoreDescriptor.State.RETIRED),
@@ -415,27 +429,27 @@ final class ScheduleHost implements PlacementCommandSource {
   }
 
   synchronized boolean cancel(RegionId region) {
-    return book != null
-        && book.cancel(region, "cancelled by an administrator", nanoTime.getAsLong());
+    return operatorController != null
+        && operatorController.cancel(region, "cancelled by an administrator", nanoTime.getAsLong());
   }
 
   /** Returns the running operators, followed by the newest finished ones. */
   synchronized List<OperatorController.Progress> operators(int endedMax) {
     List<OperatorController.Progress> all = new ArrayList<>();
-    if (book != null) {
-      all.addAll(book.running());
-      all.addAll(book.ended(endedMax));
+    if (operatorController != null) {
+      all.addAll(operatorController.running());
+      all.addAll(operatorController.ended(endedMax));
     }
     return all;
   }
 
   synchronized Optional<OperatorController.Progress> running(RegionId region) {
-    return book == null ? Optional.empty() : book.running(region);
+    return operatorController == null ? Optional.empty() : operatorController.running(region);
   }
 
   /** Returns whether enough heartbeats have arrived to schedule. */
   synchronized boolean isPlanning() {
-    return book != null && planning;
+    return operatorController != null && planning;
   }
 
   synchronized long lastRoundNanos() {

@@ -46,7 +46,7 @@ final class SchedulerRequests {
   }
 
   void list(ListSchedulersRequest request, StreamObserver<SchedulersResponse> out) {
-    AdminService.answer(out, schedulers(check.apply(request.getEnvelope())));
+    AdminService.respond(out, schedulers(check.apply(request.getEnvelope())));
   }
 
   void pause(PauseSchedulerRequest request, StreamObserver<SchedulersResponse> out) {
@@ -55,20 +55,20 @@ final class SchedulerRequests {
     if (refusal.isEmpty()) {
       schedules.pause(request.getName(), Math.max(0, request.getForMs()));
     }
-    answerOnceNoted(refusal, out);
+    respondOncePersisted(refusal, out);
   }
 
   /** Responds after the settings are persisted, so that the next leader keeps them. */
-  private void answerOnceNoted(
+  private void respondOncePersisted(
       Optional<PlacementError> refusal, StreamObserver<SchedulersResponse> out) {
     if (refusal.isPresent()) {
-      AdminService.answer(out, schedulers(refusal));
+      AdminService.respond(out, schedulers(refusal));
       return;
     }
     group.propose(
-        new UpdateSchedulerOverrides(schedules.notes()),
-        error -> AdminService.answer(out, schedulers(Optional.of(error))),
-        proposalResult -> AdminService.answer(out, schedulers(Optional.empty())));
+        new UpdateSchedulerOverrides(schedules.overrides()),
+        error -> AdminService.respond(out, schedulers(Optional.of(error))),
+        proposalResult -> AdminService.respond(out, schedulers(Optional.empty())));
   }
 
   void resume(ResumeSchedulerRequest request, StreamObserver<SchedulersResponse> out) {
@@ -77,7 +77,7 @@ final class SchedulerRequests {
     if (refusal.isEmpty()) {
       schedules.resume(request.getName());
     }
-    answerOnceNoted(refusal, out);
+    respondOncePersisted(refusal, out);
   }
 
   private Optional<PlacementError> unknown(String name) {
@@ -142,7 +142,7 @@ final class SchedulerRequests {
     WhyResponse.Builder response = WhyResponse.newBuilder();
     Optional<PlacementError> refusal = check.apply(envelope);
     if (refusal.isPresent()) {
-      AdminService.answer(out, response.setError(refusal.get()).build());
+      AdminService.respond(out, response.setError(refusal.get()).build());
       return;
     }
     Optional<List<String>> lines = schedules.view().flatMap(explain);
@@ -152,6 +152,6 @@ final class SchedulerRequests {
       response.addLines(
           "this PD became leader recently and waits for region heartbeats before it schedules");
     }
-    AdminService.answer(out, response.addAllLines(lines.orElse(List.of())).build());
+    AdminService.respond(out, response.addAllLines(lines.orElse(List.of())).build());
   }
 }

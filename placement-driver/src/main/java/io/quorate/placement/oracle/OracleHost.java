@@ -1,5 +1,6 @@
 package io.quorate.placement.oracle;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.ExtendRevisions;
 import io.quorate.placement.cluster.PlacementCodec;
@@ -58,12 +59,23 @@ public final class OracleHost {
   private final PlacementMetrics metrics;
 
   private final Object lock = new Object();
+
+  @GuardedBy("lock")
   private final ArrayDeque<PendingRevisionRequest> pendingRevisionRequest = new ArrayDeque<>();
-  private int waitingAsks;
+
+  @GuardedBy("lock")
+  private int waitingRequests;
+
+  @GuardedBy("lock")
   private @Nullable RevisionWindow window;
+
+  @GuardedBy("lock")
   private boolean settling;
-  private boolean starved;
+
+  @GuardedBy("lock")
+  private boolean exhausted;
   /** Term in which an extension of the bound was proposed and is not applied yet; 0 if there is none. */
+  @GuardedBy("lock")
   private long extendingTerm;
 
   /**
@@ -95,7 +107,7 @@ public final class OracleHost {
         return;
       }
       window = RevisionWindow.startOf(term, image.get().revisionBound());
-      starved = false;
+      exhausted = false;
       LOG.info("revision oracle started: term={} revision={}", term, window.counter());
     }
     extendIfDue();
@@ -109,7 +121,7 @@ public final class OracleHost {
         return;
       }
       window = null;
-      starved = false;
+      exhausted = false;
       orphans = takeWaiting();
     }
     refuse(orphans, notLeader());
@@ -143,16 +155,16 @@ public final class OracleHost {
   }
 
   /** Answers the requests of one message, immediately or after leadership is confirmed. */
-  public void ask(OracleSink sink, List<RevisionRequest> asks) {
-    if (asks.isEmpty()) {
+  public void handleRequests(OracleSink sink, List<RevisionRequest> requests) {
+    if (requests.isEmpty()) {
       return;
     }
-    for (RevisionRequest ask : asks) {
-      if (ask.getCount() < 0 || ask.getCount() > limits.countMax()) {
-        String message = "a request for " + Integer.toUnsignedString(ask.getCount())
+    for (RevisionRequest request : requests) {
+      if (request.getCount() < 0 || request.getCount() > limits.countMax()) {
+        String message = "a request for " + Integer.toUnsignedString(request.getCount())
             + " revisions exceeds the limit of " + limits.countMax();
         refuse(
-            List.of(new PendingRevisionRequest(sink, asks)),
+            List.of(new PendingRevisionRequest(sink, requests)),
             error(PlacementError.Code.INVALID, message));
         return;
       }
@@ -162,22 +174,28 @@ public final class OracleHost {
     synchronized (lock) {
       if (window == null) {
         refusal = notLeader();
-      } else if (waitingAsks + asks.size() > limits.waitingAsksMax()) {
+      } else if (waitingRequests + requests.size() > limits.waitingAsksMax()) {
         refusal = error(
             PlacementError.Code.BUSY,
-            waitingAsks + " revision requests are already queued; retry later");
+            waitingRequests + " revision requests are already queued; retry later");
       } else {
-        pendingRevisionRequest.add(new PendingRevisionRequest(sink, asks));
-        waitingAsks += asks.size();
+        pendingRevisionRequest.add(new PendingRevisionRequest(sink, requests));
+        waitingRequests += requests.size();
         drain = mayDrain();
       }
     }
     if (refusal != null) {
-      refuse(List.of(new PendingRevisionRequest(sink, asks)), refusal);
+      refuse(List.of(new PendingRevisionRequest(sink, requests)), refusal);
     }
     if (drain) {
       drain();
     }
+  }
+
+  /** @deprecated use {@link #handleRequests} */
+  @Deprecated
+  public void ask(OracleSink sink, List<RevisionRequest> requests) {
+    handleRequests(sink, requests);
   }
 
   /** Repeats an extension of the bound whose result was lost. The node calls it periodically. */
@@ -186,8 +204,9 @@ public final class OracleHost {
   }
 
   /** Claims the processing of batches if there is work and no other thread processes them. Requires the lock. */
+  @GuardedBy("lock")
   private boolean mayDrain() {
-    if (settling || starved || pendingRevisionRequest.isEmpty()) {
+    if (settling || exhausted || pendingRevisionRequest.isEmpty()) {
       return false;
     }
     settling = true;
@@ -202,23 +221,23 @@ public final class OracleHost {
     while (true) {
       List<PendingRevisionRequest> batch;
       synchronized (lock) {
-        if (starved || pendingRevisionRequest.isEmpty()) {
+        if (exhausted || pendingRevisionRequest.isEmpty()) {
           settling = false;
           return;
         }
         batch = takeWaiting();
       }
-      long began = nanoTime.getAsLong();
+      long startedAt = nanoTime.getAsLong();
       CompletableFuture<ReadPoint> barrier = log.readIndex();
       if (!barrier.isDone()) {
         var unused = barrier.whenComplete((point, failure) -> {
-          settleOrSay(batch, began, point, failure);
+          settleOrLog(batch, startedAt, point, failure);
           drain();
         });
         return;
       }
       var unused =
-          barrier.whenComplete((point, failure) -> settleOrSay(batch, began, point, failure));
+          barrier.whenComplete((point, failure) -> settleOrLog(batch, startedAt, point, failure));
     }
   }
 
@@ -226,13 +245,13 @@ public final class OracleHost {
    * Catches all exceptions: the oracle must not stay claimed forever after a defect. Runs on the thread that completes
    * the ReadIndex.
    */
-  private void settleOrSay(
+  private void settleOrLog(
       List<PendingRevisionRequest> batch,
-      long began,
+      long startedAt,
       @Nullable ReadPoint point,
       @Nullable Throwable failure) {
     try {
-      settle(batch, began, point, failure);
+      settle(batch, startedAt, point, failure);
     } catch (RuntimeException e) {
       LOG.error("revision requests failed: requests={}", count(batch), e);
       refuse(
@@ -245,14 +264,14 @@ public final class OracleHost {
 
   private void settle(
       List<PendingRevisionRequest> batch,
-      long began,
+      long startedAt,
       @Nullable ReadPoint point,
       @Nullable Throwable failure) {
     if (point == null) {
       refuse(batch, unconfirmed(failure));
       return;
     }
-    metrics.confirmed(count(batch), nanoTime.getAsLong() - began);
+    metrics.confirmed(count(batch), nanoTime.getAsLong() - startedAt);
     RevisionAllocation revisionAllocation = new RevisionAllocation(image.get(), point.term());
     boolean confirmed;
     synchronized (lock) {
@@ -266,8 +285,8 @@ public final class OracleHost {
         window = revisionAllocation.window();
         for (int i = rest.size() - 1; i >= 0; i--) {
           pendingRevisionRequest.addFirst(rest.get(i));
-          waitingAsks += rest.get(i).asks().size();
-          starved = true;
+          waitingRequests += rest.get(i).requests().size();
+          exhausted = true;
         }
       }
     }
@@ -276,7 +295,7 @@ public final class OracleHost {
       return;
     }
     extendIfDue();
-    metrics.answered(revisionAllocation.answers(), revisionAllocation.numbers());
+    metrics.answered(revisionAllocation.responseCount(), revisionAllocation.revisionCount());
     revisionAllocation.send();
     refuse(revisionAllocation.ahead(), behind(revisionAllocation));
   }
@@ -286,7 +305,7 @@ public final class OracleHost {
     synchronized (lock) {
       if (window == null
           || extendingTerm == window.term()
-          || !(starved || window.isExtensionDue(limits.windowSize()))) {
+          || !(exhausted || window.isExtensionDue(limits.windowSize()))) {
         return;
       }
       from = window;
@@ -305,7 +324,7 @@ public final class OracleHost {
       }
       if (failure == null && window != null && window.term() == term) {
         window = window.extendedTo(bound);
-        starved = false;
+        exhausted = false;
         drain = mayDrain();
       }
     }
@@ -323,10 +342,11 @@ public final class OracleHost {
     }
   }
 
+  @GuardedBy("lock")
   private List<PendingRevisionRequest> takeWaiting() {
     List<PendingRevisionRequest> taken = List.copyOf(pendingRevisionRequest);
     pendingRevisionRequest.clear();
-    waitingAsks = 0;
+    waitingRequests = 0;
     return taken;
   }
 
@@ -338,19 +358,19 @@ public final class OracleHost {
     for (PendingRevisionRequest refused : batch) {
       OracleResponse.Builder response = OracleResponse.newBuilder().setError(error);
       refused
-          .asks()
-          .forEach(
-              ask -> response.addAnswers(RevisionResponse.newBuilder().setAskId(ask.getAskId())));
+          .requests()
+          .forEach(request ->
+              response.addAnswers(RevisionResponse.newBuilder().setAskId(request.getAskId())));
       refused.sink().reply(response.build());
     }
   }
 
   private static int count(List<PendingRevisionRequest> batch) {
-    int asks = 0;
+    int requestCount = 0;
     for (PendingRevisionRequest one : batch) {
-      asks += one.asks().size();
+      requestCount += one.requests().size();
     }
-    return asks;
+    return requestCount;
   }
 
   private PlacementError unconfirmed(@Nullable Throwable failure) {

@@ -7,6 +7,6 @@ import java.util.List;
  * Unanswered requests of one message.
  *
  * @param sink receives the responses
- * @param asks at least one, all within the limits
+ * @param requests at least one, all within the limits
  */
-record PendingRevisionRequest(OracleSink sink, List<RevisionRequest> asks) {}
+record PendingRevisionRequest(OracleSink sink, List<RevisionRequest> requests) {}

@@ -20,8 +20,8 @@ final class RevisionAllocation {
   private final Map<OracleSink, OracleResponse.Builder> responses = new LinkedHashMap<>();
   private final List<PendingRevisionRequest> ahead = new ArrayList<>();
   private @Nullable RevisionWindow window;
-  private int answers;
-  private long numbers;
+  private int responseCount;
+  private long revisionCount;
   private long seen;
 
   RevisionAllocation(ClusterImage image, long term) {
@@ -39,16 +39,16 @@ final class RevisionAllocation {
         rest.add(one);
         continue;
       }
-      for (int i = 0; i < one.asks().size() && left.isEmpty(); i++) {
-        RevisionRequest ask = one.asks().get(i);
-        if (Long.compareUnsigned(ask.getSeen(), now.counter()) > 0) {
-          seen = ask.getSeen();
-          ahead.add(new PendingRevisionRequest(one.sink(), List.of(ask)));
-        } else if (!now.holds(ask.getCount()) && ask.getCount() > 0) {
-          left = one.asks().subList(i, one.asks().size());
+      for (int i = 0; i < one.requests().size() && left.isEmpty(); i++) {
+        RevisionRequest request = one.requests().get(i);
+        if (Long.compareUnsigned(request.getSeen(), now.counter()) > 0) {
+          seen = request.getSeen();
+          ahead.add(new PendingRevisionRequest(one.sink(), List.of(request)));
+        } else if (!now.holds(request.getCount()) && request.getCount() > 0) {
+          left = one.requests().subList(i, one.requests().size());
         } else {
-          now = ask.getCount() == 0 ? now : now.take(ask.getCount());
-          answer(one.sink(), ask, now.counter());
+          now = request.getCount() == 0 ? now : now.take(request.getCount());
+          respond(one.sink(), request, now.counter());
         }
       }
       if (!left.isEmpty()) {
@@ -59,9 +59,9 @@ final class RevisionAllocation {
     return rest;
   }
 
-  private void answer(OracleSink sink, RevisionRequest ask, long revision) {
-    answers++;
-    numbers += ask.getCount();
+  private void respond(OracleSink sink, RevisionRequest request, long revision) {
+    responseCount++;
+    revisionCount += request.getCount();
     responses
         .computeIfAbsent(
             sink,
@@ -70,7 +70,8 @@ final class RevisionAllocation {
                 .setCompacted(image.marks().compacted())
                 .setAuthRevision(image.marks().auth())
                 .setFeatureLevel(image.featureLevel()))
-        .addAnswers(RevisionResponse.newBuilder().setAskId(ask.getAskId()).setRevision(revision));
+        .addAnswers(
+            RevisionResponse.newBuilder().setAskId(request.getAskId()).setRevision(revision));
   }
 
   void send() {
@@ -92,11 +93,11 @@ final class RevisionAllocation {
     return seen;
   }
 
-  int answers() {
-    return answers;
+  int responseCount() {
+    return responseCount;
   }
 
-  long numbers() {
-    return numbers;
+  long revisionCount() {
+    return revisionCount;
   }
 }

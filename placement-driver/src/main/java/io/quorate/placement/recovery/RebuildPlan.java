@@ -56,12 +56,12 @@ public record RebuildPlan(
       long revision,
       long compacted) {}
 
-  public static RebuildPlan of(Told told) {
+  public static RebuildPlan of(Told reported) {
     Set<StoreId> known = new TreeSet<>();
-    told.stores().forEach(store -> known.add(store.id()));
+    reported.stores().forEach(store -> known.add(store.id()));
     Set<StoreId> missing = new TreeSet<>();
-    long lastId = told.held();
-    for (RegionDescriptor region : told.regions()) {
+    long lastId = reported.held();
+    for (RegionDescriptor region : reported.regions()) {
       lastId = Math.max(lastId, region.id().value());
       for (Peer peer : region.peers()) {
         lastId = Math.max(lastId, peer.replica());
@@ -72,17 +72,17 @@ public record RebuildPlan(
     }
     Set<StoreId> all = new TreeSet<>(known);
     all.addAll(missing);
-    long bound = told.revision() + REVISION_MARGIN;
+    long bound = reported.revision() + REVISION_MARGIN;
     RestoreCluster record = new RestoreCluster(
-        told.clusterId(),
+        reported.clusterId(),
         Protocol.FEATURE_LEVEL,
         all.stream().mapToLong(StoreId::value).max().orElse(0),
         Math.min(ID_MAX - 1, lastId + ID_MARGIN),
         // Previous terms are at most the bound of the last rebuild plus the elections since, far
         // below this bound.
-        new ClusterImage.Marks(bound, told.compacted(), bound, bound),
-        List.copyOf(told.stores()));
-    return new RebuildPlan(record, told.regions().size(), holes(told.regions()), missing);
+        new ClusterImage.Marks(bound, reported.compacted(), bound, bound),
+        List.copyOf(reported.stores()));
+    return new RebuildPlan(record, reported.regions().size(), holes(reported.regions()), missing);
   }
 
   private static List<KeyRange> holes(List<RegionDescriptor> regions) {

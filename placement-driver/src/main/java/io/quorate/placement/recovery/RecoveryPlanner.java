@@ -27,12 +27,12 @@ public final class RecoveryPlanner {
    * Membership changes that only the lost replicas may have seen. The value is far above the
    * possible number.
    */
-  private static final long UNHEARD_CHANGES = 1_000;
+  private static final long UNREPORTED_CHANGES = 1_000;
 
   private final Map<RegionId, RegionDescriptor> known = new TreeMap<>();
   private final TreeMap<Bytes, RegionDescriptor> byStart = new TreeMap<>();
   /** Regions created by splits that PD does not know yet. */
-  private final List<RegionDescriptor> unheard = new ArrayList<>();
+  private final List<RegionDescriptor> unreported = new ArrayList<>();
 
   private final Set<StoreId> lost;
   private final Map<RegionId, Map<StoreId, Optional<Survivor>>> reports;
@@ -54,9 +54,9 @@ public final class RecoveryPlanner {
     }
     this.lost = lost;
     this.reports = reports;
-    reports.forEach((id, told) -> {
+    reports.forEach((id, reported) -> {
       if (!known.containsKey(id)) {
-        newest(id, told).ifPresent(unheard::add);
+        newest(id, reported).ifPresent(unreported::add);
       }
     });
   }
@@ -64,13 +64,14 @@ public final class RecoveryPlanner {
   /** Returns all regions without a majority, ordered by id. */
   public List<StuckRegion> plan() {
     Map<RegionId, StuckRegion> stuck = new TreeMap<>();
-    known.keySet().forEach(region -> judge(region).ifPresent(found -> stuck.put(region, found)));
-    unheard.forEach(region -> judge(region.id()).ifPresent(found -> stuck.put(region.id(), found)));
+    known.keySet().forEach(region -> evaluate(region).ifPresent(found -> stuck.put(region, found)));
+    unreported.forEach(
+        region -> evaluate(region.id()).ifPresent(found -> stuck.put(region.id(), found)));
     List<StuckRegion> plan = new ArrayList<>();
     for (StuckRegion region : stuck.values()) {
-      StuckRegion judged = withOrder(region, stuck);
-      if (judged.state() != State.BLOCKED || !isLeftover(judged, stuck)) {
-        plan.add(judged);
+      StuckRegion evaluated = withOrder(region, stuck);
+      if (evaluated.state() != State.BLOCKED || !isLeftover(evaluated, stuck)) {
+        plan.add(evaluated);
       }
     }
     return plan;
@@ -78,12 +79,12 @@ public final class RecoveryPlanner {
 
   /** Whether the region was merged: PD does not know it, and a newer region with a majority owns all its keys. */
   private boolean isLeftover(StuckRegion region, Map<RegionId, StuckRegion> stuck) {
-    RegionDescriptor shape = region.survivors().get(0).region();
-    return !known.containsKey(shape.id())
-        && others(shape).stream()
+    RegionDescriptor descriptor = region.survivors().get(0).region();
+    return !known.containsKey(descriptor.id())
+        && others(descriptor).stream()
             .anyMatch(other -> !stuck.containsKey(other.id())
-                && other.epoch().version() > shape.epoch().version()
-                && other.range().contains(shape.range()));
+                && other.epoch().version() > descriptor.epoch().version()
+                && other.range().contains(descriptor.range()));
   }
 
   /** The regions that a store should report on: those without a majority that have a replica there. */
@@ -103,9 +104,9 @@ public final class RecoveryPlanner {
     return voters / 2 + 1;
   }
 
-  private Optional<StuckRegion> judge(RegionId id) {
-    Map<StoreId, Optional<Survivor>> told = reports.getOrDefault(id, Map.of());
-    Optional<RegionDescriptor> newest = newest(id, told);
+  private Optional<StuckRegion> evaluate(RegionId id) {
+    Map<StoreId, Optional<Survivor>> reported = reports.getOrDefault(id, Map.of());
+    Optional<RegionDescriptor> newest = newest(id, reported);
     if (newest.isEmpty() || !isStuck(newest.get(), lost)) {
       return Optional.empty();
     }
@@ -113,7 +114,7 @@ public final class RecoveryPlanner {
     List<Survivor> survivors = new ArrayList<>();
     List<StoreId> silent = new ArrayList<>();
     for (Peer peer : region.peers()) {
-      Optional<Survivor> report = told.get(peer.store());
+      Optional<Survivor> report = reported.get(peer.store());
       if (lost.contains(peer.store())) {
         continue;
       }
@@ -141,16 +142,18 @@ public final class RecoveryPlanner {
             : new StuckRegion(region, State.RECOVERABLE, survivors, loss, "", Optional.empty()));
   }
 
-  private Optional<RegionDescriptor> newest(RegionId id, Map<StoreId, Optional<Survivor>> told) {
-    List<RegionDescriptor> shapes = new ArrayList<>();
-    told.values().forEach(report -> report.ifPresent(one -> shapes.add(one.region())));
-    RegionDescriptor heard = known.get(id);
-    if (heard != null) {
-      shapes.add(heard);
+  private Optional<RegionDescriptor> newest(
+      RegionId id, Map<StoreId, Optional<Survivor>> reported) {
+    List<RegionDescriptor> descriptors = new ArrayList<>();
+    reported.values().forEach(report -> report.ifPresent(one -> descriptors.add(one.region())));
+    RegionDescriptor lastReport = known.get(id);
+    if (lastReport != null) {
+      descriptors.add(lastReport);
     }
-    return shapes.stream()
-        .max(Comparator.comparingLong((RegionDescriptor shape) -> shape.epoch().membership())
-            .thenComparingLong(shape -> shape.epoch().version()));
+    return descriptors.stream()
+        .max(Comparator.comparingLong(
+                (RegionDescriptor descriptor) -> descriptor.epoch().membership())
+            .thenComparingLong(descriptor -> descriptor.epoch().version()));
   }
 
   /**
@@ -178,7 +181,7 @@ public final class RecoveryPlanner {
       if (other.epoch().version() <= best.region().epoch().version()) {
         continue;
       }
-      if (goesOnWith(other, best.region().range(), stuck)) {
+      if (hasSuccessor(other, best.region().range(), stuck)) {
         return new StuckRegion(
             region.region(),
             State.BLOCKED,
@@ -193,7 +196,7 @@ public final class RecoveryPlanner {
     List<Peer> voters = region.survivors().stream()
         .map(one -> new Peer(one.store(), one.replica(), PeerRole.VOTER))
         .toList();
-    RegionEpoch least = new RegionEpoch(version + 1, newest.membership() + UNHEARD_CHANGES);
+    RegionEpoch least = new RegionEpoch(version + 1, newest.membership() + UNREPORTED_CHANGES);
     return new StuckRegion(
         region.region(),
         State.RECOVERABLE,
@@ -204,33 +207,33 @@ public final class RecoveryPlanner {
   }
 
   /** Whether another region still owns keys of the range after its own recovery, which restores the range of its best survivor. */
-  private boolean goesOnWith(
+  private boolean hasSuccessor(
       RegionDescriptor other, KeyRange range, Map<RegionId, StuckRegion> stuck) {
-    StuckRegion rival = stuck.get(other.id());
-    if (rival != null && rival.state() == State.GONE) {
+    StuckRegion overlapping = stuck.get(other.id());
+    if (overlapping != null && overlapping.state() == State.GONE) {
       return false;
     }
-    RegionDescriptor next = rival != null && rival.state() == State.RECOVERABLE
-        ? rival.survivors().get(0).region()
+    RegionDescriptor next = overlapping != null && overlapping.state() == State.RECOVERABLE
+        ? overlapping.survivors().get(0).region()
         : newest(other.id(), reports.getOrDefault(other.id(), Map.of())).orElse(other);
     return next.range().overlaps(range);
   }
 
   /** Other regions that overlap the shape, as PD or their own survivors know them. */
-  private List<RegionDescriptor> others(RegionDescriptor shape) {
+  private List<RegionDescriptor> others(RegionDescriptor descriptor) {
     List<RegionDescriptor> others = new ArrayList<>();
-    Bytes from = byStart.floorKey(shape.range().start());
+    Bytes from = byStart.floorKey(descriptor.range().start());
     for (RegionDescriptor other :
-        byStart.tailMap(from == null ? shape.range().start() : from).values()) {
-      if (!shape.range().isUnbounded()
-          && other.range().start().compareTo(shape.range().end()) >= 0) {
+        byStart.tailMap(from == null ? descriptor.range().start() : from).values()) {
+      if (!descriptor.range().isUnbounded()
+          && other.range().start().compareTo(descriptor.range().end()) >= 0) {
         break;
       }
       others.add(other);
     }
-    others.addAll(unheard);
+    others.addAll(unreported);
     others.removeIf(
-        other -> other.id().equals(shape.id()) || !other.range().overlaps(shape.range()));
+        other -> other.id().equals(descriptor.id()) || !other.range().overlaps(descriptor.range()));
     return others;
   }
 }

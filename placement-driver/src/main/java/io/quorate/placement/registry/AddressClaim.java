@@ -47,14 +47,14 @@ public sealed interface AddressClaim {
    * Decides about a store that has no id yet.
    *
    * @param waited how long ago the store sent its first join request
-   * @param patience time without heartbeats after which a store counts as dead
+   * @param timeout time without heartbeats after which a store counts as dead
    */
   static AddressClaim judge(
       ClusterImage image,
       StoreDescriptor newcomer,
-      Function<StoreId, Heard> hearing,
+      Function<StoreId, Heard> heartbeatState,
       Duration waited,
-      Duration patience) {
+      Duration timeout) {
     Optional<StoreDescriptor> owner = image.stores().values().stream()
         .filter(store -> store.state() != StoreDescriptor.State.RETIRED)
         .filter(store -> store.incarnation() != newcomer.incarnation())
@@ -64,19 +64,20 @@ public sealed interface AddressClaim {
       return new Free();
     }
     StoreDescriptor old = owner.get();
-    Heard heard = hearing.apply(old.id());
-    String whose = "address " + shared(old, newcomer) + " belongs to store " + old.id();
-    if (heard.silence().compareTo(patience) >= 0) {
+    Heard reported = heartbeatState.apply(old.id());
+    String holder = "address " + shared(old, newcomer) + " belongs to store " + old.id();
+    if (reported.silence().compareTo(timeout) >= 0) {
       return new Release(old.id(), release(old));
     }
-    if (heard.heard() && waited.minus(heard.silence()).compareTo(LATE_HEARTBEATS) > 0) {
+    if (reported.heard() && waited.minus(reported.silence()).compareTo(LATE_HEARTBEATS) > 0) {
       return new Taken(
-          whose
+          holder
               + ", which is up: use another --listen and --peer-listen (or --advertise and --peer-advertise) for this store");
     }
-    return new Undecided(whose + ", which sent a heartbeat " + heard.silence().toSeconds()
-        + " s ago: its address can be taken over after " + patience.toSeconds()
-        + " s without heartbeats");
+    return new Undecided(
+        holder + ", which sent a heartbeat " + reported.silence().toSeconds()
+            + " s ago: its address can be taken over after " + timeout.toSeconds()
+            + " s without heartbeats");
   }
 
   /**

@@ -23,7 +23,7 @@ record AvailabilityRule(Predicate<StoreId> isUp, Predicate<StoreId> isFull) {
    * @param isFresh whether that leader reported the region recently and has not lost it since
    * @param down replicas that do not respond to the leader
    */
-  RegionAvailability judge(
+  RegionAvailability evaluate(
       List<Peer> peers, Optional<Peer> leader, boolean isFresh, Set<Long> down) {
     boolean isLed = isFresh && leader.filter(peer -> isUp.test(peer.store())).isPresent();
     if (!isLed || !hasMajority(peers, down)) {
@@ -38,8 +38,8 @@ record AvailabilityRule(Predicate<StoreId> isUp, Predicate<StoreId> isFull) {
   private static boolean hasMajority(List<Peer> peers, Set<Long> down) {
     List<Peer> voters =
         peers.stream().filter(peer -> peer.role() == PeerRole.VOTER).toList();
-    long answering =
+    long responding =
         voters.stream().filter(peer -> !down.contains(peer.replica())).count();
-    return answering > voters.size() / 2;
+    return responding > voters.size() / 2;
   }
 }

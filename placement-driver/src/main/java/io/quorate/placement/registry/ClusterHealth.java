@@ -19,26 +19,27 @@ final class ClusterHealth {
   /** A region's leader reports at least every 10 s. After three missing reports it no longer counts as the leader. */
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(30);
 
-  private final HeartbeatTracker book;
+  private final HeartbeatTracker heartbeatTracker;
   private final ClusterImage image;
   private final LivenessLimits limits;
   private final long nowNanos;
   private final AvailabilityRule rule = new AvailabilityRule(this::isUp, this::isFull);
 
-  ClusterHealth(HeartbeatTracker book, ClusterImage image, LivenessLimits limits, long nowNanos) {
-    this.book = book;
+  ClusterHealth(
+      HeartbeatTracker heartbeatTracker, ClusterImage image, LivenessLimits limits, long nowNanos) {
+    this.heartbeatTracker = heartbeatTracker;
     this.image = image;
     this.limits = limits;
     this.nowNanos = nowNanos;
   }
 
   private boolean isUp(StoreId store) {
-    return book.wasHeard(store)
-        && limits.judge(book.silence(store, nowNanos)) == StoreDescriptor.State.UP;
+    return heartbeatTracker.wasHeard(store)
+        && limits.judge(heartbeatTracker.silence(store, nowNanos)) == StoreDescriptor.State.UP;
   }
 
   private boolean isFull(StoreId store) {
-    return book.stats(store).filter(StoreStats::getOutOfSpace).isPresent();
+    return heartbeatTracker.stats(store).filter(StoreStats::getOutOfSpace).isPresent();
   }
 
   /** Returns the live stores that are out of disk space, ordered by id. */
@@ -55,16 +56,19 @@ final class ClusterHealth {
   }
 
   RegionAvailability of(RegionInfo region) {
-    return rule.judge(
+    return rule.evaluate(
         region.descriptor().peers(),
         region.leader(),
-        book.isLeaderFresh(region.descriptor().id(), nowNanos, LEADER_SILENCE_MAX.toNanos()),
+        heartbeatTracker.isLeaderFresh(
+            region.descriptor().id(), nowNanos, LEADER_SILENCE_MAX.toNanos()),
         region.health().downSince().keySet());
   }
 
   /** Returns the number of regions in this state. */
   long count(RegionAvailability state) {
-    return book.regions().stream().filter(region -> of(region) == state).count();
+    return heartbeatTracker.regions().stream()
+        .filter(region -> of(region) == state)
+        .count();
   }
 
   LocatedRegion located(RegionInfo region) {
@@ -72,13 +76,14 @@ final class ClusterHealth {
     region
         .health()
         .check()
-        .ifPresent(check -> located.setCheck(book.checks().complete(region.descriptor(), check)));
+        .ifPresent(check ->
+            located.setCheck(heartbeatTracker.checks().complete(region.descriptor(), check)));
     return located.build();
   }
 
   /** Returns the liveness for scheduling. A store whose disk stays stalled becomes DOWN like a silent one. */
   StoreDescriptor.State liveness(StoreId store) {
-    if (limits.judge(book.outage(store, nowNanos)) == StoreDescriptor.State.DOWN) {
+    if (limits.judge(heartbeatTracker.outage(store, nowNanos)) == StoreDescriptor.State.DOWN) {
       return StoreDescriptor.State.DOWN;
     }
     return isUp(store) ? StoreDescriptor.State.UP : StoreDescriptor.State.DISCONNECTED;
@@ -90,7 +95,7 @@ final class ClusterHealth {
   }
 
   private StoreStatus status(StoreDescriptor store) {
-    Duration silence = book.silence(store.id(), nowNanos);
+    Duration silence = heartbeatTracker.silence(store.id(), nowNanos);
     StoreStatus.Builder status = StoreStatus.newBuilder()
         .setStore(Wire.store(new StoreDescriptor(
             store.id(),
@@ -100,7 +105,7 @@ final class ClusterHealth {
             store.labels(),
             limits.judge(store.state(), silence))))
         .setSilenceMs(silence.toMillis());
-    book.stats(store.id()).ifPresent(status::setStats);
+    heartbeatTracker.stats(store.id()).ifPresent(status::setStats);
     return status.build();
   }
 }

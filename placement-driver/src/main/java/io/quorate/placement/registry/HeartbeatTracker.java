@@ -33,8 +33,8 @@ public final class HeartbeatTracker {
    *
    * @param workingNanos time of its last report without a stalled disk, or of its first report
    */
-  private record HeardStore(
-      long heardNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held) {}
+  private record StoreReport(
+      long lastReceivedNanos, long workingNanos, StoreStats stats, Map<RegionId, Held> held) {}
 
   /** A replica on a store. The id is 0 if the store did not report it. */
   private record Held(long replica, long sinceNanos) {}
@@ -75,27 +75,27 @@ public final class HeartbeatTracker {
   private static final int MAX_ENDED = 100_000;
 
   private final long openedNanos;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final TreeMap<Bytes, RegionInfo> byStart = new TreeMap<>();
   private final Map<RegionId, RegionInfo> byId = new HashMap<>();
-  private final Map<StoreId, HeardStore> stores = new HashMap<>();
+  private final Map<StoreId, StoreReport> stores = new HashMap<>();
   private final ReplicaChecks checks = new ReplicaChecks();
   private final PendingRegionUpdates waiting = new PendingRegionUpdates();
   /** Replicas of each store whose data differs from their leaders', as last reported. */
-  private final Map<StoreId, Map<RegionId, Long>> damaged = new HashMap<>();
+  private final Map<StoreId, Map<RegionId, Long>> corruptReplicas = new HashMap<>();
   /** Time of the last report by the region's leader; absent after it reported the loss of its leadership. */
-  private final Map<RegionId, Long> leaderHeard = new HashMap<>();
+  private final Map<RegionId, Long> leaderReportedAt = new HashMap<>();
   /** Regions that were merged into others, as those reported. Region ids are never reused. */
   private final Set<RegionId> ended = new HashSet<>();
 
   /**
    * @param image initial cluster state
    * @param nowNanos start of the leader's term; stores without a heartbeat count as silent since then
-   * @param patienceNanos how long a new descriptor waits for reports about the rest of the range that it replaces
+   * @param timeoutNanos how long a new descriptor waits for reports about the rest of the range that it replaces
    */
-  public HeartbeatTracker(ClusterImage image, long nowNanos, long patienceNanos) {
+  public HeartbeatTracker(ClusterImage image, long nowNanos, long timeoutNanos) {
     this.openedNanos = nowNanos;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
     absorb(image);
   }
 
@@ -105,7 +105,7 @@ public final class HeartbeatTracker {
     for (RegionDescriptor descriptor : image.regions().values()) {
       RegionInfo known = byId.get(descriptor.id());
       boolean newer = known == null || known.descriptor().epoch().isOlderThan(descriptor.epoch());
-      if (newer && StaleRegionCheck.refusal(descriptor, rivals(descriptor)).isEmpty()) {
+      if (newer && StaleRegionCheck.refusal(descriptor, overlapping(descriptor)).isEmpty()) {
         RegionInfo silent = RegionInfo.silent(descriptor, openedNanos);
         place(silent);
         absorbed.add(silent);
@@ -133,32 +133,32 @@ public final class HeartbeatTracker {
    * that knows the newer regions. With a gap in the map, they reach none. So a descriptor that would create a gap must
    * wait.
    *
-   * @param born regions that were split from this one, as its leader reports
+   * @param children regions that were split from this one, as its leader reports
    */
-  public Verdict hear(RegionInfo region, List<RegionDescriptor> born, long nowNanos) {
-    RegionDescriptor shape = region.descriptor();
-    List<RegionDescriptor> rivals = rivals(shape);
-    rivals.addAll(waiting.rivals(shape));
-    Optional<String> stale = StaleRegionCheck.refusal(shape, rivals);
+  public Verdict hear(RegionInfo region, List<RegionDescriptor> children, long nowNanos) {
+    RegionDescriptor descriptor = region.descriptor();
+    List<RegionDescriptor> overlapping = overlapping(descriptor);
+    overlapping.addAll(waiting.overlapping(descriptor));
+    Optional<String> stale = StaleRegionCheck.refusal(descriptor, overlapping);
     if (stale.isPresent()) {
       return new Verdict.Refused(stale.get());
     }
-    RegionInfo known = byId.get(shape.id());
+    RegionInfo known = byId.get(descriptor.id());
     long term = Math.max(
         known == null ? 0 : known.term(),
-        waiting.region(shape.id()).map(RegionInfo::term).orElse(0L));
+        waiting.region(descriptor.id()).map(RegionInfo::term).orElse(0L));
     if (term > region.term()) {
-      return new Verdict.Refused(
-          "region=" + shape.id() + " epoch=" + shape.epoch() + " was reported by a leader of term "
-              + region.term() + ", but a leader of term " + term + " already reported");
+      return new Verdict.Refused("region=" + descriptor.id() + " epoch=" + descriptor.epoch()
+          + " was reported by a leader of term " + region.term() + ", but a leader of term " + term
+          + " already reported");
     }
-    leaderHeard.put(shape.id(), nowNanos);
-    if (known != null && known.descriptor().equals(shape)) {
+    leaderReportedAt.put(descriptor.id(), nowNanos);
+    if (known != null && known.descriptor().equals(descriptor)) {
       boolean moved = !known.leader().equals(region.leader());
       place(region);
-      return new Verdict.Accepted(false, moved, placeBorn(born, nowNanos));
+      return new Verdict.Accepted(false, moved, addSplitRegions(children, nowNanos));
     }
-    waiting.add(region, born, nowNanos);
+    waiting.add(region, children, nowNanos);
     List<RegionInfo> placed = settle(nowNanos);
     return placed.remove(region) ? new Verdict.Accepted(true, true, placed) : new Verdict.Waits();
   }
@@ -172,15 +172,15 @@ public final class HeartbeatTracker {
       RegionInfo region = byId.get(new RegionId(id));
       if (region != null
           && region.leader().filter(peer -> peer.store().equals(store)).isPresent()) {
-        leaderHeard.remove(region.descriptor().id());
+        leaderReportedAt.remove(region.descriptor().id());
       }
     }
   }
 
   /** Returns whether the region's leader reported it within this time and has not lost its leadership since. */
   boolean isLeaderFresh(RegionId region, long nowNanos, long silenceMaxNanos) {
-    Long heard = leaderHeard.get(region);
-    return heard != null && nowNanos - heard < silenceMaxNanos;
+    Long reported = leaderReportedAt.get(region);
+    return reported != null && nowNanos - reported < silenceMaxNanos;
   }
 
   /** Adds all pending descriptors that no longer create a gap. Returns the changed regions. */
@@ -189,11 +189,13 @@ public final class HeartbeatTracker {
     boolean more = true;
     while (more) {
       more = false;
-      for (PendingRegionUpdates.Shape shape : waiting.all()) {
-        if (waiting.has(shape)) {
-          List<PendingRegionUpdates.Shape> ready = waiting.ready(shape, this::rivals);
-          boolean over = nowNanos - shape.sinceNanos() >= patienceNanos;
-          for (PendingRegionUpdates.Shape one : ready.isEmpty() && over ? List.of(shape) : ready) {
+      for (PendingRegionUpdates.PendingDescriptor pending : waiting.all()) {
+        if (waiting.has(pending)) {
+          List<PendingRegionUpdates.PendingDescriptor> ready =
+              waiting.ready(pending, this::overlapping);
+          boolean over = nowNanos - pending.sinceNanos() >= timeoutNanos;
+          for (PendingRegionUpdates.PendingDescriptor one :
+              ready.isEmpty() && over ? List.of(pending) : ready) {
             settle(one, nowNanos, placed);
             more = true;
           }
@@ -203,12 +205,14 @@ public final class HeartbeatTracker {
     return placed;
   }
 
-  private void settle(PendingRegionUpdates.Shape shape, long nowNanos, List<RegionInfo> placed) {
-    waiting.remove(shape);
-    if (StaleRegionCheck.refusal(shape.descriptor(), rivals(shape.descriptor())).isEmpty()) {
-      place(shape.region());
-      placed.add(shape.region());
-      placed.addAll(placeBorn(shape.born(), nowNanos));
+  private void settle(
+      PendingRegionUpdates.PendingDescriptor pending, long nowNanos, List<RegionInfo> placed) {
+    waiting.remove(pending);
+    if (StaleRegionCheck.refusal(pending.descriptor(), overlapping(pending.descriptor()))
+        .isEmpty()) {
+      place(pending.region());
+      placed.add(pending.region());
+      placed.addAll(addSplitRegions(pending.children(), nowNanos));
     }
   }
 
@@ -216,9 +220,9 @@ public final class HeartbeatTracker {
    * Adds regions that a leader reported as split from its own, unless they or their range are
    * already known.
    */
-  private List<RegionInfo> placeBorn(List<RegionDescriptor> born, long nowNanos) {
+  private List<RegionInfo> addSplitRegions(List<RegionDescriptor> children, long nowNanos) {
     List<RegionInfo> placed = new ArrayList<>();
-    for (RegionDescriptor one : born) {
+    for (RegionDescriptor one : children) {
       if (!byId.containsKey(one.id()) && regions(one.range(), 1).isEmpty()) {
         RegionInfo silent = RegionInfo.silent(one, nowNanos);
         place(silent);
@@ -236,7 +240,7 @@ public final class HeartbeatTracker {
    */
   public void hear(
       StoreId store, StoreStats stats, Map<RegionId, Long> held, boolean full, long nowNanos) {
-    HeardStore known = stores.get(store);
+    StoreReport known = stores.get(store);
     Map<RegionId, Held> before = known == null ? Map.of() : known.held();
     Map<RegionId, Held> all = full ? new HashMap<>() : new HashMap<>(before);
     stats.getTombstonesList().forEach(region -> all.remove(new RegionId(region)));
@@ -246,22 +250,22 @@ public final class HeartbeatTracker {
       all.put(region, sameReplica ? same : new Held(replica, nowNanos));
     });
     long working = known != null && stats.getDiskStalled() ? known.workingNanos() : nowNanos;
-    stores.put(store, new HeardStore(nowNanos, working, stats, all));
+    stores.put(store, new StoreReport(nowNanos, working, stats, all));
   }
 
   /** Replaces the list of damaged replicas of the store, by region. */
   public void hearDamaged(StoreId store, Map<RegionId, Long> replicas) {
     if (replicas.isEmpty()) {
-      damaged.remove(store);
+      corruptReplicas.remove(store);
     } else {
-      damaged.put(store, Map.copyOf(replicas));
+      corruptReplicas.put(store, Map.copyOf(replicas));
     }
   }
 
   /** Returns the ids of all damaged replicas, by region. */
   public Map<RegionId, Set<Long>> damaged() {
     Map<RegionId, Set<Long>> all = new HashMap<>();
-    damaged
+    corruptReplicas
         .values()
         .forEach(replicas -> replicas.forEach((region, replica) ->
             all.computeIfAbsent(region, any -> new HashSet<>()).add(replica)));
@@ -274,12 +278,12 @@ public final class HeartbeatTracker {
    * regions without a reported leader are omitted.
    */
   public List<Stale> stale(StoreId store, long ageNanos, int max, long nowNanos) {
-    HeardStore heard = stores.get(store);
+    StoreReport reported = stores.get(store);
     List<Stale> stale = new ArrayList<>();
-    if (heard == null) {
+    if (reported == null) {
       return stale;
     }
-    heard.held().forEach((id, held) -> {
+    reported.held().forEach((id, held) -> {
       RegionInfo region = byId.get(id);
       if (stale.size() < max
           && region == null
@@ -304,7 +308,7 @@ public final class HeartbeatTracker {
   /** Returns the greatest id of a region or replica on any store. */
   public long highestHeld() {
     long highest = 0;
-    for (HeardStore store : stores.values()) {
+    for (StoreReport store : stores.values()) {
       for (Map.Entry<RegionId, Held> held : store.held().entrySet()) {
         highest =
             Math.max(highest, Math.max(held.getKey().value(), held.getValue().replica()));
@@ -319,8 +323,8 @@ public final class HeartbeatTracker {
    */
   public Map<StoreId, List<RegionId>> unlisted(int max) {
     Map<StoreId, List<RegionId>> unlisted = new HashMap<>();
-    stores.forEach((store, heard) -> {
-      List<RegionId> some = heard.held().keySet().stream()
+    stores.forEach((store, reported) -> {
+      List<RegionId> some = reported.held().keySet().stream()
           .filter(region -> !byId.containsKey(region))
           .limit(max)
           .toList();
@@ -338,7 +342,7 @@ public final class HeartbeatTracker {
 
   /** Returns why this descriptor is outdated; empty if it is the newest known one. */
   public Optional<String> refusal(RegionDescriptor region) {
-    return StaleRegionCheck.refusal(region, rivals(region));
+    return StaleRegionCheck.refusal(region, overlapping(region));
   }
 
   /**
@@ -347,8 +351,8 @@ public final class HeartbeatTracker {
    * @param max maximum number of regions
    */
   public List<BootstrapRegion> missing(ClusterImage image, StoreId store, int max) {
-    HeardStore heard = stores.get(store);
-    Set<RegionId> held = heard == null ? Set.of() : heard.held().keySet();
+    StoreReport reported = stores.get(store);
+    Set<RegionId> held = reported == null ? Set.of() : reported.held().keySet();
     return image.founding().stream()
         .filter(region -> !held.contains(region.descriptor().id()))
         .filter(region -> stillPeer(image, region, store))
@@ -403,7 +407,7 @@ public final class HeartbeatTracker {
   }
 
   public Optional<StoreStats> stats(StoreId store) {
-    return Optional.ofNullable(stores.get(store)).map(HeardStore::stats);
+    return Optional.ofNullable(stores.get(store)).map(StoreReport::stats);
   }
 
   /** Returns the start of the leader's term. */
@@ -417,14 +421,15 @@ public final class HeartbeatTracker {
 
   /** Returns the time since the store's last heartbeat, or since the start of the leader's term. */
   public Duration silence(StoreId store, long nowNanos) {
-    HeardStore heard = stores.get(store);
-    return Duration.ofNanos(nowNanos - (heard == null ? openedNanos : heard.heardNanos()));
+    StoreReport reported = stores.get(store);
+    return Duration.ofNanos(
+        nowNanos - (reported == null ? openedNanos : reported.lastReceivedNanos()));
   }
 
   /** Like {@link #silence}, but heartbeats with a stalled disk do not count. */
   Duration outage(StoreId store, long nowNanos) {
-    HeardStore heard = stores.get(store);
-    return Duration.ofNanos(nowNanos - (heard == null ? openedNanos : heard.workingNanos()));
+    StoreReport reported = stores.get(store);
+    return Duration.ofNanos(nowNanos - (reported == null ? openedNanos : reported.workingNanos()));
   }
 
   ReplicaChecks checks() {
@@ -441,26 +446,26 @@ public final class HeartbeatTracker {
         .toList();
   }
 
-  private List<RegionDescriptor> rivals(RegionDescriptor region) {
-    List<RegionDescriptor> rivals = new ArrayList<>();
-    for (RegionInfo heard : regions(region.range(), Integer.MAX_VALUE)) {
-      rivals.add(heard.descriptor());
+  private List<RegionDescriptor> overlapping(RegionDescriptor region) {
+    List<RegionDescriptor> overlapping = new ArrayList<>();
+    for (RegionInfo reported : regions(region.range(), Integer.MAX_VALUE)) {
+      overlapping.add(reported.descriptor());
     }
     RegionInfo same = byId.get(region.id());
     if (same != null) {
-      rivals.add(same.descriptor());
+      overlapping.add(same.descriptor());
     }
-    return rivals;
+    return overlapping;
   }
 
   private void place(RegionInfo region) {
-    for (RegionDescriptor rival : rivals(region.descriptor())) {
-      RegionInfo gone = byId.remove(rival.id());
+    for (RegionDescriptor overlapping : overlapping(region.descriptor())) {
+      RegionInfo gone = byId.remove(overlapping.id());
       if (gone != null) {
         byStart.remove(gone.descriptor().range().start());
-        if (!rival.id().equals(region.descriptor().id())) {
-          leaderHeard.remove(rival.id());
-          checks.remove(rival.id());
+        if (!overlapping.id().equals(region.descriptor().id())) {
+          leaderReportedAt.remove(overlapping.id());
+          checks.remove(overlapping.id());
         }
       }
     }

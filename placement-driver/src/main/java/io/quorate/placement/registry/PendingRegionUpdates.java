@@ -24,53 +24,54 @@ final class PendingRegionUpdates {
   /**
    * A pending descriptor.
    *
-   * @param born regions that were split from it, as its leader reports
+   * @param children regions that were split from it, as its leader reports
    * @param sinceNanos when the region started to wait
    */
-  record Shape(RegionInfo region, List<RegionDescriptor> born, long sinceNanos) {
+  record PendingDescriptor(RegionInfo region, List<RegionDescriptor> children, long sinceNanos) {
     RegionDescriptor descriptor() {
       return region.descriptor();
     }
 
     private Stream<KeyRange> owned() {
-      return Stream.concat(Stream.of(descriptor()), born.stream()).map(RegionDescriptor::range);
+      return Stream.concat(Stream.of(descriptor()), children.stream()).map(RegionDescriptor::range);
     }
   }
 
-  private final Map<RegionId, Shape> shapes = new LinkedHashMap<>();
+  private final Map<RegionId, PendingDescriptor> updates = new LinkedHashMap<>();
 
   /**
    * Adds a descriptor and replaces pending ones of the same region or range. The caller has checked that it is newer.
    */
-  Shape add(RegionInfo region, List<RegionDescriptor> born, long nowNanos) {
+  PendingDescriptor add(RegionInfo region, List<RegionDescriptor> children, long nowNanos) {
     RegionDescriptor now = region.descriptor();
-    Shape before = shapes.get(now.id());
-    shapes.values().removeIf(other -> other.descriptor().range().overlaps(now.range()));
-    Shape shape = new Shape(region, born, before == null ? nowNanos : before.sinceNanos());
-    shapes.put(now.id(), shape);
-    return shape;
+    PendingDescriptor before = updates.get(now.id());
+    updates.values().removeIf(other -> other.descriptor().range().overlaps(now.range()));
+    PendingDescriptor pending =
+        new PendingDescriptor(region, children, before == null ? nowNanos : before.sinceNanos());
+    updates.put(now.id(), pending);
+    return pending;
   }
 
-  void remove(Shape shape) {
-    shapes.remove(shape.descriptor().id(), shape);
+  void remove(PendingDescriptor pending) {
+    updates.remove(pending.descriptor().id(), pending);
   }
 
-  boolean has(Shape shape) {
-    return shape.equals(shapes.get(shape.descriptor().id()));
+  boolean has(PendingDescriptor pending) {
+    return pending.equals(updates.get(pending.descriptor().id()));
   }
 
   Optional<RegionInfo> region(RegionId id) {
-    return Optional.ofNullable(shapes.get(id)).map(Shape::region);
+    return Optional.ofNullable(updates.get(id)).map(PendingDescriptor::region);
   }
 
-  List<Shape> all() {
-    return List.copyOf(shapes.values());
+  List<PendingDescriptor> all() {
+    return List.copyOf(updates.values());
   }
 
   /** Returns the pending descriptors of the region or its range. */
-  List<RegionDescriptor> rivals(RegionDescriptor region) {
-    return shapes.values().stream()
-        .map(Shape::descriptor)
+  List<RegionDescriptor> overlapping(RegionDescriptor region) {
+    return updates.values().stream()
+        .map(PendingDescriptor::descriptor)
         .filter(other -> other.id().equals(region.id()) || other.range().overlaps(region.range()))
         .toList();
   }
@@ -82,16 +83,17 @@ final class PendingRegionUpdates {
    *
    * @param replaced returns the regions of the map that a descriptor would replace
    */
-  List<Shape> ready(Shape shape, Function<RegionDescriptor, List<RegionDescriptor>> replaced) {
-    if (cover(List.of(shape), replaced.apply(shape.descriptor()))) {
-      return List.of(shape);
+  List<PendingDescriptor> ready(
+      PendingDescriptor pending, Function<RegionDescriptor, List<RegionDescriptor>> replaced) {
+    if (cover(List.of(pending), replaced.apply(pending.descriptor()))) {
+      return List.of(pending);
     }
-    Set<Shape> together = new LinkedHashSet<>(List.of(shape));
-    Set<RegionDescriptor> leaving = new LinkedHashSet<>(replaced.apply(shape.descriptor()));
+    Set<PendingDescriptor> together = new LinkedHashSet<>(List.of(pending));
+    Set<RegionDescriptor> leaving = new LinkedHashSet<>(replaced.apply(pending.descriptor()));
     boolean grows = true;
     while (grows) {
       grows = false;
-      for (Shape other : shapes.values()) {
+      for (PendingDescriptor other : updates.values()) {
         boolean meets = leaving.stream()
             .anyMatch(region -> region.range().overlaps(other.descriptor().range()));
         if (meets && together.add(other)) {
@@ -107,8 +109,10 @@ final class PendingRegionUpdates {
         : List.of();
   }
 
-  private static boolean cover(Collection<Shape> shapes, Collection<RegionDescriptor> leaving) {
-    List<KeyRange> owned = new ArrayList<>(shapes.stream().flatMap(Shape::owned).toList());
+  private static boolean cover(
+      Collection<PendingDescriptor> updates, Collection<RegionDescriptor> leaving) {
+    List<KeyRange> owned =
+        new ArrayList<>(updates.stream().flatMap(PendingDescriptor::owned).toList());
     owned.sort(Comparator.comparing(KeyRange::start));
     return leaving.stream().allMatch(region -> covers(owned, region.range()));
   }

@@ -35,23 +35,23 @@ public record RegionHealth(
     pending = Set.copyOf(pending);
   }
 
-  static RegionHealth of(RegionHeartbeat beat, @Nullable RegionInfo before, long nowNanos) {
+  static RegionHealth of(RegionHeartbeat heartbeat, @Nullable RegionInfo before, long nowNanos) {
     Map<Long, Long> down = new HashMap<>();
-    for (long replica : beat.getDownReplicasList()) {
+    for (long replica : heartbeat.getDownReplicasList()) {
       Long since = before == null ? null : before.health().downSince().get(replica);
       down.put(replica, since == null ? nowNanos : since);
     }
     long rangeSince = before != null
             && before.descriptor().epoch().version()
-                == beat.getRegion().getEpoch().getVersion()
+                == heartbeat.getRegion().getEpoch().getVersion()
         ? before.health().rangeSince()
         : nowNanos;
     return new RegionHealth(
         down,
-        Set.copyOf(beat.getPendingReplicasList()),
+        Set.copyOf(heartbeat.getPendingReplicasList()),
         rangeSince,
-        beat.hasCheck() ? Optional.of(beat.getCheck()) : Optional.empty(),
-        beat.getAppliedIndex());
+        heartbeat.hasCheck() ? Optional.of(heartbeat.getCheck()) : Optional.empty(),
+        heartbeat.getAppliedIndex());
   }
 
   public boolean isWhole() {

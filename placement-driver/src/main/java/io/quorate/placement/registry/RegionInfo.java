@@ -63,15 +63,16 @@ public record RegionInfo(
    *
    * @param before previously known state
    */
-  public static RegionInfo of(RegionHeartbeat beat, @Nullable RegionInfo before, long nowNanos) {
+  public static RegionInfo of(
+      RegionHeartbeat heartbeat, @Nullable RegionInfo before, long nowNanos) {
     return new RegionInfo(
-        Wire.region(beat.getRegion()),
-        beat.hasLeader() ? Optional.of(Wire.peer(beat.getLeader())) : Optional.empty(),
-        beat.getTerm(),
-        beat.getApproximateBytes(),
-        beat.getApproximateKeys(),
-        RegionHealth.of(beat, before, nowNanos),
-        RegionLoad.of(beat, before, nowNanos));
+        Wire.region(heartbeat.getRegion()),
+        heartbeat.hasLeader() ? Optional.of(Wire.peer(heartbeat.getLeader())) : Optional.empty(),
+        heartbeat.getTerm(),
+        heartbeat.getApproximateBytes(),
+        heartbeat.getApproximateKeys(),
+        RegionHealth.of(heartbeat, before, nowNanos),
+        RegionLoad.of(heartbeat, before, nowNanos));
   }
 
   public LocatedRegion toWire() {

@@ -37,24 +37,25 @@ public record RegionLoad(
     this(writtenBytes, readBytes, samples, writtenKeys, readKeys, null);
   }
 
-  static RegionLoad of(RegionHeartbeat beat, @Nullable RegionInfo before, long nowNanos) {
+  static RegionLoad of(RegionHeartbeat heartbeat, @Nullable RegionInfo before, long nowNanos) {
     RegionLoad known = before == null ? NONE : before.load();
-    LoadSplitTrial trial = beat.getSplitByLoad() && beat.getBornCount() > 0 && known.requests() > 0
-        ? new LoadSplitTrial(
-            new RegionId(beat.getBorn(0).getRegionId()), known.requests(), nowNanos)
-        : known.trial;
-    if (beat.getIntervalMs() == 0) {
+    LoadSplitTrial trial =
+        heartbeat.getSplitByLoad() && heartbeat.getBornCount() > 0 && known.requests() > 0
+            ? new LoadSplitTrial(
+                new RegionId(heartbeat.getBorn(0).getRegionId()), known.requests(), nowNanos)
+            : known.trial;
+    if (heartbeat.getIntervalMs() == 0) {
       // The first heartbeat of a new leader has no interval. The load of the previous leader is
       // obsolete.
       return new RegionLoad(0, 0, 0, 0, 0, trial);
     }
-    double seconds = beat.getIntervalMs() / 1_000.0;
+    double seconds = heartbeat.getIntervalMs() / 1_000.0;
     RegionLoad now = new RegionLoad(
-        beat.getWrittenBytes() / seconds,
-        beat.getReadBytes() / seconds,
+        heartbeat.getWrittenBytes() / seconds,
+        heartbeat.getReadBytes() / seconds,
         1,
-        beat.getWrittenKeys() / seconds,
-        beat.getReadKeys() / seconds,
+        heartbeat.getWrittenKeys() / seconds,
+        heartbeat.getReadKeys() / seconds,
         trial);
     return known.samples == 0
         ? now

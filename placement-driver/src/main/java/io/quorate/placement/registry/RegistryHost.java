@@ -1,5 +1,6 @@
 package io.quorate.placement.registry;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -49,21 +50,30 @@ public final class RegistryHost {
   private final RegistryLimits limits;
   private final PlacementMetrics metrics;
 
+  @GuardedBy("this")
   private long term;
-  private @Nullable HeartbeatTracker book;
-  private Map<StoreId, StoreDescriptor> storesTold = Map.of();
+
+  private @Nullable HeartbeatTracker heartbeatTracker;
+
+  @GuardedBy("this")
+  private Map<StoreId, StoreDescriptor> storesReported = Map.of();
+
+  @GuardedBy("this")
   private final Map<StoreId, StoreLine> lines = new HashMap<>();
+
   private final RegionWatchers watchers;
   /** Reported region descriptors that are not in the log yet, the newest of each region. */
   private final Map<RegionId, RegionDescriptor> unrecorded = new LinkedHashMap<>();
 
+  @GuardedBy("this")
   private final Map<StoreId, StoreDescriptor.State> liveness = new HashMap<>();
+
   private PlacementCommandSource source = PlacementCommandSource.NONE;
 
   /** Heartbeat stream of a store, and the store addresses that were sent on it. */
   private static final class StoreLine {
     private final ReplySink<HeartbeatResponse> sink;
-    private Map<StoreId, StoreDescriptor> told = Map.of();
+    private Map<StoreId, StoreDescriptor> reported = Map.of();
 
     StoreLine(ReplySink<HeartbeatResponse> sink) {
       this.sink = sink;
@@ -95,26 +105,26 @@ public final class RegistryHost {
   }
 
   public synchronized void onLeading(long newTerm) {
-    if (book != null && term >= newTerm) {
+    if (heartbeatTracker != null && term >= newTerm) {
       return;
     }
     term = newTerm;
-    book = new HeartbeatTracker(
+    heartbeatTracker = new HeartbeatTracker(
         image.get(), nanoTime.getAsLong(), limits.vacancyPatience().toNanos());
-    storesTold = image.get().stores();
+    storesReported = image.get().stores();
     unrecorded.clear();
     liveness.clear();
   }
 
   public synchronized boolean isLeading() {
-    return book != null;
+    return heartbeatTracker != null;
   }
 
   public synchronized void onLeadershipLost(long oldTerm) {
-    if (book == null || term > oldTerm) {
+    if (heartbeatTracker == null || term > oldTerm) {
       return;
     }
-    book = null;
+    heartbeatTracker = null;
     unrecorded.clear();
     PlacementError error = notLeader.get();
     lines
@@ -130,48 +140,51 @@ public final class RegistryHost {
    * publishes changed stores.
    */
   public synchronized void onImage() {
-    if (book == null) {
+    if (heartbeatTracker == null) {
       return;
     }
     ClusterImage now = image.get();
-    List<RegionInfo> absorbed = book.absorb(now);
-    unrecorded.values().removeIf(shape -> shape.equals(now.regions().get(shape.id())));
-    if (absorbed.isEmpty() && now.stores().equals(storesTold)) {
+    List<RegionInfo> absorbed = heartbeatTracker.absorb(now);
+    unrecorded
+        .values()
+        .removeIf(descriptor -> descriptor.equals(now.regions().get(descriptor.id())));
+    if (absorbed.isEmpty() && now.stores().equals(storesReported)) {
       return;
     }
-    storesTold = now.stores();
+    storesReported = now.stores();
     lines.forEach((store, line) -> line.sink.send(response(now, store, line).build()));
     absorbed.forEach(watchers::offer);
-    watchers.sendAll(book);
+    watchers.sendAll(heartbeatTracker);
   }
 
   /** Processes and answers a heartbeat. The caller has checked the envelope. */
   public synchronized void beat(ReplySink<HeartbeatResponse> sink, HeartbeatRequest request) {
-    if (book == null) {
+    if (heartbeatTracker == null) {
       sink.send(HeartbeatResponse.newBuilder().setError(notLeader.get()).build());
       return;
     }
     StoreId store = new StoreId(request.getEnvelope().getFromStore());
     long now = nanoTime.getAsLong();
-    book.hear(store, request.getStore(), held(request), request.getFull(), now);
-    book.hearDamaged(store, damaged(request));
-    book.lost(store, request.getLostRegionsList());
+    heartbeatTracker.hear(store, request.getStore(), held(request), request.getFull(), now);
+    heartbeatTracker.hearDamaged(store, corruptReplicas(request));
+    heartbeatTracker.lost(store, request.getLostRegionsList());
     metrics.storeBeat();
     List<PlacementCommand> orders = new ArrayList<>();
     int refused = 0;
     boolean moved = false;
-    for (RegionHeartbeat beat : request.getRegionsList()) {
-      RegionInfo before =
-          book.region(new RegionId(beat.getRegion().getRegionId())).orElse(null);
-      RegionInfo region = RegionInfo.of(beat, before, now);
-      List<RegionDescriptor> born =
-          beat.getBornList().stream().map(Wire::region).toList();
-      HeartbeatTracker.Verdict verdict = book.hear(region, born, now);
+    for (RegionHeartbeat heartbeat : request.getRegionsList()) {
+      RegionInfo before = heartbeatTracker
+          .region(new RegionId(heartbeat.getRegion().getRegionId()))
+          .orElse(null);
+      RegionInfo region = RegionInfo.of(heartbeat, before, now);
+      List<RegionDescriptor> children =
+          heartbeat.getBornList().stream().map(Wire::region).toList();
+      HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(region, children, now);
       if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
         moved |= accepted.moved() || !accepted.others().isEmpty();
-        book.ended(beat.getEndedRegionsList());
-        note(region, accepted.moved());
-        accepted.others().forEach(other -> note(other, true));
+        heartbeatTracker.ended(heartbeat.getEndedRegionsList());
+        record(region, accepted.moved());
+        accepted.others().forEach(other -> record(other, true));
         orders.addAll(source.heard(store, region));
       } else if (verdict instanceof HeartbeatTracker.Verdict.Refused stale) {
         refused++;
@@ -179,8 +192,8 @@ public final class RegistryHost {
       }
     }
     for (ReplicaCheck check : request.getChecksList()) {
-      if (book.region(new RegionId(check.getRegionId())).isPresent()) {
-        book.checks().add(check);
+      if (heartbeatTracker.region(new RegionId(check.getRegionId())).isPresent()) {
+        heartbeatTracker.checks().add(check);
       }
     }
     metrics.regionBeats(request.getRegionsCount() - refused, refused);
@@ -191,17 +204,17 @@ public final class RegistryHost {
     }
     sink.send(response(image.get(), store, line).addAllOrders(orders).build());
     if (moved) {
-      watchers.sendAll(book);
+      watchers.sendAll(heartbeatTracker);
     }
   }
 
-  private static Map<RegionId, Long> damaged(HeartbeatRequest request) {
-    Map<RegionId, Long> damaged = new HashMap<>();
+  private static Map<RegionId, Long> corruptReplicas(HeartbeatRequest request) {
+    Map<RegionId, Long> corruptReplicas = new HashMap<>();
     request
         .getDamagedList()
-        .forEach(
-            replica -> damaged.put(new RegionId(replica.getRegionId()), replica.getReplicaId()));
-    return damaged;
+        .forEach(replica ->
+            corruptReplicas.put(new RegionId(replica.getRegionId()), replica.getReplicaId()));
+    return corruptReplicas;
   }
 
   /** Returns the replicas on the store according to the heartbeat. */
@@ -213,15 +226,16 @@ public final class RegistryHost {
     }
     request
         .getRegionsList()
-        .forEach(beat -> held.put(
-            new RegionId(beat.getRegion().getRegionId()), beat.getLeader().getReplicaId()));
+        .forEach(heartbeat -> held.put(
+            new RegionId(heartbeat.getRegion().getRegionId()),
+            heartbeat.getLeader().getReplicaId()));
     return held;
   }
 
-  private void note(RegionInfo region, boolean moved) {
-    RegionDescriptor shape = region.descriptor();
-    if (!shape.equals(image.get().regions().get(shape.id()))) {
-      unrecorded.put(shape.id(), shape);
+  private void record(RegionInfo region, boolean moved) {
+    RegionDescriptor descriptor = region.descriptor();
+    if (!descriptor.equals(image.get().regions().get(descriptor.id()))) {
+      unrecorded.put(descriptor.id(), descriptor);
     }
     if (moved) {
       watchers.offer(region);
@@ -235,10 +249,10 @@ public final class RegistryHost {
 
   /** Adds a watcher. It receives all regions and then the changes. */
   public synchronized void watch(ReplySink<RegionsChanged> sink) {
-    if (book == null) {
+    if (heartbeatTracker == null) {
       RegionWatchers.end(sink, notLeader.get());
     } else {
-      watchers.add(sink, book);
+      watchers.add(sink, heartbeatTracker);
     }
   }
 
@@ -248,8 +262,8 @@ public final class RegistryHost {
 
   /** Continues to send to a watcher that is ready again. */
   public synchronized void onReady(ReplySink<RegionsChanged> sink) {
-    if (book != null) {
-      watchers.send(sink, book);
+    if (heartbeatTracker != null) {
+      watchers.send(sink, heartbeatTracker);
     }
   }
 
@@ -258,20 +272,20 @@ public final class RegistryHost {
         .setFeatureLevel(now.featureLevel())
         .setCompacted(now.marks().compacted())
         .setFloor(now.floor());
-    if (book != null) {
-      health(book).fullStores().forEach(full -> response.addFullStores(full.value()));
+    if (heartbeatTracker != null) {
+      health(heartbeatTracker).fullStores().forEach(full -> response.addFullStores(full.value()));
     }
-    if (book != null && book.wasHeard(store)) {
-      for (BootstrapRegion missing : book.missing(now, store, limits.ordersMax())) {
+    if (heartbeatTracker != null && heartbeatTracker.wasHeard(store)) {
+      for (BootstrapRegion missing : heartbeatTracker.missing(now, store, limits.ordersMax())) {
         response.addOrders(PlacementCommand.newBuilder()
             .setCreate(PlacementCommand.CreateRegion.newBuilder()
                 .setRegion(Wire.region(missing.descriptor()))
                 .setPreferredLeaderStore(missing.preferredLeader().value())));
       }
-      addDestroyOrders(book, store, response);
+      addDestroyOrders(heartbeatTracker, store, response);
     }
-    if (!line.told.equals(now.stores())) {
-      line.told = now.stores();
+    if (!line.reported.equals(now.stores())) {
+      line.reported = now.stores();
       now.stores().values().forEach(known -> response.addStores(Wire.store(known)));
     }
     return response;
@@ -306,7 +320,7 @@ public final class RegistryHost {
 
   /** Returns a snapshot of the heartbeat data; empty if this member is not the leader. */
   public synchronized Optional<ClusterInfo> heard() {
-    HeartbeatTracker open = book;
+    HeartbeatTracker open = heartbeatTracker;
     if (open == null) {
       return Optional.empty();
     }
@@ -325,19 +339,19 @@ public final class RegistryHost {
    * Evaluates a function on the heartbeat data under the lock; empty if this member is not the
    * leader.
    */
-  public synchronized <T> Optional<T> read(Function<HeartbeatTracker, T> question) {
-    return Optional.ofNullable(book).map(question);
+  public synchronized <T> Optional<T> read(Function<HeartbeatTracker, T> query) {
+    return Optional.ofNullable(heartbeatTracker).map(query);
   }
 
   /** See {@link HeartbeatTracker#revived}. */
   public synchronized void revived(RegionId region) {
-    if (book != null) {
-      book.revived(region);
+    if (heartbeatTracker != null) {
+      heartbeatTracker.revived(region);
     }
   }
 
   public synchronized Optional<RegionInfo> region(RegionId id) {
-    return book == null ? Optional.empty() : book.region(id);
+    return heartbeatTracker == null ? Optional.empty() : heartbeatTracker.region(id);
   }
 
   /**
@@ -346,12 +360,12 @@ public final class RegistryHost {
    * @param max maximum number of regions
    */
   public synchronized List<RegionInfo> regions(KeyRange range, int max) {
-    return book == null ? List.of() : book.regions(range, max);
+    return heartbeatTracker == null ? List.of() : heartbeatTracker.regions(range, max);
   }
 
   /** Returns why this descriptor is outdated; empty if no newer one is known. */
   public synchronized Optional<String> stale(RegionDescriptor region) {
-    return book == null ? Optional.empty() : book.refusal(region);
+    return heartbeatTracker == null ? Optional.empty() : heartbeatTracker.refusal(region);
   }
 
   /**
@@ -360,7 +374,7 @@ public final class RegistryHost {
    */
   public synchronized LookupRegionsResponse lookup(KeyRange range, int limit) {
     int max = limit <= 0 ? limits.lookupMax() : Math.min(limit, limits.lookupMax());
-    HeartbeatTracker open = book;
+    HeartbeatTracker open = heartbeatTracker;
     if (open == null) {
       return LookupRegionsResponse.newBuilder().setError(notLeader.get()).build();
     }
@@ -370,7 +384,7 @@ public final class RegistryHost {
   }
 
   public synchronized LookupRegionsResponse lookup(RegionId id) {
-    HeartbeatTracker open = book;
+    HeartbeatTracker open = heartbeatTracker;
     if (open == null) {
       return LookupRegionsResponse.newBuilder().setError(notLeader.get()).build();
     }
@@ -385,7 +399,7 @@ public final class RegistryHost {
    * Returns the number of stores and regions in each state; empty if this member is not the leader.
    */
   public synchronized Optional<HealthCounts> counts() {
-    return Optional.ofNullable(book).map(open -> HealthCounts.of(health(open)));
+    return Optional.ofNullable(heartbeatTracker).map(open -> HealthCounts.of(health(open)));
   }
 
   private LookupRegionsResponse.Builder located(HeartbeatTracker open, List<RegionInfo> regions) {
@@ -411,14 +425,14 @@ public final class RegistryHost {
    * leader.
    */
   public synchronized Optional<List<StoreStatus>> stores() {
-    return Optional.ofNullable(book).map(open -> health(open).stores());
+    return Optional.ofNullable(heartbeatTracker).map(open -> health(open).stores());
   }
 
   /** Returns the available stores for the first regions, ordered by id. */
   public synchronized List<StoreId> alive() {
-    return book == null
+    return heartbeatTracker == null
         ? List.of()
-        : book.alive(image.get(), limits.liveness(), nanoTime.getAsLong());
+        : heartbeatTracker.alive(image.get(), limits.liveness(), nanoTime.getAsLong());
   }
 
   /**
@@ -431,13 +445,13 @@ public final class RegistryHost {
   }
 
   /** Removes descriptors that the log rejected because it has newer ones. */
-  public synchronized void forget(Collection<RegionDescriptor> shapes) {
-    shapes.forEach(shape -> unrecorded.remove(shape.id(), shape));
+  public synchronized void forget(Collection<RegionDescriptor> descriptors) {
+    descriptors.forEach(descriptor -> unrecorded.remove(descriptor.id(), descriptor));
   }
 
   /** Logs stores whose state changed. */
   public synchronized void tick() {
-    HeartbeatTracker open = book;
+    HeartbeatTracker open = heartbeatTracker;
     if (open == null) {
       return;
     }

@@ -43,10 +43,10 @@ final class WatchBuffer {
    *
    * @param max maximum number of regions
    */
-  List<RegionInfo> next(HeartbeatTracker book, int max) {
+  List<RegionInfo> next(HeartbeatTracker heartbeatTracker, int max) {
     Bytes from = listingFrom;
     if (from != null) {
-      List<RegionInfo> listed = book.regions(KeyRange.of(from, Bytes.EMPTY), max);
+      List<RegionInfo> listed = heartbeatTracker.regions(KeyRange.of(from, Bytes.EMPTY), max);
       Bytes end = listed.isEmpty()
           ? Bytes.EMPTY
           : listed.get(listed.size() - 1).descriptor().range().end();

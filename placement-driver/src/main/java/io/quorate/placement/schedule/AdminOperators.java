@@ -20,8 +20,8 @@ public final class AdminOperators {
 
   /** Either the operator or the reason for its rejection. */
   public record Order(Optional<Operator> operator, Optional<String> refusal) {
-    public static Order refused(String why) {
-      return new Order(Optional.empty(), Optional.of(why));
+    public static Order refused(String reason) {
+      return new Order(Optional.empty(), Optional.of(reason));
     }
 
     private static Order of(RegionInfo region, List<Step> steps) {
@@ -116,8 +116,8 @@ public final class AdminOperators {
     if (leader.isEmpty()) {
       return leaderless(region);
     }
-    Optional<Peer> heir = region.descriptor().peerOn(to);
-    if (heir.isEmpty() || heir.get().role() != PeerRole.VOTER) {
+    Optional<Peer> successor = region.descriptor().peerOn(to);
+    if (successor.isEmpty() || successor.get().role() != PeerRole.VOTER) {
       return Order.refused("region " + region.descriptor().id() + " has no voter on store " + to
           + ": " + region.descriptor().peers());
     }

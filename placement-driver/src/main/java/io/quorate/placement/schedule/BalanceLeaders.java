@@ -25,11 +25,11 @@ public final class BalanceLeaders implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int room =
+    int capacity =
         scheduleConfig.count(Setting.LEADER_SCHEDULE_LIMIT) - view.running(Operator.Kind.LEADER);
     double tolerance = tolerance(schedulingPlan);
     boolean[] done = new boolean[view.storeCount()];
-    while (schedulingPlan.planned().size() < room) {
+    while (schedulingPlan.planned().size() < capacity) {
       int most = extreme(schedulingPlan, done, /* most= */ true);
       int fewest = extreme(schedulingPlan, done, /* most= */ false);
       if (most < 0

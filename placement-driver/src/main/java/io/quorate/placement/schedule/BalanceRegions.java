@@ -37,16 +37,16 @@ public final class BalanceRegions implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int room = Math.min(
+    int capacity = Math.min(
         PLANNED_PER_ROUND,
         scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT) - view.running(Operator.Kind.REGION));
-    if (room <= 0 || view.storeCount() < 2) {
+    if (capacity <= 0 || view.storeCount() < 2) {
       return List.of();
     }
     Isolation isolation = new Isolation(view, scheduleConfig);
     double tolerance = tolerance(view, scheduleConfig);
     int[] tried = new int[view.storeCount()];
-    while (schedulingPlan.planned().size() < room) {
+    while (schedulingPlan.planned().size() < capacity) {
       Integer[] order = byScore(schedulingPlan, scheduleConfig);
       if (!planOne(schedulingPlan, scheduleConfig, isolation, tolerance, order, tried)) {
         break;
@@ -103,7 +103,7 @@ public final class BalanceRegions implements Scheduler {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     Isolation isolation = new Isolation(view, scheduleConfig);
     Integer[] order = byScore(schedulingPlan, scheduleConfig);
-    StringBuilder words = new StringBuilder();
+    StringBuilder description = new StringBuilder();
     for (Peer peer : region.descriptor().peers()) {
       SchedulingDecision schedulingDecision = move(
           schedulingPlan,
@@ -116,9 +116,9 @@ public final class BalanceRegions implements Scheduler {
       if (schedulingDecision.isPlanned()) {
         return schedulingDecision;
       }
-      words.append(words.length() == 0 ? "" : "; ").append(schedulingDecision.why());
+      description.append(description.length() == 0 ? "" : "; ").append(schedulingDecision.why());
     }
-    return SchedulingDecision.nothing(words.toString());
+    return SchedulingDecision.nothing(description.toString());
   }
 
   /** Decides whether this replica should move to another store. */

@@ -27,7 +27,7 @@ public final class ClusterView {
   private final int[][] held;
   private final int[][] led;
   private final int[] odd;
-  private final Map<RegionId, Set<Long>> damaged;
+  private final Map<RegionId, Set<Long>> corruptReplicas;
   private final Busy busy;
   private final long nowNanos;
   private final long round;
@@ -54,7 +54,7 @@ public final class ClusterView {
       int[][] held,
       int[][] led,
       int[] odd,
-      Map<RegionId, Set<Long>> damaged,
+      Map<RegionId, Set<Long>> corruptReplicas,
       Busy busy,
       long nowNanos,
       long round) {
@@ -64,7 +64,7 @@ public final class ClusterView {
     this.held = held;
     this.led = led;
     this.odd = odd;
-    this.damaged = damaged;
+    this.corruptReplicas = corruptReplicas;
     this.busy = busy;
     this.nowNanos = nowNanos;
     this.round = round;
@@ -74,14 +74,18 @@ public final class ClusterView {
    * Builds a view.
    *
    * @param facts the stores, with empty totals
-   * @param heard the regions in key order
+   * @param reported the regions in key order
    * @param nowNanos current time of the clock used for the heartbeats
    * @param round increases by one with each scheduling round; selects where schedulers start that cannot check
    *     everything
    */
   public static ClusterView of(
-      Collection<StoreView> facts, List<RegionInfo> heard, Busy busy, long nowNanos, long round) {
-    RegionInfo[] regions = heard.toArray(new RegionInfo[0]);
+      Collection<StoreView> facts,
+      List<RegionInfo> reported,
+      Busy busy,
+      long nowNanos,
+      long round) {
+    RegionInfo[] regions = reported.toArray(new RegionInfo[0]);
     StoreView[] stores = facts.stream()
         .sorted((left, right) -> left.id().compareTo(right.id()))
         .toArray(StoreView[]::new);
@@ -139,7 +143,7 @@ public final class ClusterView {
 
   private ClusterView with(StoreView[] changed, Busy nowBusy) {
     return new ClusterView(
-        changed, indexOfId, regions, held, led, odd, damaged, nowBusy, nowNanos, round);
+        changed, indexOfId, regions, held, led, odd, corruptReplicas, nowBusy, nowNanos, round);
   }
 
   /** Returns the view with these damaged replicas: their data differs from their leaders'. */
@@ -148,13 +152,13 @@ public final class ClusterView {
         stores, indexOfId, regions, held, led, odd, Map.copyOf(replicas), busy, nowNanos, round);
   }
 
-  boolean hasDamaged() {
-    return !damaged.isEmpty();
+  boolean hasCorrupt() {
+    return !corruptReplicas.isEmpty();
   }
 
   /** Returns the region's replicas whose data differs from the leader's, as reported by their stores. */
-  Set<Long> damaged(RegionId region) {
-    return damaged.isEmpty() ? Set.of() : damaged.getOrDefault(region, Set.of());
+  Set<Long> corruptReplicas(RegionId region) {
+    return corruptReplicas.isEmpty() ? Set.of() : corruptReplicas.getOrDefault(region, Set.of());
   }
 
   public int storeCount() {
@@ -244,11 +248,11 @@ public final class ClusterView {
 
   /** Returns the share of regions whose leader has reported since this PD became the leader. */
   public double heardShare() {
-    int heard = 0;
+    int reported = 0;
     for (RegionInfo region : regions) {
-      heard += region.leader().isPresent() ? 1 : 0;
+      reported += region.leader().isPresent() ? 1 : 0;
     }
-    return regions.length == 0 ? 1 : (double) heard / regions.length;
+    return regions.length == 0 ? 1 : (double) reported / regions.length;
   }
 
   /** Totals of one pass over the regions. */

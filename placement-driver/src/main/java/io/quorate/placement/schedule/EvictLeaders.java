@@ -11,7 +11,7 @@ public final class EvictLeaders implements Scheduler {
    * Maximum number of concurrent transfers. It is higher than for balancing, because the process waits for them before
    * it stops.
    */
-  private static final int UNDER_WAY_MAX = 64;
+  private static final int IN_PROGRESS_MAX = 64;
 
   @Override
   public String name() {
@@ -21,16 +21,16 @@ public final class EvictLeaders implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int room = UNDER_WAY_MAX - view.running(Operator.Kind.LEADER);
+    int capacity = IN_PROGRESS_MAX - view.running(Operator.Kind.LEADER);
     for (int store = 0; store < view.storeCount(); store++) {
       if (!view.store(store).shedsLeaders()) {
         continue;
       }
       for (int index : view.led(store)) {
-        if (schedulingPlan.planned().size() >= room) {
+        if (schedulingPlan.planned().size() >= capacity) {
           return schedulingPlan.planned();
         }
-        if (judge(schedulingPlan, view.region(index))
+        if (evaluate(schedulingPlan, view.region(index))
             instanceof SchedulingDecision.Planned planned) {
           schedulingPlan.add(planned.operator());
         }
@@ -42,10 +42,10 @@ public final class EvictLeaders implements Scheduler {
   @Override
   public SchedulingDecision judge(
       ClusterView view, ScheduleConfig scheduleConfig, RegionInfo region) {
-    return judge(new SchedulingPlan(view), region);
+    return evaluate(new SchedulingPlan(view), region);
   }
 
-  private static SchedulingDecision judge(SchedulingPlan schedulingPlan, RegionInfo region) {
+  private static SchedulingDecision evaluate(SchedulingPlan schedulingPlan, RegionInfo region) {
     String busy = schedulingPlan.busy(region);
     if (busy != null) {
       return SchedulingDecision.nothing(busy);
@@ -54,8 +54,8 @@ public final class EvictLeaders implements Scheduler {
     if (leader < 0 || !schedulingPlan.store(leader).shedsLeaders()) {
       return SchedulingDecision.nothing("its leader's store is not being emptied of leaders");
     }
-    int heir = OperatorBuilder.follower(schedulingPlan, region, any -> true);
-    if (heir < 0) {
+    int successor = OperatorBuilder.follower(schedulingPlan, region, any -> true);
+    if (successor < 0) {
       return SchedulingDecision.nothing(
           "its leader must be transferred, but none of its other replicas can become leader");
     }
@@ -64,7 +64,7 @@ public final class EvictLeaders implements Scheduler {
         Operator.Kind.LEADER,
         region,
         List.of(new Step.TransferLeader(
-            schedulingPlan.store(leader).id(), schedulingPlan.store(heir).id())),
+            schedulingPlan.store(leader).id(), schedulingPlan.store(successor).id())),
         "store " + schedulingPlan.store(leader).id() + " must not lead regions"));
   }
 }

@@ -36,10 +36,10 @@ public final class HotRegions implements Scheduler {
 
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
-    int room =
+    int capacity =
         scheduleConfig.count(Setting.HOT_REGION_SCHEDULE_LIMIT) - view.running(Operator.Kind.HOT);
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    for (int round = 0; round < room; round++) {
+    for (int round = 0; round < capacity; round++) {
       if (!planLeader(schedulingPlan, scheduleConfig)
           && !planReplica(schedulingPlan, scheduleConfig)) {
         break;
@@ -202,10 +202,10 @@ public final class HotRegions implements Scheduler {
     int count = 0;
     for (int i = 0; i < schedulingPlan.storeCount(); i++) {
       if (schedulingPlan.store(i).isUp()) {
-        double mine = load.applyAsDouble(schedulingPlan.store(i));
-        sum += mine;
+        double own = load.applyAsDouble(schedulingPlan.store(i));
+        sum += own;
         count++;
-        if (busiest < 0 || mine > load.applyAsDouble(schedulingPlan.store(busiest))) {
+        if (busiest < 0 || own > load.applyAsDouble(schedulingPlan.store(busiest))) {
           busiest = i;
         }
       }

@@ -27,14 +27,14 @@ public final class MergeChecker implements Scheduler {
 
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
-    int room =
+    int capacity =
         scheduleConfig.count(Setting.MERGE_SCHEDULE_LIMIT) - view.running(Operator.Kind.MERGE);
-    if (!scheduleConfig.flag(Setting.ENABLE_MERGE) || room <= 0) {
+    if (!scheduleConfig.flag(Setting.ENABLE_MERGE) || capacity <= 0) {
       return List.of();
     }
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     // Check only the right neighbour of each region: this covers every pair once.
-    for (int i = 0; i + 1 < view.regionCount() && schedulingPlan.planned().size() < room; i++) {
+    for (int i = 0; i + 1 < view.regionCount() && schedulingPlan.planned().size() < capacity; i++) {
       RegionInfo left = view.region(i);
       RegionInfo right = view.region(i + 1);
       if (isSmall(left, scheduleConfig)
@@ -56,7 +56,7 @@ public final class MergeChecker implements Scheduler {
       return SchedulingDecision.nothing("merging is disabled (enable-merge)");
     }
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    StringBuilder words = new StringBuilder();
+    StringBuilder description = new StringBuilder();
     for (int i = 0; i + 1 < view.regionCount(); i++) {
       RegionInfo left = view.region(i);
       RegionInfo right = view.region(i + 1);
@@ -66,11 +66,11 @@ public final class MergeChecker implements Scheduler {
         if (schedulingDecision.isPlanned()) {
           return schedulingDecision;
         }
-        words.append(words.length() == 0 ? "" : "; ").append(schedulingDecision.why());
+        description.append(description.length() == 0 ? "" : "; ").append(schedulingDecision.why());
       }
     }
     return SchedulingDecision.nothing(
-        words.length() == 0 ? "it has no adjacent region" : words.toString());
+        description.length() == 0 ? "it has no adjacent region" : description.toString());
   }
 
   private static boolean isSmall(RegionInfo region, ScheduleConfig scheduleConfig) {
@@ -85,10 +85,10 @@ public final class MergeChecker implements Scheduler {
       RegionInfo right) {
     boolean undo = LoadSplitTrial.hasFailed(left, right, schedulingPlan.view().nowNanos());
     for (RegionInfo region : List.of(left, right)) {
-      Optional<String> unfit = unfit(schedulingPlan, scheduleConfig, region, undo);
-      if (unfit.isPresent()) {
+      Optional<String> ineligible = ineligible(schedulingPlan, scheduleConfig, region, undo);
+      if (ineligible.isPresent()) {
         return SchedulingDecision.nothing(
-            () -> "region " + region.descriptor().id() + " " + unfit.get());
+            () -> "region " + region.descriptor().id() + " " + ineligible.get());
       }
     }
     if (!left.descriptor().range().end().equals(right.descriptor().range().start())) {
@@ -101,12 +101,12 @@ public final class MergeChecker implements Scheduler {
       return SchedulingDecision.nothing(
           "together they would exceed max-merge-region-size or max-merge-region-keys");
     }
-    String why =
+    String reason =
         "regions " + left.descriptor().id() + " and " + right.descriptor().id()
             + (undo ? " carry less than before their split by load" : " are small and adjacent");
     if (stores(left).equals(stores(right))) {
       return new SchedulingDecision.Planned(new Operator(
-          NAME, Operator.Kind.MERGE, left, List.of(new Step.Merge(right.descriptor())), why));
+          NAME, Operator.Kind.MERGE, left, List.of(new Step.Merge(right.descriptor())), reason));
     }
     boolean rightMoves = right.approximateBytes() <= left.approximateBytes();
     RegionInfo mover = rightMoves ? right : left;
@@ -116,10 +116,10 @@ public final class MergeChecker implements Scheduler {
         ? SchedulingDecision.nothing(
             "a store of region " + stays.descriptor().id() + " accepts no replicas at the moment")
         : new SchedulingDecision.Planned(
-            new Operator(NAME, Operator.Kind.MERGE, mover, steps, why));
+            new Operator(NAME, Operator.Kind.MERGE, mover, steps, reason));
   }
 
-  private static Optional<String> unfit(
+  private static Optional<String> ineligible(
       SchedulingPlan schedulingPlan,
       ScheduleConfig scheduleConfig,
       RegionInfo region,

@@ -24,7 +24,8 @@ final class OperatorBuilder {
       SchedulingPlan schedulingPlan, RegionInfo region, Peer old, StoreId target) {
     List<Step> steps = new ArrayList<>(add(target));
     if (leads(region, old)) {
-      steps.add(new Step.TransferLeader(old.store(), heir(schedulingPlan, region, old, target)));
+      steps.add(
+          new Step.TransferLeader(old.store(), successor(schedulingPlan, region, old, target)));
     }
     steps.add(new Step.Remove(old));
     return steps;
@@ -39,8 +40,8 @@ final class OperatorBuilder {
     if (!leads(region, peer)) {
       return List.of(new Step.Remove(peer));
     }
-    int heir = follower(schedulingPlan, region, any -> true);
-    StoreId to = heir < 0 ? peer.store() : schedulingPlan.store(heir).id();
+    int successor = follower(schedulingPlan, region, any -> true);
+    StoreId to = successor < 0 ? peer.store() : schedulingPlan.store(successor).id();
     return List.of(new Step.TransferLeader(peer.store(), to), new Step.Remove(peer));
   }
 
@@ -49,7 +50,7 @@ final class OperatorBuilder {
   }
 
   /** Returns the store of the next leader: the new replica's store, or that of a follower if it has fewer leaders. */
-  private static StoreId heir(
+  private static StoreId successor(
       SchedulingPlan schedulingPlan, RegionInfo region, Peer old, StoreId target) {
     int newcomer = schedulingPlan.view().indexOf(target);
     int other = follower(
@@ -164,13 +165,13 @@ final class OperatorBuilder {
       Isolation isolation,
       int[] others,
       RegionInfo region) {
-    StringBuilder words = new StringBuilder();
+    StringBuilder description = new StringBuilder();
     for (int store = 0; store < schedulingPlan.storeCount(); store++) {
       StoreFilterReason storeFilterReason =
           refusal(schedulingPlan, scheduleConfig, isolation, others, region, store);
       if (storeFilterReason != StoreFilterReason.RETIRED) {
-        words
-            .append(words.length() == 0 ? "" : "; ")
+        description
+            .append(description.length() == 0 ? "" : "; ")
             .append("store ")
             .append(schedulingPlan.store(store).id())
             .append(": ")
@@ -178,6 +179,6 @@ final class OperatorBuilder {
                 .words());
       }
     }
-    return words.length() == 0 ? "there is no other store" : words.toString();
+    return description.length() == 0 ? "there is no other store" : description.toString();
   }
 }

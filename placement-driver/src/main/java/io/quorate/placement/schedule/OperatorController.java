@@ -67,8 +67,8 @@ public final class OperatorController {
           number, operator, nextStep, state, note, startedNanos, nowNanos, endedNanos);
     }
 
-    Progress ended(State how, String why, long nowNanos) {
-      return new Progress(number, operator, step, how, why, startedNanos, stepNanos, nowNanos);
+    Progress ended(State how, String reason, long nowNanos) {
+      return new Progress(number, operator, step, how, reason, startedNanos, stepNanos, nowNanos);
     }
   }
 
@@ -81,7 +81,7 @@ public final class OperatorController {
   private final StoreQuota quota;
   private final Map<RegionId, Progress> running = new LinkedHashMap<>();
   private final Map<RegionId, Sent> sent = new HashMap<>();
-  private final Map<RegionId, Progress> resting = new LinkedHashMap<>();
+  private final Map<RegionId, Progress> coolingDown = new LinkedHashMap<>();
   private final Deque<Progress> ended = new ArrayDeque<>();
   private final Map<State, Long> endedCounts = new EnumMap<>(State.class);
   private long lastNumber;
@@ -118,7 +118,7 @@ public final class OperatorController {
     }
     Operator numbered = operator.withIds(ids);
     charge(numbered, nowNanos);
-    resting.remove(planned.id());
+    coolingDown.remove(planned.id());
     running.put(
         planned.id(),
         new Progress(++lastNumber, numbered, 0, State.RUNNING, "", nowNanos, nowNanos, 0));
@@ -150,9 +150,9 @@ public final class OperatorController {
       progress = progress.at(progress.step() + 1, nowNanos);
       running.put(region.descriptor().id(), progress);
     }
-    Optional<String> strange = strange(progress, region);
-    if (strange.isPresent()) {
-      end(progress, State.CANCELLED, strange.get(), nowNanos);
+    Optional<String> unexpected = unexpectedMembers(progress, region);
+    if (unexpected.isPresent()) {
+      end(progress, State.CANCELLED, unexpected.get(), nowNanos);
       return Optional.empty();
     }
     if (progress.step() == steps.size()) {
@@ -166,7 +166,7 @@ public final class OperatorController {
    * Returns why the members are unexpected. Valid are the members before the current step, or after it if it is done
    * but not confirmed yet.
    */
-  private static Optional<String> strange(Progress progress, RegionInfo region) {
+  private static Optional<String> unexpectedMembers(Progress progress, RegionInfo region) {
     List<Peer> members = membersBefore(progress);
     List<Step> steps = progress.operator().steps();
     List<Peer> after =
@@ -194,9 +194,9 @@ public final class OperatorController {
     Step step = progress.operator().steps().get(progress.step());
     List<Peer> members = membersBefore(progress);
     List<Peer> after = step.after(members);
-    boolean underWay = !same(after, members) && same(region.descriptor().peers(), after);
+    boolean inProgress = !same(after, members) && same(region.descriptor().peers(), after);
     Peer leader = region.leader().orElse(null);
-    if (underWay || leader == null) {
+    if (inProgress || leader == null) {
       return Optional.empty();
     }
     Sent last = sent.get(progress.operator().id());
@@ -211,46 +211,50 @@ public final class OperatorController {
     if (order.isPresent()) {
       sent.put(progress.operator().id(), new Sent(leader.store(), progress.step(), nowNanos));
     }
-    return order.map(made -> new Dispatch(leader.store(), made));
+    return order.map(created -> new Dispatch(leader.store(), created));
   }
 
   /**
    * Ends operators that timed out or became pointless, and repeats commands.
    *
-   * @param looked the operators to check
+   * @param checked the operators to check
    * @param regions returns the regions as they are known now
    * @param lost stores whose replicas are being replaced
    * @param silent stores that are currently unavailable, even for a short time
    */
   public List<Dispatch> tick(
-      Collection<Progress> looked,
+      Collection<Progress> checked,
       Function<RegionId, Optional<RegionInfo>> regions,
       Predicate<StoreId> lost,
       Predicate<StoreId> silent,
       long nowNanos) {
     List<Dispatch> due = new ArrayList<>();
-    for (Progress asked : looked) {
-      Progress progress = running.get(asked.operator().id());
-      if (progress == null || progress.number() != asked.number()) {
+    for (Progress requested : checked) {
+      Progress progress = running.get(requested.operator().id());
+      if (progress == null || progress.number() != requested.number()) {
         continue;
       }
       Optional<RegionInfo> region = regions.apply(progress.operator().id());
       Step step = progress.operator().steps().get(progress.step());
       if (region.isEmpty()) {
         end(progress, State.CANCELLED, "the region no longer exists", nowNanos);
-      } else if (hopeless(step, lost, silent).isPresent()) {
-        end(progress, State.CANCELLED, hopeless(step, lost, silent).get(), nowNanos);
+      } else if (failureReason(step, lost, silent).isPresent()) {
+        end(progress, State.CANCELLED, failureReason(step, lost, silent).get(), nowNanos);
         // The region itself is healthy: a repair may start without a pause.
-        resting.remove(progress.operator().id());
-      } else if (vain(step, region.get(), regions).isPresent()) {
-        end(progress, State.CANCELLED, vain(step, region.get(), regions).get(), nowNanos);
-      } else if (nowNanos - progress.stepNanos() >= patienceNanos(step, region.get())) {
+        coolingDown.remove(progress.operator().id());
+      } else if (mergeFailureReason(step, region.get(), regions).isPresent()) {
+        end(
+            progress,
+            State.CANCELLED,
+            mergeFailureReason(step, region.get(), regions).get(),
+            nowNanos);
+      } else if (nowNanos - progress.stepNanos() >= timeoutNanos(step, region.get())) {
         end(progress, State.TIMEOUT, "'" + step + "' timed out", nowNanos);
       } else {
         heard(region.get(), nowNanos).ifPresent(due::add);
       }
     }
-    resting.values().removeIf(progress -> !isResting(progress, nowNanos));
+    coolingDown.values().removeIf(progress -> !isCoolingDown(progress, nowNanos));
     return due;
   }
 
@@ -258,7 +262,7 @@ public final class OperatorController {
    * Returns why the step can no longer succeed. A transfer is cancelled as soon as its target is unavailable, since
    * another store can take the leadership. A new replica is cancelled only when its store is down.
    */
-  private static Optional<String> hopeless(
+  private static Optional<String> failureReason(
       Step step, Predicate<StoreId> lost, Predicate<StoreId> silent) {
     if (step instanceof Step.TransferLeader transfer && silent.test(transfer.to())) {
       return Optional.of(
@@ -272,12 +276,14 @@ public final class OperatorController {
         : Optional.empty();
   }
 
-  private static Optional<String> vain(
+  private static Optional<String> mergeFailureReason(
       Step step, RegionInfo region, Function<RegionId, Optional<RegionInfo>> regions) {
-    return step instanceof Step.Merge merge ? merge.vain(region, regions) : Optional.empty();
+    return step instanceof Step.Merge merge
+        ? merge.mergeFailureReason(region, regions)
+        : Optional.empty();
   }
 
-  private long patienceNanos(Step step, RegionInfo region) {
+  private long timeoutNanos(Step step, RegionInfo region) {
     long mib = region.approximateBytes() >> 20;
     return step.isSlow()
         ? Math.max(
@@ -288,26 +294,26 @@ public final class OperatorController {
             mib * FAST_MILLIS_PER_MIB * MILLION);
   }
 
-  private boolean isResting(Progress progress, long nowNanos) {
+  private boolean isCoolingDown(Progress progress, long nowNanos) {
     return nowNanos - progress.endedNanos() < scheduleConfig.nanos(Setting.OPERATOR_RETRY_PAUSE);
   }
 
   /** Ends the region's operator. Returns false if there is none. The checkers clean up after its completed steps. */
-  public boolean cancel(RegionId region, String why, long nowNanos) {
+  public boolean cancel(RegionId region, String reason, long nowNanos) {
     Progress progress = running.get(region);
     if (progress != null) {
-      end(progress, State.CANCELLED, why, nowNanos);
+      end(progress, State.CANCELLED, reason, nowNanos);
     }
     return progress != null;
   }
 
-  private void end(Progress progress, State how, String why, long nowNanos) {
+  private void end(Progress progress, State how, String reason, long nowNanos) {
     RegionId id = progress.operator().id();
-    Progress over = progress.ended(how, why, nowNanos);
+    Progress over = progress.ended(how, reason, nowNanos);
     running.remove(id);
     sent.remove(id);
     if (how == State.TIMEOUT || how == State.CANCELLED) {
-      resting.put(id, over);
+      coolingDown.put(id, over);
     }
     endedCounts.merge(how, 1L, Long::sum);
     ended.addFirst(over);
@@ -328,8 +334,8 @@ public final class OperatorController {
             .rights()
             .forEach(right -> under.putIfAbsent(right, progress.operator())));
     Map<RegionId, String> rest = new HashMap<>();
-    resting.forEach((id, progress) -> {
-      if (isResting(progress, nowNanos)) {
+    coolingDown.forEach((id, progress) -> {
+      if (isCoolingDown(progress, nowNanos)) {
         rest.put(
             id,
             "its last operator ended recently (" + progress.state() + ": " + progress.note()

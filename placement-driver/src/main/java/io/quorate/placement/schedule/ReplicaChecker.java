@@ -31,12 +31,12 @@ public final class ReplicaChecker implements Scheduler {
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
     Patrol patrol = new Patrol(schedulingPlan, scheduleConfig);
-    int room =
+    int capacity =
         scheduleConfig.count(Setting.REPLICA_SCHEDULE_LIMIT) - view.running(Operator.Kind.REPLICA);
     int[] suspects = patrol.suspects();
     int count = suspects.length;
     int from = count == 0 ? 0 : (int) (view.round() * 31 % count);
-    for (int i = 0; i < count && schedulingPlan.planned().size() < room; i++) {
+    for (int i = 0; i < count && schedulingPlan.planned().size() < capacity; i++) {
       RegionInfo region = view.region(suspects[from + i < count ? from + i : from + i - count]);
       if (patrol.isFine(region) || schedulingPlan.busy(region) != null) {
         continue;
@@ -44,7 +44,7 @@ public final class ReplicaChecker implements Scheduler {
       if (patrol.searches >= SEARCHES_PER_ROUND) {
         break;
       }
-      if (patrol.judge(region) instanceof SchedulingDecision.Planned planned) {
+      if (patrol.evaluate(region) instanceof SchedulingDecision.Planned planned) {
         schedulingPlan.add(planned.operator());
       }
     }
@@ -58,7 +58,7 @@ public final class ReplicaChecker implements Scheduler {
     String busy = schedulingPlan.busy(region);
     return busy != null
         ? SchedulingDecision.nothing(busy)
-        : new Patrol(schedulingPlan, scheduleConfig).judge(region);
+        : new Patrol(schedulingPlan, scheduleConfig).evaluate(region);
   }
 
   /** The state of one pass over the regions. */
@@ -68,7 +68,7 @@ public final class ReplicaChecker implements Scheduler {
     private final Isolation isolation;
     private final int wanted;
     private final long downNanos;
-    private final boolean[] troubled;
+    private final boolean[] unhealthy;
     private int searches;
 
     Patrol(SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
@@ -77,9 +77,9 @@ public final class ReplicaChecker implements Scheduler {
       isolation = new Isolation(schedulingPlan.view(), scheduleConfig);
       wanted = scheduleConfig.count(Setting.MAX_REPLICAS);
       downNanos = scheduleConfig.nanos(Setting.MAX_STORE_DOWN_TIME);
-      troubled = new boolean[schedulingPlan.storeCount()];
-      for (int i = 0; i < troubled.length; i++) {
-        troubled[i] =
+      unhealthy = new boolean[schedulingPlan.storeCount()];
+      for (int i = 0; i < unhealthy.length; i++) {
+        unhealthy[i] =
             schedulingPlan.store(i).isGivenUp() || schedulingPlan.store(i).isDraining();
       }
     }
@@ -101,16 +101,16 @@ public final class ReplicaChecker implements Scheduler {
       for (int region : view.odd()) {
         suspects.set(region);
       }
-      for (int store = 0; store < troubled.length; store++) {
-        if (troubled[store]) {
+      for (int store = 0; store < unhealthy.length; store++) {
+        if (unhealthy[store]) {
           for (int region : view.held(store)) {
             suspects.set(region);
           }
         }
       }
-      if (view.hasDamaged()) {
+      if (view.hasCorrupt()) {
         for (int i = 0; i < view.regionCount(); i++) {
-          if (!view.damaged(view.region(i).descriptor().id()).isEmpty()) {
+          if (!view.corruptReplicas(view.region(i).descriptor().id()).isEmpty()) {
             suspects.set(i);
           }
         }
@@ -123,20 +123,20 @@ public final class ReplicaChecker implements Scheduler {
       List<Peer> peers = region.descriptor().peers();
       if (peers.size() != wanted
           || !region.health().downSince().isEmpty()
-          || !schedulingPlan.view().damaged(region.descriptor().id()).isEmpty()) {
+          || !schedulingPlan.view().corruptReplicas(region.descriptor().id()).isEmpty()) {
         return false;
       }
       int[] stores = new int[peers.size()];
       for (int i = 0; i < stores.length; i++) {
         stores[i] = schedulingPlan.view().indexOf(peers.get(i).store());
-        if (stores[i] < 0 || troubled[stores[i]] || peers.get(i).role() != PeerRole.VOTER) {
+        if (stores[i] < 0 || unhealthy[stores[i]] || peers.get(i).role() != PeerRole.VOTER) {
           return false;
         }
       }
       return isolation.isWidest(stores);
     }
 
-    SchedulingDecision judge(RegionInfo region) {
+    SchedulingDecision evaluate(RegionInfo region) {
       int leader = schedulingPlan.leader(region);
       if (leader < 0) {
         return SchedulingDecision.nothing(
@@ -153,8 +153,8 @@ public final class ReplicaChecker implements Scheduler {
         }
       }
       for (Peer peer : peers) {
-        if (isDamaged(region, peer)) {
-          return mend(region, peer, voters);
+        if (isCorrupt(region, peer)) {
+          return replaceCorrupt(region, peer, voters);
         }
       }
       for (Peer peer : peers) {
@@ -181,7 +181,7 @@ public final class ReplicaChecker implements Scheduler {
 
     /** Handles a learner that was left over from an incomplete move. */
     private SchedulingDecision learner(RegionInfo region, Peer peer, int voters) {
-      if (voters < wanted && !isLost(region, peer) && !isDamaged(region, peer)) {
+      if (voters < wanted && !isLost(region, peer) && !isCorrupt(region, peer)) {
         return region.health().pending().contains(peer.replica())
             ? SchedulingDecision.nothing(() -> peer + " has not caught up yet")
             : planned(region, List.of(new Step.Promote(peer.store())), "a voter is missing");
@@ -189,22 +189,25 @@ public final class ReplicaChecker implements Scheduler {
       return planned(region, List.of(new Step.Remove(peer)), "a learner that no operator needs");
     }
 
-    private boolean isDamaged(RegionInfo region, Peer peer) {
-      return schedulingPlan.view().damaged(region.descriptor().id()).contains(peer.replica());
+    private boolean isCorrupt(RegionInfo region, Peer peer) {
+      return schedulingPlan
+          .view()
+          .corruptReplicas(region.descriptor().id())
+          .contains(peer.replica());
     }
 
     /**
      * Replaces a replica whose data differs from the leader's. If no other store accepts a replica, it is recreated on
      * the same store.
      */
-    private SchedulingDecision mend(RegionInfo region, Peer bad, int voters) {
+    private SchedulingDecision replaceCorrupt(RegionInfo region, Peer bad, int voters) {
       List<Peer> peers = region.descriptor().peers();
       int differ = 0;
       boolean othersAreWell = true;
       for (Peer peer : peers) {
-        boolean damaged = isDamaged(region, peer);
-        differ += damaged ? 1 : 0;
-        othersAreWell &= damaged || isWell(region, peer);
+        boolean corrupt = isCorrupt(region, peer);
+        differ += corrupt ? 1 : 0;
+        othersAreWell &= corrupt || isWell(region, peer);
       }
       if (2 * differ >= voters) {
         // If the leader differs from most replicas, the leader itself is probably the damaged one.
@@ -256,24 +259,24 @@ public final class ReplicaChecker implements Scheduler {
               "a replica is missing");
     }
 
-    private SchedulingDecision replace(RegionInfo region, Peer old, String why) {
+    private SchedulingDecision replace(RegionInfo region, Peer old, String reason) {
       int[] others = schedulingPlan.storesOf(region, old);
       int target = search(region, others, 0, /* strictly= */ false);
       return target < 0
           ? SchedulingDecision.nothing(
-              () -> old + " is " + why + ", but no store accepts a replacement: "
+              () -> old + " is " + reason + ", but no store accepts a replacement: "
                   + OperatorBuilder.whyNoTarget(
                       schedulingPlan, scheduleConfig, isolation, others, region))
           : planned(
               region,
               OperatorBuilder.replace(
                   schedulingPlan, region, old, schedulingPlan.store(target).id()),
-              old + " is " + why);
+              old + " is " + reason);
     }
 
-    private SchedulingDecision drop(RegionInfo region, Peer peer, String why) {
+    private SchedulingDecision drop(RegionInfo region, Peer peer, String reason) {
       return planned(
-          region, OperatorBuilder.remove(schedulingPlan, region, peer), peer + " is " + why);
+          region, OperatorBuilder.remove(schedulingPlan, region, peer), peer + " is " + reason);
     }
 
     /**
@@ -293,8 +296,8 @@ public final class ReplicaChecker implements Scheduler {
     private int compareUse(RegionInfo region, Peer one, Peer other) {
       int left = schedulingPlan.view().indexOf(one.store());
       int right = schedulingPlan.view().indexOf(other.store());
-      if (left < 0 || right < 0 || troubled[left] != troubled[right]) {
-        return Boolean.compare(right < 0 || troubled[right], left < 0 || troubled[left]);
+      if (left < 0 || right < 0 || unhealthy[left] != unhealthy[right]) {
+        return Boolean.compare(right < 0 || unhealthy[right], left < 0 || unhealthy[left]);
       }
       int[] stores = schedulingPlan.storesOf(region, null);
       int apart = Double.compare(isolation.score(left, stores), isolation.score(right, stores));
@@ -343,9 +346,9 @@ public final class ReplicaChecker implements Scheduler {
           schedulingPlan, scheduleConfig, isolation, others, region, atLeast, strictly);
     }
 
-    private static SchedulingDecision planned(RegionInfo region, List<Step> steps, String why) {
+    private static SchedulingDecision planned(RegionInfo region, List<Step> steps, String reason) {
       return new SchedulingDecision.Planned(
-          new Operator(NAME, Operator.Kind.REPLICA, region, steps, why));
+          new Operator(NAME, Operator.Kind.REPLICA, region, steps, reason));
     }
   }
 }

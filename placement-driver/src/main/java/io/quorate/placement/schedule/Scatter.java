@@ -32,15 +32,15 @@ public final class Scatter implements Scheduler {
   @Override
   public List<Operator> plan(ClusterView view, ScheduleConfig scheduleConfig) {
     SchedulingPlan schedulingPlan = new SchedulingPlan(view);
-    int room =
+    int capacity =
         scheduleConfig.count(Setting.REGION_SCHEDULE_LIMIT) - view.running(Operator.Kind.REGION);
     for (KeyRange range : ranges) {
       Group group = new Group(schedulingPlan, scheduleConfig, range);
       for (RegionInfo region : group.regions) {
-        if (schedulingPlan.planned().size() >= room) {
+        if (schedulingPlan.planned().size() >= capacity) {
           return schedulingPlan.planned();
         }
-        if (group.judge(region) instanceof SchedulingDecision.Planned planned) {
+        if (group.evaluate(region) instanceof SchedulingDecision.Planned planned) {
           group.add(planned.operator());
         }
       }
@@ -53,7 +53,7 @@ public final class Scatter implements Scheduler {
       ClusterView view, ScheduleConfig scheduleConfig, RegionInfo region) {
     for (KeyRange range : ranges) {
       if (range.overlaps(region.descriptor().range())) {
-        return new Group(new SchedulingPlan(view), scheduleConfig, range).judge(region);
+        return new Group(new SchedulingPlan(view), scheduleConfig, range).evaluate(region);
       }
     }
     return SchedulingDecision.nothing("it is in no range that is being scattered");
@@ -124,7 +124,7 @@ public final class Scatter implements Scheduler {
       shift(operator);
     }
 
-    SchedulingDecision judge(RegionInfo region) {
+    SchedulingDecision evaluate(RegionInfo region) {
       String busy = schedulingPlan.busy(region);
       if (busy != null) {
         return SchedulingDecision.nothing(busy);

@@ -19,12 +19,12 @@ public sealed interface SchedulingDecision {
     }
   }
 
-  static SchedulingDecision nothing(Supplier<String> words) {
-    return new Nothing(words);
+  static SchedulingDecision nothing(Supplier<String> description) {
+    return new Nothing(description);
   }
 
-  static SchedulingDecision nothing(String words) {
-    return new Nothing(() -> words);
+  static SchedulingDecision nothing(String description) {
+    return new Nothing(() -> description);
   }
 
   default boolean isPlanned() {

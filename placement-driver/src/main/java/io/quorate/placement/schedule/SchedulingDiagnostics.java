@@ -56,8 +56,8 @@ public final class SchedulingDiagnostics {
         + (store.stopping() ? ", stopping" : ""));
     lines.add("counts " + tally.replicas() + " replicas with " + tally.bytes() / (1 << 20)
         + " MiB, leads " + tally.leaders() + ", including operators in progress");
-    lines.add("new replicas: " + words(StoreFilterReason.ofTarget(store, scheduleConfig)));
-    lines.add("leaderships: " + words(StoreFilterReason.ofLeader(store)));
+    lines.add("new replicas: " + description(StoreFilterReason.ofTarget(store, scheduleConfig)));
+    lines.add("leaderships: " + description(StoreFilterReason.ofLeader(store)));
     if (store.isMeantToServe() && !store.isGivenUp()) {
       lines.add(balance(view, scheduleConfig, store));
     } else {
@@ -66,7 +66,7 @@ public final class SchedulingDiagnostics {
     return lines;
   }
 
-  private static String words(@Nullable StoreFilterReason storeFilterReason) {
+  private static String description(@Nullable StoreFilterReason storeFilterReason) {
     return storeFilterReason == null ? "welcome" : "none, because " + storeFilterReason.words();
   }
 

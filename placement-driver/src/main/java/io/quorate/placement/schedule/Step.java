@@ -215,7 +215,8 @@ public sealed interface Step {
      * Returns why the merge can no longer succeed. The left region's store would reject it forever, and the running
      * operator would block all other changes of both regions.
      */
-    Optional<String> vain(RegionInfo left, Function<RegionId, Optional<RegionInfo>> regions) {
+    Optional<String> mergeFailureReason(
+        RegionInfo left, Function<RegionId, Optional<RegionInfo>> regions) {
       if (isDone(left)) {
         return Optional.empty();
       }

@@ -29,21 +29,21 @@ public enum StoreFilterReason {
 
   private static final long FREE_ENOUGH = 8L << 30;
 
-  private final String words;
+  private final String description;
 
-  StoreFilterReason(String words) {
-    this.words = words;
+  StoreFilterReason(String description) {
+    this.description = description;
   }
 
   public String words() {
-    return words;
+    return description;
   }
 
   /** Returns why the store may not receive a replica; null if it may. */
   static @Nullable StoreFilterReason ofTarget(StoreView store, ScheduleConfig scheduleConfig) {
-    StoreFilterReason unfit = ofService(store);
-    if (unfit != null) {
-      return unfit;
+    StoreFilterReason ineligible = ofService(store);
+    if (ineligible != null) {
+      return ineligible;
     }
     if (isLowOnSpace(store, scheduleConfig)) {
       return LOW_SPACE;

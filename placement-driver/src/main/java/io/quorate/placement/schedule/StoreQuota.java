@@ -49,8 +49,8 @@ final class StoreQuota {
       full.filledNanos = nowNanos;
       return full;
     });
-    double came = perMinute / 60 * ((nowNanos - bucket.filledNanos) / 1e9);
-    bucket.tokens = Math.min(most, bucket.tokens + came);
+    double arrived = perMinute / 60 * ((nowNanos - bucket.filledNanos) / 1e9);
+    bucket.tokens = Math.min(most, bucket.tokens + arrived);
     bucket.filledNanos = nowNanos;
     return bucket;
   }

@@ -44,7 +44,7 @@ class ChangeStoreStateTest {
   }
 
   @Test
-  void aDrainedStoreIsRetiredOnlyWhenNoRegionCountsItAndNeverComesBack() {
+  void drainedStoreIsRetiredPermanentlyOnceItHasNoReplicas() {
     ClusterImage image = twoStores()
         .with(new UpdateRegions(List.of(region(1, Peer.voter(1, 11), Peer.voter(2, 12)))))
         .image()
@@ -71,7 +71,7 @@ class ChangeStoreStateTest {
   }
 
   @Test
-  void whatIsAllowedFromWhere() {
+  void onlyValidTransitionsAreAllowed() {
     ClusterImage image = twoStores();
     assertThat(ruling(image, State.UP, State.DRAINING)).isEqualTo(ProposalResult.DONE);
     assertThat(ruling(image, State.UP, State.MAINTENANCE)).isEqualTo(ProposalResult.DONE);

@@ -175,11 +175,12 @@ class ClusterImageProperties {
   }
 
   @Test
-  void aRecordCutShortIsRefused() {
+  void truncatedRecordIsRefused() {
     byte[] bytes = PlacementCodec.encode(new InitCluster(7, 1));
     for (int length = 0; length < bytes.length; length++) {
-      Bytes cut = Bytes.wrap(bytes).slice(0, length);
-      assertThatThrownBy(() -> PlacementCodec.decode(cut)).isInstanceOf(CorruptDataException.class);
+      Bytes splitKey = Bytes.wrap(bytes).slice(0, length);
+      assertThatThrownBy(() -> PlacementCodec.decode(splitKey))
+          .isInstanceOf(CorruptDataException.class);
     }
   }
 

@@ -33,7 +33,7 @@ class HistoryRulesTest {
   }
 
   @Test
-  void theSameRequestRepeatedIsAnsweredAsTheFirstWas() {
+  void duplicateRequestGetsTheFirstResponse() {
     ClusterImage at50 = AT_100.with(new Compact(50, 7)).image();
     assertThat(at50.with(new Compact(50, 7)).proposalResult())
         .isEqualTo(new ProposalResult.Given(50));
@@ -48,7 +48,7 @@ class HistoryRulesTest {
   }
 
   @Test
-  void theFloorStandsAtTheLowestBarrierAndNeverGoesBack() {
+  void gcSafePointStopsAtTheLowestBarrierAndNeverDecreases() {
     ClusterImage held = AT_100
         .with(new Compact(10, 1))
         .image()

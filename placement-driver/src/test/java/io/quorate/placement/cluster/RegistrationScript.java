@@ -16,10 +16,10 @@ class RegistrationScript {
 
   @Test
   void clustersBegin() throws IOException {
-    ScriptRunner.run("registration.txt", this::answer);
+    ScriptRunner.run("registration.txt", this::respond);
   }
 
-  private String answer(String line) {
+  private String respond(String line) {
     String[] words = line.split(" ", -1);
     ReplayResult replayResult = image.with(
         switch (words[0]) {

@@ -17,7 +17,7 @@ class TimeMapProperties {
    * small.
    */
   @Seeds(100)
-  void answersAreNearAndOnTheSafeSide(long seed) {
+  void resultsAreCloseAndConservative(long seed) {
     Random random = new Random(seed);
     TimeMap map = TimeMap.EMPTY;
     List<TimeMap.Sample> all = new ArrayList<>();
@@ -70,7 +70,7 @@ class TimeMapProperties {
   }
 
   @Test
-  void nothingGoesBack() {
+  void valuesNeverDecrease() {
     TimeMap map = TimeMap.EMPTY.with(new TimeMap.Sample(10, 10, 10, 0));
     assertThat(map.with(new TimeMap.Sample(10, 11, 11, 0))).isEqualTo(map);
     assertThat(map.with(new TimeMap.Sample(11, 9, 11, 0))).isEqualTo(map);
@@ -104,7 +104,7 @@ class TimeMapProperties {
    * wall clocks.
    */
   @Seeds(100)
-  void historyIsNeverKeptShorterThanWasSaid(long seed) {
+  void historyIsKeptAtLeastAsLongAsConfigured(long seed) {
     Random random = new Random(seed);
     boolean byAge = random.nextBoolean();
     Retention retention = byAge
@@ -119,7 +119,7 @@ class TimeMapProperties {
     List<long[]> handedOut = new ArrayList<>();
     for (int leader = 0; leader < 5; leader++) {
       long nanos = random.nextInt(1_000_000_000);
-      long began = real;
+      long startedAt = real;
       RetentionTracker works = new RetentionTracker(limits, log, revision, nanos);
       for (int i = 0; i < 200; i++) {
         real += random.nextInt(2_000);
@@ -128,11 +128,11 @@ class TimeMapProperties {
           handedOut.add(new long[] {revision, real});
         }
         TimeMap.Sample now =
-            works.now(revision, nanos + (real - began) * 1_000_000, random.nextLong());
+            works.now(revision, nanos + (real - startedAt) * 1_000_000, random.nextLong());
         works.sample(now);
         RetentionTracker.Due due = works.due(log, now, compacted, nanos).orElse(null);
-        if (due instanceof RetentionTracker.Note note) {
-          log = log.with(log.times().with(note.sample()));
+        if (due instanceof RetentionTracker.Note sample) {
+          log = log.with(log.times().with(sample.sample()));
         } else if (due instanceof RetentionTracker.Compaction compaction) {
           compacted = compaction.to();
         }
@@ -159,7 +159,7 @@ class TimeMapProperties {
    * delay the compaction.
    */
   @Test
-  void historyGoesInTimeAlthoughItsTimesAreNotedMeanwhile() {
+  void historyExpiresWhileRevisionTimesAreRecorded() {
     HistoryLimits limits = HistoryLimits.of(new Retention(Retention.Mode.PERIODIC, 60_000));
     RetentionTracker works = new RetentionTracker(limits, History.EMPTY, 1, 0);
     History log = History.EMPTY;
@@ -169,8 +169,8 @@ class TimeMapProperties {
       works.sample(now);
       RetentionTracker.Due due =
           works.due(log, now, compacted, millis * 1_000_000).orElse(null);
-      if (due instanceof RetentionTracker.Note note) {
-        log = log.with(log.times().with(note.sample()));
+      if (due instanceof RetentionTracker.Note sample) {
+        log = log.with(log.times().with(sample.sample()));
       } else if (due instanceof RetentionTracker.Compaction compaction) {
         compacted = compaction.to();
       }

@@ -27,7 +27,7 @@ class CommitTimesTest {
   }
 
   @Test
-  void restartedStoreStartsAnew() {
+  void restartedStoreStartsAgain() {
     CommitTimes times = new CommitTimes();
     assertThat(times.next(List.of(store(1, 1_000, 90_000)))).isZero();
     assertThat(times.next(List.of(store(1, 5, 10)))).isZero();

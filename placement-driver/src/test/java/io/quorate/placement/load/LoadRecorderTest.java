@@ -96,7 +96,7 @@ class LoadRecorderTest {
   }
 
   @Test
-  void zoomShowsOnlyTheKeysAndTimesAskedFor() {
+  void zoomShowsOnlyTheRequestedKeysAndTimes() {
     LoadRecorder recorder = new LoadRecorder(LIMITS);
     for (int i = 0; i < 3; i++) {
       recorder.add(

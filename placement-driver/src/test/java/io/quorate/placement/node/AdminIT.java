@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * commands in heartbeat responses.
  */
 class AdminIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   private Path dir;
@@ -60,7 +60,7 @@ class AdminIT {
   private PlacementCaller caller;
   private ManagedChannel channel;
   private PlacementAdminGrpc.PlacementAdminBlockingStub admin;
-  private final BlockingQueue<HeartbeatResponse> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<HeartbeatResponse> responses = new LinkedBlockingQueue<>();
   private StreamObserver<HeartbeatRequest> leaderLine;
 
   @BeforeEach
@@ -78,18 +78,18 @@ class AdminIT {
             .withSchedules(quick)
             .withBootstrap(3, List.of(), 3),
         new SimpleMeterRegistry());
-    await().atMost(PATIENCE).until(() -> node.isLeading() && node.image().isFounded());
+    await().atMost(TIMEOUT).until(() -> node.isLeading() && node.image().isFounded());
     caller = new PlacementCaller(node.address(), node.image().clusterId());
     channel = NettyChannelBuilder.forTarget(node.address()).usePlaintext().build();
     admin = PlacementAdminGrpc.newBlockingStub(channel);
     for (int i = 1; i <= 3; i++) {
       caller.join(0, 100 + i, "h" + i);
-      caller.beat(i, 100 + i, List.of());
+      caller.heartbeat(i, 100 + i, List.of());
     }
-    await().atMost(PATIENCE).until(() -> node.image().isBootstrapped());
+    await().atMost(TIMEOUT).until(() -> node.image().isBootstrapped());
     caller.join(0, 104, "h4");
-    caller.beat(4, 104, List.of());
-    leaderLine = caller.streams().heartbeat(PlacementCaller.into(answers));
+    caller.heartbeat(4, 104, List.of());
+    leaderLine = caller.streams().heartbeat(PlacementCaller.into(responses));
   }
 
   @AfterEach
@@ -115,7 +115,7 @@ class AdminIT {
   }
 
   /** Sends a heartbeat of the leader on store 1 for its region. */
-  private void tell(RegionDescriptor region) {
+  private void report(RegionDescriptor region) {
     leaderLine.onNext(HeartbeatRequest.newBuilder()
         .setEnvelope(caller.envelope().toBuilder().setFromStore(1).setFromIncarnation(101))
         .setStore(StoreStats.newBuilder().setRegionCount(1).setLeaderCount(1))
@@ -131,12 +131,12 @@ class AdminIT {
   }
 
   private PlacementCommand order(Predicate<PlacementCommand> wanted) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
-      HeartbeatResponse answer = answers.poll(1, TimeUnit.SECONDS);
-      if (answer != null) {
-        assertThat(answer.getError().getCode()).isEqualTo(PlacementError.Code.OK);
-        for (PlacementCommand order : answer.getOrdersList()) {
+      HeartbeatResponse response = responses.poll(1, TimeUnit.SECONDS);
+      if (response != null) {
+        assertThat(response.getError().getCode()).isEqualTo(PlacementError.Code.OK);
+        for (PlacementCommand order : response.getOrdersList()) {
           if (wanted.test(order)) {
             return order;
           }
@@ -155,8 +155,8 @@ class AdminIT {
   @Test
   void aReplicaIsMovedAStoreDrainedAndItsLeftoversDestroyed() throws Exception {
     RegionDescriptor first = region();
-    beatHolding(3, 103, first.getRegionId(), first.getPeers(2).getReplicaId());
-    tell(first);
+    heartbeatHolding(3, 103, first.getRegionId(), first.getPeers(2).getReplicaId());
+    report(first);
     PlacementError unknown = admin
         .movePeer(MovePeerRequest.newBuilder()
             .setEnvelope(caller.envelope())
@@ -184,16 +184,16 @@ class AdminIT {
 
     List<Peer> old = first.getPeersList();
     RegionDescriptor caughtUp = with(first, List.of(old.get(0), old.get(1), old.get(2), learner));
-    tell(caughtUp);
+    report(caughtUp);
     Peer promoted = change(PlacementCommand.ChangePeer.Change.PROMOTE).getPeer();
     assertThat(promoted.getRole()).isEqualTo(PeerRole.VOTER);
     RegionDescriptor voting = with(caughtUp, List.of(old.get(0), old.get(1), old.get(2), promoted));
-    tell(voting);
+    report(voting);
     Peer leaving = change(PlacementCommand.ChangePeer.Change.REMOVE).getPeer();
     assertThat(leaving.getStoreId()).isEqualTo(3);
-    tell(with(voting, List.of(old.get(0), old.get(1), promoted)));
+    report(with(voting, List.of(old.get(0), old.get(1), promoted)));
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(admin
                 .listOperators(ListOperatorsRequest.newBuilder()
                     .setEnvelope(caller.envelope())
@@ -208,8 +208,9 @@ class AdminIT {
 
     // Store 3 was disconnected and still has its replica. It receives the command to delete it, and
     // counts as not empty until then.
-    HeartbeatResponse told = beatHolding(3, 103, first.getRegionId(), leaving.getReplicaId());
-    assertThat(told.getOrdersList())
+    HeartbeatResponse response =
+        heartbeatHolding(3, 103, first.getRegionId(), leaving.getReplicaId());
+    assertThat(response.getOrdersList())
         .anySatisfy(order ->
             assertThat(order.getDestroy().getReplicaId()).isEqualTo(leaving.getReplicaId()));
     assertThat(state(3)).isEqualTo(StoreDescriptor.State.DRAINING);
@@ -220,15 +221,16 @@ class AdminIT {
                 .build())
             .getLinesList())
         .anyMatch(line -> line.contains("0 replicas remain; the store reports 1"));
-    caller.beat(3, 103, List.of());
-    await().atMost(PATIENCE).until(() -> state(3) == StoreDescriptor.State.RETIRED);
-    assertThat(caller.beat(3, 103, List.of()).getError().getMessage()).contains("is retired");
+    caller.heartbeat(3, 103, List.of());
+    await().atMost(TIMEOUT).until(() -> state(3) == StoreDescriptor.State.RETIRED);
+    assertThat(caller.heartbeat(3, 103, List.of()).getError().getMessage()).contains("is retired");
   }
 
-  private HeartbeatResponse beatHolding(long store, long incarnation, long region, long replica)
-      throws InterruptedException {
-    BlockingQueue<HeartbeatResponse> heard = new LinkedBlockingQueue<>();
-    StreamObserver<HeartbeatRequest> line = caller.streams().heartbeat(PlacementCaller.into(heard));
+  private HeartbeatResponse heartbeatHolding(
+      long store, long incarnation, long region, long replica) throws InterruptedException {
+    BlockingQueue<HeartbeatResponse> received = new LinkedBlockingQueue<>();
+    StreamObserver<HeartbeatRequest> line =
+        caller.streams().heartbeat(PlacementCaller.into(received));
     line.onNext(HeartbeatRequest.newBuilder()
         .setEnvelope(
             caller.envelope().toBuilder().setFromStore(store).setFromIncarnation(incarnation))
@@ -237,9 +239,9 @@ class AdminIT {
         .addHeldReplicas(replica)
         .setFull(true)
         .build());
-    HeartbeatResponse answer = heard.poll(30, TimeUnit.SECONDS);
+    HeartbeatResponse response = received.poll(30, TimeUnit.SECONDS);
     line.onCompleted();
-    return answer == null ? HeartbeatResponse.getDefaultInstance() : answer;
+    return response == null ? HeartbeatResponse.getDefaultInstance() : response;
   }
 
   private StoreDescriptor.State state(long store) {
@@ -278,10 +280,10 @@ class AdminIT {
         .setRange(whole.getRange().toBuilder().setEnd(middle))
         .setEpoch(cut);
     left.getPeersBuilderList().forEach(peer -> peer.setReplicaId(peer.getReplicaId() + 7_001));
-    tell(right);
-    tell(left.build());
+    report(right);
+    report(left.build());
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> admin
                 .mergeRegions(MergeRegionsRequest.newBuilder()
                     .setEnvelope(caller.envelope())
@@ -292,15 +294,15 @@ class AdminIT {
                 .getCode()
             == PlacementError.Code.OK);
     for (int times = 0; times < 3; times++) {
-      tell(left.build());
+      report(left.build());
       assertThat(order(PlacementCommand::hasMerge).getMerge().getRight()).isEqualTo(right);
     }
 
-    tell(left.setRange(whole.getRange())
+    report(left.setRange(whole.getRange())
         .setEpoch(cut.toBuilder().setVersion(cut.getVersion() + 1))
         .build());
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(admin
                 .listOperators(ListOperatorsRequest.newBuilder()
                     .setEnvelope(caller.envelope())
@@ -315,7 +317,7 @@ class AdminIT {
   @Test
   void maintenanceSendsLeadersAwayAndOutlivesThePd() throws Exception {
     RegionDescriptor first = region();
-    tell(first);
+    report(first);
     assertThat(change(1, ChangeStoreRequest.Change.MAINTENANCE_ON))
         .isEqualTo(PlacementError.Code.OK);
     Peer to = order(PlacementCommand::hasTransferLeader).getTransferLeader().getTo();
@@ -352,7 +354,7 @@ class AdminIT {
   }
 
   @Test
-  void idsForASplitAreGivenForTheNewestShapeOnly() {
+  void splitIdsAreAllocatedOnlyForTheNewestEpoch() {
     RegionDescriptor first = region();
     AskSplitResponse given = caller
         .calls()
@@ -365,11 +367,11 @@ class AdminIT {
       assertThat(child.getRegionId()).isGreaterThan(first.getRegionId());
       assertThat(child.getReplicaIdsList()).hasSize(3);
     });
-    tell(first.toBuilder()
+    report(first.toBuilder()
         .setEpoch(RegionEpoch.newBuilder().setVersion(2).setMembership(1))
         .build());
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(caller
                 .calls()
                 .askSplit(AskSplitRequest.newBuilder()

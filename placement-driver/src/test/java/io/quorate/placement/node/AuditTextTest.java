@@ -31,12 +31,12 @@ class AuditTextTest {
       .build();
 
   private static Optional<String> text(
-      MethodDescriptor<?, ?> method, Principal who, Message request, Message response) {
-    return AuditText.of(method.getFullMethodName(), who, "10.0.0.5:4000", request, response);
+      MethodDescriptor<?, ?> method, Principal principal, Message request, Message response) {
+    return AuditText.of(method.getFullMethodName(), principal, "10.0.0.5:4000", request, response);
   }
 
   @Test
-  void changeIsToldWithUserAndResultAndWithoutPasswords() {
+  void changeIsLoggedWithUserAndResultButNoPasswords() {
     assertThat(
             text(ADMINISTER, Principal.SYSTEM, USER_ADD, AdministerResponse.getDefaultInstance()))
         .contains("user=root from=10.0.0.5:4000 operation=Administer result=OK"

@@ -43,7 +43,7 @@ class JoinRuleTest {
   }
 
   @Test
-  void reportsMustMeetEveryMajorityThatIncludedTheMember() {
+  void reportsMustIntersectEveryMajorityThatIncludedTheMember() {
     Report voter = voter(4, 4, 20);
     JoinRule ofFive = new JoinRule(1, 5, true);
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three PD members, of which one loses its data or has a disk that hangs. */
 class MemberDiskFaultIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** Several election timeouts. */
   private static final Duration ELECTIONS = Duration.ofSeconds(3);
@@ -43,7 +43,7 @@ class MemberDiskFaultIT {
   void startAll() throws IOException {
     ThreeMembers.in(directory).forEach(config -> configs.put(config.memberId(), config));
     configs.values().forEach(this::start);
-    await().atMost(PATIENCE).until(() -> running.values().stream().allMatch(this::knowsAllVoters));
+    await().atMost(TIMEOUT).until(() -> running.values().stream().allMatch(this::knowsAllVoters));
   }
 
   @AfterEach
@@ -72,7 +72,7 @@ class MemberDiskFaultIT {
 
     start(config(1));
 
-    assertThat(empty.failure()).succeedsWithin(PATIENCE).asString().contains("--rejoin");
+    assertThat(empty.failure()).succeedsWithin(TIMEOUT).asString().contains("--rejoin");
   }
 
   @Test
@@ -84,11 +84,11 @@ class MemberDiskFaultIT {
 
     start(config(3));
     PlacementNode rejoining = start(config(1).withRejoin(true));
-    await().during(ELECTIONS).atMost(PATIENCE).until(() -> leader().isEmpty());
+    await().during(ELECTIONS).atMost(TIMEOUT).until(() -> leader().isEmpty());
     assertThat(rejoining.trouble()).contains("does not vote");
 
     start(config(2));
-    await().atMost(PATIENCE).until(() -> rejoining.trouble().isEmpty());
+    await().atMost(TIMEOUT).until(() -> rejoining.trouble().isEmpty());
     List.of(1L, 2L).forEach(this::stop);
     start(config(1));
     assertThat(allocateId()).isGreaterThan(acknowledged);
@@ -97,13 +97,13 @@ class MemberDiskFaultIT {
   @Test
   void leaderWithAStalledDiskIsReplacedAndRecovers() throws Exception {
     PlacementNode stalled =
-        await().atMost(PATIENCE).until(this::leader, Optional::isPresent).orElseThrow();
+        await().atMost(TIMEOUT).until(this::leader, Optional::isPresent).orElseThrow();
 
     StalledWrites hang = new StalledWrites(stalled.database());
     try (hang) {
       allocateId();
 
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+      await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
         assertThat(stalled.diskStall()).contains("stalled");
         assertThat(stalled.isLeading()).isFalse();
         assertThat(disks())
@@ -161,7 +161,7 @@ class MemberDiskFaultIT {
 
   /** Commits a record, and returns the id that it has assigned. */
   private long allocateId() {
-    return await().atMost(PATIENCE).ignoreExceptions().until(this::tryAllocateId, id -> id > 0);
+    return await().atMost(TIMEOUT).ignoreExceptions().until(this::tryAllocateId, id -> id > 0);
   }
 
   private long tryAllocateId() {

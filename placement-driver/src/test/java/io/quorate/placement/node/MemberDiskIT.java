@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three PD members whose disks are as full as the test says. */
 class MemberDiskIT {
   private static final long GB = 1L << 30;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
@@ -51,7 +51,7 @@ class MemberDiskIT {
   }
 
   @Test
-  void aLeaderWithAFullDiskHandsOverToAMemberWithRoom() throws Exception {
+  void leaderWithFullDiskTransfersToAMemberWithSpace() throws Exception {
     SpaceConfig space = SpaceConfig.defaults()
         .withReader(
             data -> new DiskSpace(100 * GB, available.getOrDefault(data.getFileName(), 50 * GB)));
@@ -59,13 +59,13 @@ class MemberDiskIT {
       for (PlacementConfig config : ThreeMembers.in(directory)) {
         members.add(PlacementNode.start(config.withSpace(space), new SimpleMeterRegistry()));
       }
-      await().atMost(PATIENCE).until(() -> leader().isPresent());
+      await().atMost(TIMEOUT).until(() -> leader().isPresent());
       long first = leader().orElseThrow().memberId();
       long second = first % 3 + 1;
       long third = second % 3 + 1;
       fill(second);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(() -> assertThat(disks())
               .hasSize(3)
@@ -74,12 +74,12 @@ class MemberDiskIT {
 
       fill(first);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> leader().filter(leader -> leader.memberId() == third).isPresent());
 
       fill(third);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .ignoreExceptions()
           .untilAsserted(() -> assertThat(disks())
               .hasSize(3)

@@ -31,7 +31,7 @@ final class PlacementCaller implements AutoCloseable {
   private final long clusterId;
   private @Nullable StreamObserver<OracleRequest> oracle;
   private final BlockingQueue<OracleResponse> numbers = new LinkedBlockingQueue<>();
-  private long asks;
+  private long requests;
 
   PlacementCaller(String address, long clusterId) {
     channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
@@ -74,35 +74,35 @@ final class PlacementCaller implements AutoCloseable {
   }
 
   /** Sends one full heartbeat on a new stream and returns the first response. */
-  HeartbeatResponse beat(long storeId, long incarnation, List<Long> held)
+  HeartbeatResponse heartbeat(long storeId, long incarnation, List<Long> held)
       throws InterruptedException {
-    BlockingQueue<HeartbeatResponse> answers = new LinkedBlockingQueue<>();
-    StreamObserver<HeartbeatRequest> stream = streams().heartbeat(into(answers));
+    BlockingQueue<HeartbeatResponse> responses = new LinkedBlockingQueue<>();
+    StreamObserver<HeartbeatRequest> stream = streams().heartbeat(into(responses));
     stream.onNext(HeartbeatRequest.newBuilder()
         .setEnvelope(envelope().toBuilder().setFromStore(storeId).setFromIncarnation(incarnation))
         .setStore(StoreStats.newBuilder().setRegionCount(held.size()))
         .addAllHeldRegions(held)
         .setFull(true)
         .build());
-    HeartbeatResponse answer = answers.poll(30, TimeUnit.SECONDS);
+    HeartbeatResponse response = responses.poll(30, TimeUnit.SECONDS);
     stream.onCompleted();
-    return answer == null ? HeartbeatResponse.getDefaultInstance() : answer;
+    return response == null ? HeartbeatResponse.getDefaultInstance() : response;
   }
 
-  OracleResponse ask(int count, long seen) throws InterruptedException {
-    return tryAsk(count, seen).orElseThrow(() -> new AssertionError("PD gave no answer"));
+  OracleResponse request(int count, long seen) throws InterruptedException {
+    return tryRequest(count, seen).orElseThrow(() -> new AssertionError("PD gave no answer"));
   }
 
   /**
    * Returns the response to one request; empty if it does not arrive in time or the stream breaks.
    */
-  Optional<OracleResponse> tryAsk(int count, long seen) throws InterruptedException {
+  Optional<OracleResponse> tryRequest(int count, long seen) throws InterruptedException {
     StreamObserver<OracleRequest> out = oracle;
     if (out == null) {
       out = streams().oracle(into(numbers));
       oracle = out;
     }
-    long id = ++asks;
+    long id = ++requests;
     try {
       out.onNext(OracleRequest.newBuilder()
           .setEnvelope(envelope())
@@ -113,13 +113,15 @@ final class PlacementCaller implements AutoCloseable {
       oracle = null;
       return Optional.empty();
     }
-    OracleResponse answer = numbers.poll(5, TimeUnit.SECONDS);
-    if (answer == null || answer.getAnswersCount() == 0 || answer.getAnswers(0).getAskId() != id) {
+    OracleResponse response = numbers.poll(5, TimeUnit.SECONDS);
+    if (response == null
+        || response.getAnswersCount() == 0
+        || response.getAnswers(0).getAskId() != id) {
       oracle = null;
       numbers.clear();
       return Optional.empty();
     }
-    return Optional.of(answer);
+    return Optional.of(response);
   }
 
   static <T> StreamObserver<T> into(BlockingQueue<T> queue) {

@@ -68,9 +68,9 @@ class PlacementConfigTest {
     refused(() -> new OracleLimits(10, 6, 1), "at least twice");
   }
 
-  private static void refused(Runnable config, String why) {
+  private static void refused(Runnable config, String reason) {
     assertThatThrownBy(config::run)
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 }

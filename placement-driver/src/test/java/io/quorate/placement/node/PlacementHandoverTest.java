@@ -30,7 +30,7 @@ class PlacementHandoverTest {
   private static final class Log implements ReplicatedLog<String> {
     private final Set<ReplicaId> alive;
     private final Map<ReplicaId, Long> matched = new HashMap<>(Map.of(TWO, 10L, THREE, 10L));
-    private final List<ReplicaId> asked = new ArrayList<>();
+    private final List<ReplicaId> requested = new ArrayList<>();
     private ReplicaId leader = SELF;
     private long last = 10;
 
@@ -92,7 +92,7 @@ class PlacementHandoverTest {
 
     @Override
     public CompletableFuture<Void> transferLeadership(ReplicaId to) {
-      asked.add(to);
+      requested.add(to);
       if (alive.contains(to)) {
         leader = to;
       }
@@ -111,14 +111,14 @@ class PlacementHandoverTest {
   }
 
   @Test
-  void memberThatJustDiedIsNotAskedFirst() {
+  void recentlyFailedMemberIsNotTriedFirst() {
     Log log = new Log(Set.of(THREE));
     assertThat(run(log)).isTrue();
-    assertThat(log.asked).containsExactly(THREE);
+    assertThat(log.requested).containsExactly(THREE);
   }
 
   @Test
-  void withNobodyLeftItEndsInTime() {
+  void endsInTimeWithoutAnyServer() {
     Log log = new Log(Set.of());
     assertThat(run(log)).isFalse();
   }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real PD members in this JVM, with real sockets and disks. */
 class PlacementNodeIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path dir;
@@ -70,7 +70,7 @@ class PlacementNodeIT {
 
   private PlacementNode leader() {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> running.values().stream().anyMatch(PlacementNode::isLeading)
             && running.values().stream().allMatch(node -> node.image().isFounded()));
     return running.values().stream()
@@ -85,22 +85,22 @@ class PlacementNodeIT {
 
   /** Registers a store with the current leader, again if the leader changes meanwhile. */
   private void join(int store) {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
       try (PlacementCaller caller = call(leader())) {
         return caller.join(0, 100 + store, "h" + store).getStoreId() == store
-            && !caller.beat(store, 100 + store, List.of()).hasError();
+            && !caller.heartbeat(store, 100 + store, List.of()).hasError();
       }
     });
   }
 
   /** Requests revisions from the current leader until one responds. */
   private OracleResponse next(int count, long seen) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       try (PlacementCaller caller = call(leader())) {
-        Optional<OracleResponse> answer = caller.tryAsk(count, seen);
-        if (answer.isPresent() && !answer.get().hasError()) {
-          return answer.get();
+        Optional<OracleResponse> response = caller.tryRequest(count, seen);
+        if (response.isPresent() && !response.get().hasError()) {
+          return response.get();
         }
       }
     }
@@ -120,14 +120,14 @@ class PlacementNodeIT {
       assertThat(members.getLeaderId()).isEqualTo(1);
       assertThat(members.getBootstrapped()).isFalse();
 
-      OracleResponse current = caller.ask(0, 0);
+      OracleResponse current = caller.request(0, 0);
       assertThat(current.getAnswers(0).getRevision()).isEqualTo(1);
       assertThat(current.getFeatureLevel()).isEqualTo(1);
-      assertThat(caller.ask(1, 1).getAnswers(0).getRevision()).isEqualTo(2);
-      assertThat(caller.ask(10, 2).getAnswers(0).getRevision()).isEqualTo(12);
-      assertThat(caller.ask(0, 12).getAnswers(0).getRevision()).isEqualTo(12);
+      assertThat(caller.request(1, 1).getAnswers(0).getRevision()).isEqualTo(2);
+      assertThat(caller.request(10, 2).getAnswers(0).getRevision()).isEqualTo(12);
+      assertThat(caller.request(0, 12).getAnswers(0).getRevision()).isEqualTo(12);
 
-      OracleResponse ahead = caller.ask(1, 1L << 40);
+      OracleResponse ahead = caller.request(1, 1L << 40);
       assertThat(ahead.getError().getCode()).isEqualTo(PlacementError.Code.UNAVAILABLE);
       assertThat(ahead.getError().getMessage()).contains("below a revision that a store has seen");
     }
@@ -143,7 +143,7 @@ class PlacementNodeIT {
           .setRange(KeyRange.getDefaultInstance())
           .build();
       assertThat(caller.join(0, 101, "h1").getStoreId()).isEqualTo(1);
-      assertThat(caller.beat(1, 101, List.of()).getOrdersList()).isEmpty();
+      assertThat(caller.heartbeat(1, 101, List.of()).getOrdersList()).isEmpty();
       PlacementError early = caller.calls().lookupRegions(everything).getError();
       assertThat(early.getCode()).isEqualTo(PlacementError.Code.NOT_BOOTSTRAPPED);
       assertThat(early.getMessage()).contains("1 of 2 stores joined");
@@ -156,15 +156,15 @@ class PlacementNodeIT {
               WatchRegionsRequest.newBuilder().setEnvelope(caller.envelope()).build(),
               PlacementCaller.into(watched));
       assertThat(watched.poll(30, TimeUnit.SECONDS).getStoresList()).hasSize(2);
-      caller.beat(2, 102, List.of());
-      await().atMost(PATIENCE).until(() -> node.image().isBootstrapped());
+      caller.heartbeat(2, 102, List.of());
+      await().atMost(TIMEOUT).until(() -> node.image().isBootstrapped());
       assertThat(watched.poll(30, TimeUnit.SECONDS).getRegionsList()).hasSize(2);
 
-      HeartbeatResponse orders = caller.beat(1, 101, List.of());
+      HeartbeatResponse orders = caller.heartbeat(1, 101, List.of());
       assertThat(orders.getOrdersList()).hasSize(2);
       assertThat(orders.getStoresList()).hasSize(2);
       long region = orders.getOrders(0).getCreate().getRegion().getRegionId();
-      assertThat(caller.beat(1, 101, List.of(region)).getOrdersList()).hasSize(1);
+      assertThat(caller.heartbeat(1, 101, List.of(region)).getOrdersList()).hasSize(1);
 
       LookupRegionsResponse found = caller.calls().lookupRegions(everything);
       assertThat(found.getRegionsList()).hasSize(2);
@@ -191,7 +191,7 @@ class PlacementNodeIT {
   }
 
   @Test
-  void strangersAreRefusedWithWhatToDo() throws Exception {
+  void foreignPeersAreRefusedWithARemedy() throws Exception {
     PlacementNode node = start(alone());
     leader();
     long cluster = node.image().clusterId();
@@ -202,15 +202,15 @@ class PlacementNodeIT {
       assertThat(sameAddress.getError().getMessage()).contains("belongs to store 1");
       assertThat(caller.join(1, 999, "h9").getError().getMessage())
           .contains("its data directory was replaced");
-      assertThat(caller.beat(1, 999, List.of()).getError().getCode())
+      assertThat(caller.heartbeat(1, 999, List.of()).getError().getCode())
           .isEqualTo(PlacementError.Code.UNKNOWN_STORE);
-      assertThat(caller.beat(7, 101, List.of()).getError().getCode())
+      assertThat(caller.heartbeat(7, 101, List.of()).getError().getCode())
           .isEqualTo(PlacementError.Code.UNKNOWN_STORE);
       assertThat(foreign.join(0, 102, "h2").getError().getCode())
           .isEqualTo(PlacementError.Code.WRONG_CLUSTER);
-      assertThat(foreign.beat(1, 101, List.of()).getError().getCode())
+      assertThat(foreign.heartbeat(1, 101, List.of()).getError().getCode())
           .isEqualTo(PlacementError.Code.WRONG_CLUSTER);
-      assertThat(foreign.ask(1, 0).getError().getMessage()).contains("check --pd");
+      assertThat(foreign.request(1, 0).getError().getMessage()).contains("check --pd");
     }
   }
 
@@ -219,7 +219,7 @@ class PlacementNodeIT {
     for (PlacementNode follower : running.values()) {
       if (follower != leader) {
         try (PlacementCaller caller = call(follower)) {
-          OracleResponse refused = caller.ask(1, seen);
+          OracleResponse refused = caller.request(1, seen);
           assertThat(refused.getError().getCode()).isEqualTo(PlacementError.Code.NOT_LEADER);
           assertThat(refused.getError().getLeaderAddress()).isEqualTo(leader.address());
           assertThat(caller.members().getLeaderId()).isEqualTo(leader.memberId());
@@ -238,18 +238,18 @@ class PlacementNodeIT {
       join(store);
     }
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> running.values().stream().allMatch(node -> node.image().isBootstrapped()));
     long seen = 1;
     for (int i = 0; i < 30; i++) {
-      OracleResponse answer = next(50, seen);
-      assertThat(answer.getAnswers(0).getRevision() - 50).isGreaterThanOrEqualTo(seen);
-      seen = answer.getAnswers(0).getRevision();
+      OracleResponse response = next(50, seen);
+      assertThat(response.getAnswers(0).getRevision() - 50).isGreaterThanOrEqualTo(seen);
+      seen = response.getAnswers(0).getRevision();
     }
     long term = next(0, seen).getTerm();
-    long asked = seen;
+    long requestedAt = seen;
     // On a slow machine, another member may have been elected in the meantime.
-    await().atMost(PATIENCE).untilAsserted(() -> followersNameTheLeader(asked));
+    await().atMost(TIMEOUT).untilAsserted(() -> followersNameTheLeader(requestedAt));
     stop(leader());
     OracleResponse after = next(1, seen);
     assertThat(after.getTerm()).isGreaterThan(term);
@@ -270,7 +270,7 @@ class PlacementNodeIT {
    * restart of all members.
    */
   @Test
-  void compactedNeverGoesBackOverFailoversAndRestarts() throws Exception {
+  void compactedRevisionNeverDecreasesAcrossFailoversAndRestarts() throws Exception {
     List<PlacementConfig> configs = ThreeMembers.in(dir);
     configs.forEach(this::start);
     long seen = next(10, 1).getAnswers(0).getRevision();
@@ -302,19 +302,19 @@ class PlacementNodeIT {
   }
 
   private CompactResponse compact(long revision, long nonce) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       try (PlacementCaller caller = call(leader())) {
-        CompactResponse answer = caller
+        CompactResponse response = caller
             .history()
             .compact(CompactRequest.newBuilder()
                 .setEnvelope(caller.envelope())
                 .setRevision(revision)
                 .setNonce(nonce)
                 .build());
-        PlacementError.Code code = answer.getError().getCode();
+        PlacementError.Code code = response.getError().getCode();
         if (code != PlacementError.Code.NOT_LEADER && code != PlacementError.Code.UNAVAILABLE) {
-          return answer;
+          return response;
         }
       }
     }
@@ -326,7 +326,7 @@ class PlacementNodeIT {
    * without renewals.
    */
   @Test
-  void barriersHoldTheFloorUntilTheyAreLeftAlone() throws Exception {
+  void barriersHoldTheGcSafePointUntilTheyExpire() throws Exception {
     PlacementNode node = start(alone());
     leader();
     next(100, 1);
@@ -355,7 +355,7 @@ class PlacementNodeIT {
               .setEnvelope(caller.envelope())
               .setName("b")
               .build());
-      await().atMost(PATIENCE).until(() -> show(caller).getFloor() == 80);
+      await().atMost(TIMEOUT).until(() -> show(caller).getFloor() == 80);
       assertThat(show(caller).getBarriersList()).isEmpty();
       assertThat(caller
               .history()
@@ -398,12 +398,12 @@ class PlacementNodeIT {
     BlockingQueue<Long> silence = new LinkedBlockingQueue<>();
     List<PlacementNode> others =
         running.values().stream().filter(node -> node != first).toList();
-    Thread asker = new Thread(() -> silence.add(silence(others, term)));
-    asker.start();
+    Thread caller = new Thread(() -> silence.add(silence(others, term)));
+    caller.start();
     assertThat(first.handOver()).as("before it stops").isTrue();
     stop(first);
-    Long millis = silence.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    asker.join();
+    Long millis = silence.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    caller.join();
     assertThat(millis).isNotNull().isLessThan(election.toMillis());
   }
 
@@ -411,16 +411,18 @@ class PlacementNodeIT {
   private long silence(List<PlacementNode> members, long term) {
     List<PlacementCaller> callers = members.stream().map(this::call).toList();
     try {
-      long begun = System.nanoTime();
-      while (System.nanoTime() - begun < PATIENCE.toNanos()) {
+      long startedAt = System.nanoTime();
+      while (System.nanoTime() - startedAt < TIMEOUT.toNanos()) {
         for (PlacementCaller caller : callers) {
-          Optional<OracleResponse> answer = caller.tryAsk(1, 0);
-          if (answer.isPresent() && !answer.get().hasError() && answer.get().getTerm() > term) {
-            return (System.nanoTime() - begun) / 1_000_000;
+          Optional<OracleResponse> response = caller.tryRequest(1, 0);
+          if (response.isPresent()
+              && !response.get().hasError()
+              && response.get().getTerm() > term) {
+            return (System.nanoTime() - startedAt) / 1_000_000;
           }
         }
       }
-      return PATIENCE.toMillis();
+      return TIMEOUT.toMillis();
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     } finally {
@@ -451,9 +453,9 @@ class PlacementNodeIT {
             () -> start(config.withMember(1, "127.0.0.1:9", "", Map.of(1L, "a:1", 2L, "b:2"))))
         .isInstanceOf(PlacementStartException.class)
         .hasMessageContaining("PD group of members 1, but the configured members are 1,2");
-    Path strange = Files.createDirectories(dir.resolve("photos"));
-    Files.writeString(strange.resolve("cat.jpg"), "meow");
-    assertThatThrownBy(() -> start(PlacementConfig.defaults(strange).withListen("127.0.0.1:0")))
+    Path unexpected = Files.createDirectories(dir.resolve("photos"));
+    Files.writeString(unexpected.resolve("cat.jpg"), "meow");
+    assertThatThrownBy(() -> start(PlacementConfig.defaults(unexpected).withListen("127.0.0.1:0")))
         .isInstanceOf(PlacementStartException.class)
         .hasMessageContaining("no PD identity: choose an empty --data-dir");
   }

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 class OracleSimulation {
   private static final long MILLISECOND = 1_000_000;
   private static final int MEMBERS = 3;
-  private static final int ASKERS = 4;
+  private static final int CALLERS = 4;
   private static final OracleLimits SMALL_WINDOW = new OracleLimits(60, 20, 30);
 
   /** Checks that every revision is assigned at most once, over all leaders. */
@@ -56,7 +56,7 @@ class OracleSimulation {
       return highest;
     }
 
-    void answered(int count, long revision, long startedAbove) {
+    void onResponse(int count, long revision, long startedAbove) {
       if (count == 0) {
         assertThat(revision)
             .as("current() sees all that was given before")
@@ -114,9 +114,9 @@ class OracleSimulation {
     private final Map<Integer, Member> members = new HashMap<>();
     private final NoNumberTwice numbers = new NoNumberTwice();
     private final RealTimeOrder order = new RealTimeOrder();
-    private long answers;
-    private long asks;
-    private boolean calm;
+    private long responses;
+    private long requests;
+    private boolean faultFree;
 
     World(long seed, SimFaults faults) {
       scheduler = new SimScheduler(seed);
@@ -128,8 +128,8 @@ class OracleSimulation {
         start(i);
       }
       group.electAny();
-      for (int i = 0; i < ASKERS; i++) {
-        ask(1 + i % MEMBERS, 1);
+      for (int i = 0; i < CALLERS; i++) {
+        request(1 + i % MEMBERS, 1);
       }
       tick();
     }
@@ -147,8 +147,8 @@ class OracleSimulation {
      * Simulates one client. It sends a request to a member, and tries the next one after an error
      * or a timeout.
      */
-    private void ask(int member, long seen) {
-      long id = ++asks;
+    private void request(int member, long seen) {
+      long id = ++requests;
       int count =
           scheduler.random().nextInt(4) == 0 ? 0 : 1 + scheduler.random().nextInt(20);
       long startedAbove = order.atStart();
@@ -157,24 +157,24 @@ class OracleSimulation {
         long revision = received(response, id, count, startedAbove);
         if (!over[0]) {
           over[0] = true;
-          ask(revision > 0 ? member : other(member), Math.max(seen, revision));
+          request(revision > 0 ? member : other(member), Math.max(seen, revision));
         }
       });
-      RevisionRequest ask = RevisionRequest.newBuilder()
+      RevisionRequest request = RevisionRequest.newBuilder()
           .setAskId(id)
           .setCount(count)
           .setSeen(seen)
           .build();
       scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> {
-        Member asked = members.get(member);
-        if (asked != null) {
-          asked.oracle.ask(sink, List.of(ask));
+        Member requested = members.get(member);
+        if (requested != null) {
+          requested.oracle.handleRequests(sink, List.of(request));
         }
       });
       scheduler.after(100 * MILLISECOND, () -> {
         if (!over[0]) {
           over[0] = true;
-          ask(other(member), seen);
+          request(other(member), seen);
         }
       });
     }
@@ -184,7 +184,7 @@ class OracleSimulation {
     }
 
     private long received(OracleResponse response, long id, int count, long startedAbove) {
-      assertThat(response.getAnswersList()).hasSize(1).allMatch(answer -> answer.getAskId() == id);
+      assertThat(response.getAnswersList()).hasSize(1).allMatch(reply -> reply.getAskId() == id);
       if (response.hasError()) {
         assertThat(response.getError().getMessage())
             .doesNotContain("below a revision that a store has seen");
@@ -199,14 +199,14 @@ class OracleSimulation {
       if (count > 0) {
         numbers.given(revision - count + 1, revision);
       }
-      order.answered(count, revision, startedAbove);
-      answers++;
+      order.onResponse(count, revision, startedAbove);
+      responses++;
       return revision;
     }
 
     /** Elects, crashes and restarts members until the faults are switched off. */
     private void torment() {
-      if (calm) {
+      if (faultFree) {
         return;
       }
       int member = 1 + scheduler.random().nextInt(MEMBERS);
@@ -228,16 +228,16 @@ class OracleSimulation {
     World world = new World(seed, SimFaults.bad());
     world.scheduler.after(50 * MILLISECOND, world::torment);
     world.scheduler.runUntil(6_000 * MILLISECOND);
-    world.calm = true;
+    world.faultFree = true;
     for (int i = 1; i <= MEMBERS; i++) {
       world.start(i);
     }
     world.group.electAny();
-    long before = world.answers;
-    assertThat(world.scheduler.runUntil(() -> world.answers > before + 20, 10_000 * MILLISECOND))
+    long before = world.responses;
+    assertThat(world.scheduler.runUntil(() -> world.responses > before + 20, 10_000 * MILLISECOND))
         .as("answers resume once a leader stays")
         .isTrue();
-    assertThat(world.answers).isGreaterThan(50);
+    assertThat(world.responses).isGreaterThan(50);
   }
 
   @Seeds(20)

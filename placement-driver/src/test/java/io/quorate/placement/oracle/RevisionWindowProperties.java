@@ -52,12 +52,12 @@ class RevisionWindowProperties {
         persisted = Math.max(persisted, bound);
         leaders.set(newest, leader.extendedTo(bound));
       } else {
-        int who = random.nextInt(3) == 0 ? random.nextInt(leaders.size()) : newest;
+        int caller = random.nextInt(3) == 0 ? random.nextInt(leaders.size()) : newest;
         int count = 1 + random.nextInt(10);
-        RevisionWindow leader = leaders.get(who);
+        RevisionWindow leader = leaders.get(caller);
         if (leader.holds(count)) {
           RevisionWindow after = leader.take(count);
-          leaders.set(who, after);
+          leaders.set(caller, after);
           for (long number = leader.counter() + 1; number <= after.counter(); number++) {
             assertThat(taken.add(number)).as("%d is taken once", number).isTrue();
           }

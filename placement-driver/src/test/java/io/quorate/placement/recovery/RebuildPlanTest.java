@@ -50,7 +50,7 @@ class RebuildPlanTest {
   }
 
   @Test
-  void holesAndMissingStoresAreNamed() {
+  void gapsAndMissingStoresAreReported() {
     RebuildPlan plan = plan(List.of(region(4, "c", "f", 9), region(3, "f", "m", 3)), 1);
     assertThat(plan.missing()).containsExactly(new StoreId(9));
     assertThat(plan.holes())

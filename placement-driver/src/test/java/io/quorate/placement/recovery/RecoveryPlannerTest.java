@@ -70,7 +70,7 @@ class RecoveryPlannerTest {
   }
 
   @Test
-  void theOnlySurvivorGoesOnAboveAllThatTheLostOnesMayHaveSeen() {
+  void soleSurvivorContinuesAboveAllRevisionsOfLostMembers() {
     RegionDescriptor region = region(1, "", "", 4, 6, 1, 2, 3);
     assertThat(plan(region))
         .singleElement()
@@ -100,7 +100,7 @@ class RecoveryPlannerTest {
   }
 
   @Test
-  void aRegionWithoutSurvivorsIsGone() {
+  void regionWithoutSurvivorsIsLost() {
     RegionDescriptor region = region(1, "", "", 1, 1, 1, 2, 3);
     reportNothing(1, 1);
     assertThat(plan(region).get(0).state()).isEqualTo(State.GONE);
@@ -108,7 +108,7 @@ class RecoveryPlannerTest {
   }
 
   @Test
-  void aSurvivorThatLacksASplitTakesBackWhatNobodyElseHas() {
+  void survivorWithoutASplitReclaimsUnownedRanges() {
     RegionDescriptor child = region(2, "", "m", 2, 1, 2, 3);
     RegionDescriptor parent = region(1, "m", "", 2, 1, 1, 2, 3);
     report(1, region(1, "", "", 1, 1, 1, 2, 3), 2, 90);
@@ -118,7 +118,7 @@ class RecoveryPlannerTest {
   }
 
   @Test
-  void aSurvivorThatLacksASplitDoesNotTakeWhatOthersHave() {
+  void survivorWithoutASplitDoesNotClaimRangesOfOthers() {
     RegionDescriptor child = region(2, "", "m", 2, 1, 4, 5, 6);
     RegionDescriptor parent = region(1, "m", "", 2, 1, 1, 2, 3);
     report(1, region(1, "", "", 1, 1, 1, 2, 3), 2, 90);
@@ -149,13 +149,13 @@ class RecoveryPlannerTest {
   }
 
   @Test
-  void whatIsLeftOfAMergedRegionIsNotStuck() {
+  void leftoverOfAMergedRegionIsNotStuck() {
     report(1, region(2, "m", "", 2, 1, 1, 2, 3), 2, 90);
     assertThat(plan(region(1, "", "", 3, 1, 1, 4, 5))).isEmpty();
   }
 
   @Test
-  void aRegionThatPdNeverHeardOfIsFoundByItsSurvivors() {
+  void regionUnknownToPdIsFoundThroughItsSurvivors() {
     RegionDescriptor whole = region(1, "", "", 1, 1, 1, 2, 3);
     report(1, region(1, "m", "", 2, 1, 1, 2, 3), 2, 90);
     report(1, region(2, "", "m", 2, 1, 1, 2, 3), 2, 90);

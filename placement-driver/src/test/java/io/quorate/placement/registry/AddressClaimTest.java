@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class AddressClaimTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final StoreId OLD = new StoreId(1);
 
   private ClusterImage image = ClusterImage.EMPTY
@@ -33,25 +33,25 @@ class AddressClaimTest {
     return new StoreDescriptor(new StoreId(id), incarnation, client, peer, Map.of(), State.UP);
   }
 
-  private AddressClaim judge(StoreDescriptor newcomer, int silentSeconds, int waitedSeconds) {
+  private AddressClaim evaluate(StoreDescriptor newcomer, int silentSeconds, int waitedSeconds) {
     return AddressClaim.judge(
         image,
         newcomer,
         id -> new AddressClaim.Heard(true, Duration.ofSeconds(silentSeconds)),
         Duration.ofSeconds(waitedSeconds),
-        PATIENCE);
+        TIMEOUT);
   }
 
   /** Applies the steps like the leader and returns their number. */
   private int takeOver(StoreDescriptor newcomer) {
     int steps = 0;
-    while (judge(newcomer, 10, 0) instanceof AddressClaim.Release release) {
+    while (evaluate(newcomer, 10, 0) instanceof AddressClaim.Release release) {
       ReplayResult replayResult = image.with(release.next());
       assertThat(replayResult.proposalResult()).isNotInstanceOf(ProposalResult.Refused.class);
       image = replayResult.image();
       assertThat(++steps).isLessThan(8);
     }
-    assertThat(judge(newcomer, 10, 0)).isInstanceOf(AddressClaim.Free.class);
+    assertThat(evaluate(newcomer, 10, 0)).isInstanceOf(AddressClaim.Free.class);
     return steps;
   }
 
@@ -76,17 +76,17 @@ class AddressClaimTest {
   @Test
   void aLivingStoreKeepsItsAddress() {
     StoreDescriptor second = store(0, 999, "c:1", "a:1");
-    assertThat(judge(second, 0, 0)).isInstanceOf(AddressClaim.Undecided.class);
-    assertThat(judge(second, 9, 12)).isInstanceOf(AddressClaim.Undecided.class);
-    assertThat(judge(second, 1, 5))
+    assertThat(evaluate(second, 0, 0)).isInstanceOf(AddressClaim.Undecided.class);
+    assertThat(evaluate(second, 9, 12)).isInstanceOf(AddressClaim.Undecided.class);
+    assertThat(evaluate(second, 1, 5))
         .isInstanceOfSatisfying(
             AddressClaim.Taken.class,
             taken -> assertThat(taken.message()).contains("a:1 belongs to store 1, which is up"));
   }
 
   @Test
-  void aStoreWhoseFirstAnswerWasLostIsNoRivalOfItself() {
-    assertThat(judge(store(0, 101, "a:1", "a:2"), 0, 0)).isInstanceOf(AddressClaim.Free.class);
-    assertThat(judge(store(0, 999, "c:1", "c:2"), 0, 0)).isInstanceOf(AddressClaim.Free.class);
+  void retriedRegistrationDoesNotConflictWithItself() {
+    assertThat(evaluate(store(0, 101, "a:1", "a:2"), 0, 0)).isInstanceOf(AddressClaim.Free.class);
+    assertThat(evaluate(store(0, 999, "c:1", "c:2"), 0, 0)).isInstanceOf(AddressClaim.Free.class);
   }
 }

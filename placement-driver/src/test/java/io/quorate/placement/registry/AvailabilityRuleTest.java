@@ -59,7 +59,7 @@ class AvailabilityRuleTest {
         store -> upStores.contains(store.value()), store -> fullStores.contains(store.value()));
     Optional<Peer> led =
         PEERS.stream().filter(peer -> peer.store().value() == leader).findFirst();
-    assertThat(rule.judge(PEERS, led, fresh, numbers(down))).isEqualTo(verdict);
+    assertThat(rule.evaluate(PEERS, led, fresh, numbers(down))).isEqualTo(verdict);
   }
 
   private static Set<Long> numbers(String text) {
@@ -71,7 +71,7 @@ class AvailabilityRuleTest {
 
   @Test
   void aLeaderCountsUntilItIsLostOrSilent() {
-    HeartbeatTracker book = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
+    HeartbeatTracker heartbeatTracker = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
     RegionId id = new RegionId(7);
     RegionInfo region = new RegionInfo(
         new RegionDescriptor(id, KeyRange.ALL, new RegionEpoch(1, 1), PEERS),
@@ -79,16 +79,18 @@ class AvailabilityRuleTest {
         1,
         0,
         0);
-    assertThat(book.isLeaderFresh(id, 0, 10)).isFalse();
-    book.hear(region, List.of(), 5);
-    assertThat(book.isLeaderFresh(id, 14, 10)).isTrue();
-    assertThat(book.isLeaderFresh(id, 15, 10)).isFalse();
+    assertThat(heartbeatTracker.isLeaderFresh(id, 0, 10)).isFalse();
+    heartbeatTracker.hear(region, List.of(), 5);
+    assertThat(heartbeatTracker.isLeaderFresh(id, 14, 10)).isTrue();
+    assertThat(heartbeatTracker.isLeaderFresh(id, 15, 10)).isFalse();
 
-    book.lost(new StoreId(2), List.of(7L));
-    assertThat(book.isLeaderFresh(id, 6, 10)).as("another store never led it").isTrue();
-    book.lost(new StoreId(1), List.of(7L, 8L));
-    assertThat(book.isLeaderFresh(id, 6, 10)).isFalse();
-    assertThat(book.region(id).orElseThrow().leader())
+    heartbeatTracker.lost(new StoreId(2), List.of(7L));
+    assertThat(heartbeatTracker.isLeaderFresh(id, 6, 10))
+        .as("another store never led it")
+        .isTrue();
+    heartbeatTracker.lost(new StoreId(1), List.of(7L, 8L));
+    assertThat(heartbeatTracker.isLeaderFresh(id, 6, 10)).isFalse();
+    assertThat(heartbeatTracker.region(id).orElseThrow().leader())
         .as("clients still ask there")
         .isPresent();
   }

@@ -19,18 +19,19 @@ import org.junit.jupiter.api.Test;
  * VERSION.MEMBERSHIP TERM LEADER}.
  */
 class HeartbeatScript {
-  private final HeartbeatTracker book = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
+  private final HeartbeatTracker heartbeatTracker =
+      new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
 
   @Test
   void heartbeatsAreJudged() throws IOException {
-    ScriptRunner.run("heartbeats.txt", this::answer);
+    ScriptRunner.run("heartbeats.txt", this::respond);
   }
 
-  private String answer(String line) {
+  private String respond(String line) {
     String[] words = line.split(" ", -1);
     StringBuilder text = new StringBuilder();
     if (words[0].equals("beat")) {
-      HeartbeatTracker.Verdict verdict = book.hear(region(words), List.of(), 0);
+      HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(region(words), List.of(), 0);
       if (verdict instanceof HeartbeatTracker.Verdict.Refused refused) {
         text.append("refused: ").append(refused.why()).append('\n');
       } else if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
@@ -44,7 +45,8 @@ class HeartbeatScript {
       }
     }
     KeyRange range = words[0].equals("lookup") ? range(words[1], words[2]) : KeyRange.ALL;
-    book.regions(range, 100)
+    heartbeatTracker
+        .regions(range, 100)
         .forEach(region -> text.append("  ")
             .append(region.descriptor().id())
             .append('@')

@@ -25,29 +25,29 @@ class LoadSplitTrialTest {
         List.of(Peer.voter(1, id)));
   }
 
-  private static RegionHeartbeat.Builder beat(RegionDescriptor region, int requestsPerSecond) {
+  private static RegionHeartbeat.Builder heartbeat(RegionDescriptor region, int requestsPerSecond) {
     return RegionHeartbeat.newBuilder()
         .setRegion(Wire.region(region))
         .setReadKeys(requestsPerSecond)
         .setIntervalMs(1_000);
   }
 
-  private static RegionInfo hear(
-      RegionHeartbeat.Builder beat, @Nullable RegionInfo before, long nowNanos) {
-    return RegionInfo.of(beat.build(), before, nowNanos);
+  private static RegionInfo receive(
+      RegionHeartbeat.Builder heartbeat, @Nullable RegionInfo before, long nowNanos) {
+    return RegionInfo.of(heartbeat.build(), before, nowNanos);
   }
 
   /** A region with 1,000 requests per second is split. Returns whether the split counts as failed afterwards. */
   private static boolean hasFailed(boolean byLoad, int left, int right, long nowNanos) {
-    RegionInfo whole = hear(beat(region(1, 1, "", ""), 1_000), null, 0);
-    RegionDescriptor born = region(2, 2, "", "m");
+    RegionInfo whole = receive(heartbeat(region(1, 1, "", ""), 1_000), null, 0);
+    RegionDescriptor child = region(2, 2, "", "m");
     RegionDescriptor rest = region(1, 2, "m", "");
-    RegionInfo parent =
-        hear(beat(rest, right).addBorn(Wire.region(born)).setSplitByLoad(byLoad), whole, 0);
+    RegionInfo parent = receive(
+        heartbeat(rest, right).addBorn(Wire.region(child)).setSplitByLoad(byLoad), whole, 0);
     for (int i = 0; i < 20; i++) {
-      parent = hear(beat(rest, right), parent, i);
+      parent = receive(heartbeat(rest, right), parent, i);
     }
-    RegionInfo part = hear(beat(born, left), null, 0);
+    RegionInfo part = receive(heartbeat(child, left), null, 0);
     boolean failed = LoadSplitTrial.hasFailed(part, parent, nowNanos);
     assertThat(LoadSplitTrial.hasFailed(parent, part, nowNanos)).isEqualTo(failed);
     return failed;

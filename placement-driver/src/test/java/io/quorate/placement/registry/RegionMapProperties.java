@@ -26,48 +26,48 @@ class RegionMapProperties {
   private static final int STEPS = 60;
 
   private final List<RegionDescriptor> live = new ArrayList<>();
-  private final List<RegionDescriptor> told = new ArrayList<>();
+  private final List<RegionDescriptor> reported = new ArrayList<>();
   private long lastId = 10;
 
   @Seeds(300)
   void everyMapTilesAndTheLastOneIsTheTruth(long seed) {
     Random random = new Random(seed);
     live.clear();
-    told.clear();
+    reported.clear();
     RegionDescriptor whole = new RegionDescriptor(
         new RegionId(1), KeyRange.ALL, RegionEpoch.FIRST, List.of(Peer.voter(1, 1)));
     live.add(whole);
-    HeartbeatTracker book = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
-    ClusterImage image = hear(book, ClusterImage.EMPTY, whole);
+    HeartbeatTracker heartbeatTracker = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
+    ClusterImage image = receive(heartbeatTracker, ClusterImage.EMPTY, whole);
     for (int step = 0; step < STEPS; step++) {
       change(random);
-      Collections.shuffle(told, random);
-      for (RegionDescriptor late : told.subList(0, Math.min(3, told.size()))) {
-        image = hear(book, image, late);
+      Collections.shuffle(reported, random);
+      for (RegionDescriptor late : reported.subList(0, Math.min(3, reported.size()))) {
+        image = receive(heartbeatTracker, image, late);
       }
     }
     List<RegionDescriptor> last = new ArrayList<>(live);
     Collections.shuffle(last, random);
     for (RegionDescriptor region : last) {
-      image = hear(book, image, region);
+      image = receive(heartbeatTracker, image, region);
     }
-    assertThat(descriptors(book)).containsExactlyElementsOf(live);
+    assertThat(descriptors(heartbeatTracker)).containsExactlyElementsOf(live);
     assertThat(image.regions().values()).containsExactlyInAnyOrderElementsOf(live);
     HeartbeatTracker successor = new HeartbeatTracker(image, 0, Long.MAX_VALUE);
     assertThat(descriptors(successor)).containsExactlyElementsOf(live);
   }
 
-  private static ClusterImage hear(
-      HeartbeatTracker book, ClusterImage image, RegionDescriptor region) {
-    HeartbeatTracker.Verdict verdict = book.hear(
+  private static ClusterImage receive(
+      HeartbeatTracker heartbeatTracker, ClusterImage image, RegionDescriptor region) {
+    HeartbeatTracker.Verdict verdict = heartbeatTracker.hear(
         new RegionInfo(region, Optional.of(region.peers().get(0)), 1, 0, 0), List.of(), 0);
-    assertTiles(descriptors(book));
+    assertTiles(descriptors(heartbeatTracker));
     ClusterImage after = image;
     if (verdict instanceof HeartbeatTracker.Verdict.Accepted accepted) {
-      List<RegionDescriptor> news =
+      List<RegionDescriptor> changes =
           new ArrayList<>(accepted.others().stream().map(RegionInfo::descriptor).toList());
-      news.add(region);
-      after = image.with(new UpdateRegions(news)).image();
+      changes.add(region);
+      after = image.with(new UpdateRegions(changes)).image();
     }
     assertTiles(after.regions().values().stream()
         .sorted((one, other) -> one.range().start().compareTo(other.range().start()))
@@ -75,8 +75,8 @@ class RegionMapProperties {
     return after;
   }
 
-  private static List<RegionDescriptor> descriptors(HeartbeatTracker book) {
-    return book.regions().stream().map(RegionInfo::descriptor).toList();
+  private static List<RegionDescriptor> descriptors(HeartbeatTracker heartbeatTracker) {
+    return heartbeatTracker.regions().stream().map(RegionInfo::descriptor).toList();
   }
 
   /** After the first heartbeat, every key must always belong to a region. */
@@ -124,7 +124,7 @@ class RegionMapProperties {
         new RegionId(++lastId), KeyRange.of(key, region.range().end()), epoch, region.peers());
     replace(at, new RegionDescriptor(region.id(), KeyRange.of(start, key), epoch, region.peers()));
     live.add(at + 1, child);
-    told.add(child);
+    reported.add(child);
   }
 
   private void merge(int at, RegionDescriptor left, RegionDescriptor right) {
@@ -141,6 +141,6 @@ class RegionMapProperties {
 
   private void replace(int at, RegionDescriptor now) {
     live.set(at, now);
-    told.add(now);
+    reported.add(now);
   }
 }

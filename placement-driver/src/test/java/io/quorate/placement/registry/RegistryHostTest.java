@@ -70,7 +70,7 @@ class RegistryHostTest {
         BootstrapPlan.plan(List.of(Bytes.utf8("m")), List.copyOf(image.stores().keySet()), 3, 0));
   }
 
-  private static HeartbeatRequest.Builder beat(long store) {
+  private static HeartbeatRequest.Builder heartbeat(long store) {
     return HeartbeatRequest.newBuilder().setEnvelope(Envelope.newBuilder().setFromStore(store));
   }
 
@@ -91,10 +91,10 @@ class RegistryHostTest {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
     HeartbeatRequest stalled =
-        beat(1).setStore(StoreStats.newBuilder().setDiskStalled(true)).build();
+        heartbeat(1).setStore(StoreStats.newBuilder().setDiskStalled(true)).build();
     Supplier<StoreDescriptor.State> liveness =
         () -> registry.heard().orElseThrow().stores().get(0).liveness();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
 
     now += Duration.ofSeconds(59).toNanos();
     registry.beat(sink, stalled);
@@ -102,14 +102,14 @@ class RegistryHostTest {
     now += Duration.ofSeconds(2).toNanos();
     registry.beat(sink, stalled);
     assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.DOWN);
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     assertThat(liveness.get()).isEqualTo(StoreDescriptor.State.UP);
   }
 
   @Test
-  void aMemberThatDoesNotLeadSaysWhoDoes() {
+  void followerReportsTheLeader() {
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     assertThat(sink.last().getError()).isEqualTo(NOT_LEADER);
     assertThat(registry.lookup(KeyRange.ALL, 0).getError()).isEqualTo(NOT_LEADER);
     assertThat(registry.stores()).isEmpty();
@@ -119,13 +119,13 @@ class RegistryHostTest {
   void ordersAreRepeatedUntilTheStoreHoldsItsRegions() {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).setFull(true).build());
+    registry.beat(sink, heartbeat(1).setFull(true).build());
     assertThat(sink.last().getOrdersList()).hasSize(2);
-    registry.beat(sink, beat(1).addHeldRegions(1).build());
+    registry.beat(sink, heartbeat(1).addHeldRegions(1).build());
     assertThat(sink.last().getOrdersList()).hasSize(1);
     registry.beat(
         sink,
-        beat(1).addRegions(led(image.founding().get(1).descriptor(), 1, 2)).build());
+        heartbeat(1).addRegions(led(image.founding().get(1).descriptor(), 1, 2)).build());
     assertThat(sink.last().getOrdersList()).isEmpty();
   }
 
@@ -139,19 +139,19 @@ class RegistryHostTest {
         List.of(Peer.voter(2, 4), Peer.voter(1, 99)));
     replay(new UpdateRegions(List.of(moved)));
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).setFull(true).build());
+    registry.beat(sink, heartbeat(1).setFull(true).build());
     assertThat(sink.last().getOrdersList())
         .extracting(order -> order.getCreate().getRegion().getRegionId())
         .containsExactly(2L);
   }
 
   @Test
-  void storesAreToldOfEachOtherOnceAndWhenSomethingChanges() {
+  void storeListIsSentOnceAndOnEveryChange() {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     assertThat(sink.last().getStoresList()).hasSize(2);
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     assertThat(sink.last().getStoresList()).isEmpty();
     replay(new RegisterStore(new StoreDescriptor(
         StoreId.NONE, 103, "h3:1", "h3:2", Map.of(), StoreDescriptor.State.UP)));
@@ -168,8 +168,8 @@ class RegistryHostTest {
     assertThat(watcher.last().getRegionsList()).hasSize(2);
     watcher.ready = false;
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).addRegions(led(first(), 1, 2)).build());
-    registry.beat(sink, beat(2).addRegions(led(first(), 2, 3)).build());
+    registry.beat(sink, heartbeat(1).addRegions(led(first(), 1, 2)).build());
+    registry.beat(sink, heartbeat(2).addRegions(led(first(), 2, 3)).build());
     assertThat(watcher.sent).hasSize(1);
     watcher.ready = true;
     registry.onReady(watcher);
@@ -180,23 +180,23 @@ class RegistryHostTest {
   }
 
   @Test
-  void aBeatThatChangesNothingTellsWatchersNothing() {
+  void unchangedHeartbeatDoesNotNotifyWatchers() {
     cluster();
     SimSink<RegionsChanged> watcher = new SimSink<>();
     registry.watch(watcher);
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).addRegions(led(first(), 1, 2)).build());
-    registry.beat(sink, beat(1).addRegions(led(first(), 1, 2)).build());
+    registry.beat(sink, heartbeat(1).addRegions(led(first(), 1, 2)).build());
+    registry.beat(sink, heartbeat(1).addRegions(led(first(), 1, 2)).build());
     assertThat(watcher.sent).hasSize(2);
   }
 
   @Test
-  void aDeposedLeaderSendsEverybodyAway() {
+  void deposedLeaderRejectsAllRequests() {
     cluster();
     SimSink<RegionsChanged> watcher = new SimSink<>();
     registry.watch(watcher);
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     registry.onLeadershipLost(4);
     assertThat(watcher.completed).as("an old term's end is no news").isFalse();
     registry.onLeadershipLost(5);
@@ -215,24 +215,24 @@ class RegistryHostTest {
     RegionDescriptor grown = new RegionDescriptor(
         first().id(), first().range(), new RegionEpoch(1, 2), first().peers());
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).addRegions(led(grown, 1, 2)).build());
+    registry.beat(sink, heartbeat(1).addRegions(led(grown, 1, 2)).build());
     assertThat(registry.unrecorded(10)).containsExactly(grown);
     replay(new UpdateRegions(List.of(grown)));
     assertThat(registry.unrecorded(10)).isEmpty();
   }
 
   @Test
-  void silentStoresAreDisconnectedThenDownAndUpAgainWhenHeard() {
+  void silentStoresBecomeDisconnectedThenDownAndUpAfterAHeartbeat() {
     cluster();
     SimSink<HeartbeatResponse> sink = new SimSink<>();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     assertThat(registry.alive()).containsExactly(new StoreId(1));
     now += Duration.ofSeconds(10).toNanos();
     assertThat(states()).containsExactly(StoreState.DISCONNECTED, StoreState.DISCONNECTED);
     assertThat(registry.alive()).isEmpty();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     now += Duration.ofSeconds(50).toNanos();
-    registry.beat(sink, beat(1).build());
+    registry.beat(sink, heartbeat(1).build());
     assertThat(states()).containsExactly(StoreState.UP, StoreState.DOWN);
     registry.tick();
   }

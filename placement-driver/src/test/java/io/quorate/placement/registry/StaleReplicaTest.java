@@ -24,20 +24,21 @@ class StaleReplicaTest {
   private static final StoreId THREE = new StoreId(3);
   private static final long AGE = 10;
 
-  private final HeartbeatTracker book = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
+  private final HeartbeatTracker heartbeatTracker =
+      new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
 
-  private void tell(long membership, boolean led, Peer... peers) {
+  private void report(long membership, boolean led, Peer... peers) {
     RegionInfo region = new RegionInfo(
         new RegionDescriptor(REGION, KeyRange.ALL, new RegionEpoch(1, membership), List.of(peers)),
         led ? Optional.of(peers[0]) : Optional.empty(),
         1,
         0,
         0);
-    book.hear(region, List.of(), 0);
+    heartbeatTracker.hear(region, List.of(), 0);
   }
 
   private void holds(Map<RegionId, Long> held, boolean full, long at, Long... tombstones) {
-    book.hear(
+    heartbeatTracker.hear(
         THREE,
         StoreStats.newBuilder().addAllTombstones(List.of(tombstones)).build(),
         held,
@@ -46,12 +47,12 @@ class StaleReplicaTest {
   }
 
   private List<HeartbeatTracker.Stale> stale(long at) {
-    return book.stale(THREE, AGE, 10, at);
+    return heartbeatTracker.stale(THREE, AGE, 10, at);
   }
 
   @Test
   void aReplicaThatItsRegionDoesNotCountIsStaleAfterAWhile() {
-    tell(2, true, Peer.voter(1, 11), Peer.voter(2, 12));
+    report(2, true, Peer.voter(1, 11), Peer.voter(2, 12));
     holds(Map.of(REGION, 13L), true, 100);
     assertThat(stale(109)).isEmpty();
     // Further heartbeats must not reset its age.
@@ -65,11 +66,11 @@ class StaleReplicaTest {
   }
 
   @Test
-  void whatIsLeftOfARegionThatEndedInAnotherIsStaleByThatOnesWord() {
+  void leftoverOfAMergedRegionIsStaleByTheAbsorbingRegionsReport() {
     RegionId over = new RegionId(99);
     holds(Map.of(over, 13L), true, 100);
     assertThat(stale(200)).as("nobody said so").isEmpty();
-    book.ended(List.of(99L));
+    heartbeatTracker.ended(List.of(99L));
     assertThat(stale(200)).singleElement().satisfies(one -> {
       assertThat(one.region()).isEqualTo(over);
       assertThat(one.epoch()).isEmpty();
@@ -78,12 +79,12 @@ class StaleReplicaTest {
   }
 
   @Test
-  void whatRecoversAfterAMergeThatWasLostIsNotStale() {
+  void regionRecoveredAfterALostMergeIsNotStale() {
     RegionId back = new RegionId(99);
     holds(Map.of(back, 13L), true, 100);
-    book.ended(List.of(99L));
-    assertThat(book.unlisted(10)).containsEntry(THREE, List.of(back));
-    book.revived(back);
+    heartbeatTracker.ended(List.of(99L));
+    assertThat(heartbeatTracker.unlisted(10)).containsEntry(THREE, List.of(back));
+    heartbeatTracker.revived(back);
     assertThat(stale(200)).isEmpty();
   }
 
@@ -91,11 +92,11 @@ class StaleReplicaTest {
   void membersAndTheUnknownAreLeftAlone() {
     holds(Map.of(REGION, 13L, new RegionId(8), 14L), true, 100);
     assertThat(stale(200)).as("no leader was heard of either").isEmpty();
-    tell(1, true, Peer.voter(1, 11), Peer.voter(3, 13));
+    report(1, true, Peer.voter(1, 11), Peer.voter(3, 13));
     assertThat(stale(200)).as("it is a member").isEmpty();
-    tell(2, false, Peer.voter(1, 11));
+    report(2, false, Peer.voter(1, 11));
     assertThat(stale(200)).as("nobody leads who could say so").isEmpty();
-    tell(3, true, Peer.voter(1, 11));
+    report(3, true, Peer.voter(1, 11));
     assertThat(stale(200)).hasSize(1);
     holds(Map.of(REGION, 0L), true, 300);
     assertThat(stale(400)).as("which replica it is was not told").hasSize(1);

@@ -15,7 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class WatchBufferTest {
-  private final HeartbeatTracker book = new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
+  private final HeartbeatTracker heartbeatTracker =
+      new HeartbeatTracker(ClusterImage.EMPTY, 0, Long.MAX_VALUE);
 
   private static RegionInfo region(int id, long term) {
     String start = id == 0 ? "" : String.format("%02d", id);
@@ -33,9 +34,9 @@ class WatchBufferTest {
 
   private List<RegionInfo> drain(WatchBuffer buffer, int max) {
     List<RegionInfo> all = new ArrayList<>();
-    for (List<RegionInfo> next = buffer.next(book, max);
+    for (List<RegionInfo> next = buffer.next(heartbeatTracker, max);
         !next.isEmpty();
-        next = buffer.next(book, max)) {
+        next = buffer.next(heartbeatTracker, max)) {
       assertThat(next.size()).isLessThanOrEqualTo(max);
       all.addAll(next);
     }
@@ -43,9 +44,9 @@ class WatchBufferTest {
   }
 
   @Test
-  void theListingComesFirstThenTheNewestOfEachChange() {
+  void listingPrecedesTheNewestChangeOfEachKey() {
     for (int i = 0; i < 10; i++) {
-      book.hear(region(i, 1), List.of(), 0);
+      heartbeatTracker.hear(region(i, 1), List.of(), 0);
     }
     WatchBuffer buffer = new WatchBuffer(5);
     assertThat(drain(buffer, 3)).hasSize(10);
@@ -56,17 +57,17 @@ class WatchBufferTest {
   }
 
   @Test
-  void aWatcherThatFallsBehindGetsTheListingAnew() {
+  void laggingWatcherReceivesANewListing() {
     for (int i = 0; i < 10; i++) {
-      book.hear(region(i, 1), List.of(), 0);
+      heartbeatTracker.hear(region(i, 1), List.of(), 0);
     }
     WatchBuffer buffer = new WatchBuffer(3);
     drain(buffer, 100);
     for (int i = 0; i < 4; i++) {
-      book.hear(region(i, 2), List.of(), 0);
+      heartbeatTracker.hear(region(i, 2), List.of(), 0);
       buffer.offer(region(i, 2));
     }
-    List<RegionInfo> told = drain(buffer, 4);
-    assertThat(told).hasSize(10).contains(region(3, 2));
+    List<RegionInfo> reported = drain(buffer, 4);
+    assertThat(reported).hasSize(10).contains(region(3, 2));
   }
 }

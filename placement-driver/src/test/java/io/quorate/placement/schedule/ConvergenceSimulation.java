@@ -54,12 +54,12 @@ class ConvergenceSimulation {
 
   /** Small clusters of any shape must reach a stable state with complete regions. */
   @Seeds(100)
-  void everyClusterComesToRest(long seed) {
-    everyClusterComesToRest(seed, FAST);
-    everyClusterComesToRest(seed, WITH_MERGES);
+  void everyClusterConverges(long seed) {
+    everyClusterConverges(seed, FAST);
+    everyClusterConverges(seed, WITH_MERGES);
   }
 
-  private static void everyClusterComesToRest(long seed, ScheduleConfig config) {
+  private static void everyClusterConverges(long seed, ScheduleConfig config) {
     Random random = new Random(seed);
     int stores = 1 + random.nextInt(8);
     SimPlacementCluster cluster =
@@ -111,7 +111,7 @@ class ConvergenceSimulation {
         return new Outcome(round, moves, transfers, twice);
       }
       for (Operator operator : planned) {
-        cluster.obey(operator);
+        cluster.execute(operator);
         boolean adds = operator.idsWanted() > 0;
         moves += adds ? 1 : 0;
         transfers += adds ? 0 : 1;

@@ -31,7 +31,8 @@ class OperatorControllerTest {
   private static final Peer NEW_LEARNER = new Peer(new StoreId(4), 99, PeerRole.LEARNER);
   private static final Peer NEW_VOTER = Peer.voter(4, 99);
 
-  private final OperatorController book = new OperatorController(ScheduleConfig.defaults());
+  private final OperatorController operatorController =
+      new OperatorController(ScheduleConfig.defaults());
   private final RegionInfo start = region(1, 1, Set.of(), ONE, ONE, TWO, THREE);
   private final Operator move = new Operator(
       "test",
@@ -61,62 +62,63 @@ class OperatorControllerTest {
   }
 
   private String admit(Operator operator, RegionInfo now, long at) {
-    return book.admit(operator, now, () -> 99, at).orElse("");
+    return operatorController.admit(operator, now, () -> 99, at).orElse("");
   }
 
-  private String heard(RegionInfo region, long at) {
-    return book.heard(region, at)
+  private String onMessage(RegionInfo region, long at) {
+    return operatorController
+        .heard(region, at)
         .map(dispatch -> "s" + dispatch.store() + " "
             + dispatch.order().toString().replaceAll("\\s+", " ").strip())
         .orElse("");
   }
 
   private OperatorController.Progress last() {
-    return book.ended(1).get(0);
+    return operatorController.ended(1).get(0);
   }
 
   @Test
-  void aMoveGoesStepByStepAndEachIsConfirmedByAHeartbeat() {
+  void eachStepOfAMoveIsConfirmedByAHeartbeat() {
     assertThat(admit(move, start, 0)).isEmpty();
-    assertThat(heard(start, 0))
+    assertThat(onMessage(start, 0))
         .startsWith("s1")
         .contains("replica_id: 99")
         .doesNotContain("change: ");
     // The command was sent recently. It is repeated only after the resend interval.
-    assertThat(heard(start, SECOND)).isEmpty();
-    assertThat(heard(start, 3 * SECOND)).contains("replica_id: 99");
+    assertThat(onMessage(start, SECOND)).isEmpty();
+    assertThat(onMessage(start, 3 * SECOND)).contains("replica_id: 99");
     // The learner is a member but has no data yet.
-    assertThat(heard(region(1, 2, Set.of(99L), ONE, ONE, TWO, THREE, NEW_LEARNER), 4 * SECOND))
+    assertThat(onMessage(region(1, 2, Set.of(99L), ONE, ONE, TWO, THREE, NEW_LEARNER), 4 * SECOND))
         .isEmpty();
-    assertThat(heard(region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 5 * SECOND))
+    assertThat(onMessage(region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 5 * SECOND))
         .contains("change: PROMOTE");
-    assertThat(heard(region(1, 3, Set.of(), ONE, ONE, TWO, THREE, NEW_VOTER), 6 * SECOND))
+    assertThat(onMessage(region(1, 3, Set.of(), ONE, ONE, TWO, THREE, NEW_VOTER), 6 * SECOND))
         .contains("transfer_leader")
         .contains("membership: 3");
-    assertThat(heard(region(1, 3, Set.of(), NEW_VOTER, ONE, TWO, THREE, NEW_VOTER), 7 * SECOND))
+    assertThat(onMessage(region(1, 3, Set.of(), NEW_VOTER, ONE, TWO, THREE, NEW_VOTER), 7 * SECOND))
         .startsWith("s4")
         .contains("change: REMOVE");
-    assertThat(heard(region(1, 4, Set.of(), NEW_VOTER, TWO, THREE, NEW_VOTER), 8 * SECOND))
+    assertThat(onMessage(region(1, 4, Set.of(), NEW_VOTER, TWO, THREE, NEW_VOTER), 8 * SECOND))
         .isEmpty();
     assertThat(last().state()).isEqualTo(OperatorController.State.SUCCESS);
-    assertThat(book.running()).isEmpty();
+    assertThat(operatorController.running()).isEmpty();
   }
 
   @Test
-  void aReplicaThatCameToLeadHandsOverBeforeItIsRemoved() {
+  void replicaThatBecameLeaderTransfersLeadershipBeforeRemoval() {
     admit(move, start, 0);
-    heard(region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 1);
-    heard(region(1, 3, Set.of(), TWO, ONE, TWO, THREE, NEW_VOTER), 2);
-    assertThat(heard(region(1, 3, Set.of(), ONE, ONE, TWO, THREE, NEW_VOTER), 3))
+    onMessage(region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 1);
+    onMessage(region(1, 3, Set.of(), TWO, ONE, TWO, THREE, NEW_VOTER), 2);
+    assertThat(onMessage(region(1, 3, Set.of(), ONE, ONE, TWO, THREE, NEW_VOTER), 3))
         .startsWith("s1")
         .contains("transfer_leader")
         .contains("store_id: 2");
   }
 
   @Test
-  void aSplitUnderWayDoesNotEndAMove() {
+  void aSplitInProgressDoesNotEndAMove() {
     admit(move, start, 0);
-    assertThat(heard(region(2, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 1))
+    assertThat(onMessage(region(2, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER), 1))
         .contains("PROMOTE")
         .contains("version: 2");
   }
@@ -124,15 +126,15 @@ class OperatorControllerTest {
   @Test
   void membersChangedByAnotherHandEndIt() {
     admit(move, start, 0);
-    assertThat(heard(region(1, 2, Set.of(), ONE, ONE, TWO), 1)).isEmpty();
+    assertThat(onMessage(region(1, 2, Set.of(), ONE, ONE, TWO), 1)).isEmpty();
     assertThat(last().state()).isEqualTo(OperatorController.State.CANCELLED);
     assertThat(last().note()).contains("changed by another process");
-    assertThat(book.busy(2).resting()).containsKey(new RegionId(7));
-    assertThat(book.busy(11 * SECOND).resting()).isEmpty();
+    assertThat(operatorController.busy(2).resting()).containsKey(new RegionId(7));
+    assertThat(operatorController.busy(11 * SECOND).resting()).isEmpty();
   }
 
   @Test
-  void aMergeHoldsBothRegionsAndEndsWhenTheRightOneIsNotWhatItWas() {
+  void mergeReservesBothRegionsAndIsCancelledIfTheRightOneChanges() {
     RegionDescriptor right = new RegionDescriptor(
         new RegionId(8),
         KeyRange.of(Bytes.utf8("zz"), Bytes.EMPTY),
@@ -142,22 +144,23 @@ class OperatorControllerTest {
     Operator merge = new Operator(
         "test", Operator.Kind.MERGE, start, List.of(new Step.Merge(right)), "small and adjacent");
     assertThat(admit(merge, start, 0)).isEmpty();
-    assertThat(book.busy(0).running()).containsKeys(start.descriptor().id(), right.id());
-    book.tick(
-        book.running(),
+    assertThat(operatorController.busy(0).running())
+        .containsKeys(start.descriptor().id(), right.id());
+    operatorController.tick(
+        operatorController.running(),
         id -> Optional.of(id.equals(right.id()) ? then : start),
         store -> false,
         store -> false,
         SECOND);
-    assertThat(book.running()).hasSize(1);
+    assertThat(operatorController.running()).hasSize(1);
     RegionInfo later = new RegionInfo(
         new RegionDescriptor(right.id(), right.range(), new RegionEpoch(4, 1), List.of()),
         Optional.empty(),
         1,
         0,
         0);
-    book.tick(
-        book.running(),
+    operatorController.tick(
+        operatorController.running(),
         id -> Optional.of(id.equals(right.id()) ? later : start),
         store -> false,
         store -> false,
@@ -167,7 +170,7 @@ class OperatorControllerTest {
   }
 
   @Test
-  void aMergeEndsWhenALearnerHasComeBeforeIt() {
+  void mergeIsCancelledIfALearnerWasAddedFirst() {
     RegionDescriptor right = new RegionDescriptor(
         new RegionId(8),
         KeyRange.of(Bytes.utf8("zz"), Bytes.EMPTY),
@@ -182,13 +185,15 @@ class OperatorControllerTest {
         List.of(new Step.Merge(right)),
         "requested by an administrator");
     assertThat(admit(merge, joined, 0)).isEmpty();
-    book.tick(
-        book.running(),
+    operatorController.tick(
+        operatorController.running(),
         id -> Optional.of(id.equals(right.id()) ? rightNow : joined),
         store -> false,
         store -> false,
         SECOND);
-    assertThat(book.running()).as("its store refuses the merge for ever").isEmpty();
+    assertThat(operatorController.running())
+        .as("its store refuses the merge for ever")
+        .isEmpty();
     assertThat(last().state()).isEqualTo(OperatorController.State.CANCELLED);
     assertThat(last().note()).contains("only voters");
   }
@@ -196,22 +201,39 @@ class OperatorControllerTest {
   @Test
   void aStepThatIsNotSeenDoneTimesOut() {
     admit(move, start, 0);
-    book.tick(
-        book.running(), id -> Optional.of(start), store -> false, store -> false, 9 * 60 * SECOND);
-    assertThat(book.running()).hasSize(1);
-    book.tick(
-        book.running(), id -> Optional.of(start), store -> false, store -> false, 10 * 60 * SECOND);
+    operatorController.tick(
+        operatorController.running(),
+        id -> Optional.of(start),
+        store -> false,
+        store -> false,
+        9 * 60 * SECOND);
+    assertThat(operatorController.running()).hasSize(1);
+    operatorController.tick(
+        operatorController.running(),
+        id -> Optional.of(start),
+        store -> false,
+        store -> false,
+        10 * 60 * SECOND);
     assertThat(last().state()).isEqualTo(OperatorController.State.TIMEOUT);
   }
 
   @Test
-  void aTargetThatIsGivenUpOrARegionThatIsGoneEndsIt() {
+  void abandonedTargetOrRemovedRegionEndsTheOperator() {
     admit(move, start, 0);
-    book.tick(
-        book.running(), id -> Optional.of(start), store -> store.value() == 4, store -> true, 1);
+    operatorController.tick(
+        operatorController.running(),
+        id -> Optional.of(start),
+        store -> store.value() == 4,
+        store -> true,
+        1);
     assertThat(last().note()).contains("store 4 is down");
     admit(move, start, 11 * SECOND);
-    book.tick(book.running(), id -> Optional.empty(), store -> false, store -> false, 12 * SECOND);
+    operatorController.tick(
+        operatorController.running(),
+        id -> Optional.empty(),
+        store -> false,
+        store -> false,
+        12 * SECOND);
     assertThat(last().note()).contains("no longer exists");
   }
 
@@ -220,7 +242,7 @@ class OperatorControllerTest {
    * following pause.
    */
   @Test
-  void aLeadershipIsNotWaitedForByAStoreThatWentSilent() {
+  void leadershipWaitSkipsASilentStore() {
     Operator transfer = new Operator(
         "test",
         Operator.Kind.LEADER,
@@ -231,7 +253,9 @@ class OperatorControllerTest {
     assertThat(tick(store -> store.value() == 3, SECOND)).hasSize(1);
     assertThat(tick(store -> store.value() == 2, 2 * SECOND)).isEmpty();
     assertThat(last().note()).contains("store 2").contains("not up");
-    assertThat(book.busy(2 * SECOND).resting()).as("its repair need not wait").isEmpty();
+    assertThat(operatorController.busy(2 * SECOND).resting())
+        .as("its repair need not wait")
+        .isEmpty();
   }
 
   @Test
@@ -239,16 +263,16 @@ class OperatorControllerTest {
     admit(move, start, 0);
     assertThat(tick(store -> store.value() == 4, SECOND)).hasSize(1);
     RegionInfo learns = region(1, 2, Set.of(), ONE, ONE, TWO, THREE, NEW_LEARNER);
-    heard(learns, 2 * SECOND);
-    book.tick(
-        book.running(),
+    onMessage(learns, 2 * SECOND);
+    operatorController.tick(
+        operatorController.running(),
         id -> Optional.of(learns),
         store -> false,
         store -> store.value() == 4,
         3 * SECOND);
-    assertThat(book.running()).as("the promotion waits, too").hasSize(1);
-    book.tick(
-        book.running(),
+    assertThat(operatorController.running()).as("the promotion waits, too").hasSize(1);
+    operatorController.tick(
+        operatorController.running(),
         id -> Optional.of(learns),
         store -> store.value() == 4,
         store -> true,
@@ -258,20 +282,21 @@ class OperatorControllerTest {
 
   /** Returns the operators that are still running while these stores are silent. */
   private Collection<OperatorController.Progress> tick(Predicate<StoreId> silent, long at) {
-    book.tick(book.running(), id -> Optional.of(start), store -> false, silent, at);
-    return book.running();
+    operatorController.tick(
+        operatorController.running(), id -> Optional.of(start), store -> false, silent, at);
+    return operatorController.running();
   }
 
   @Test
-  void oneAtATimeForTheShapeItWasPlannedFor() {
+  void oneAtATimeAndOnlyForThePlannedEpoch() {
     assertThat(admit(move, region(2, 1, Set.of(), ONE, ONE, TWO, THREE), 0)).contains("epoch 2.1");
     assertThat(admit(move, start, 0)).isEmpty();
     assertThat(admit(move, start, 0)).contains("in progress");
     Operator byHand = new Operator("operator", Operator.Kind.ADMIN, start, move.steps(), "by hand");
     assertThat(admit(byHand, start, 1)).isEmpty();
     assertThat(last().state()).isEqualTo(OperatorController.State.REPLACED);
-    assertThat(book.cancel(new RegionId(7), "asked", 2)).isTrue();
-    assertThat(book.cancel(new RegionId(7), "asked", 2)).isFalse();
+    assertThat(operatorController.cancel(new RegionId(7), "asked", 2)).isTrue();
+    assertThat(operatorController.cancel(new RegionId(7), "asked", 2)).isFalse();
   }
 
   @Test
@@ -280,9 +305,9 @@ class OperatorControllerTest {
     long at = 0;
     for (int i = 0; i < 600; i++) {
       at += SECOND / 10;
-      if (book.quota(new StoreId(4), at).add() > 0) {
+      if (operatorController.quota(new StoreId(4), at).add() > 0) {
         RegionInfo region = region(1, 1, Set.of(), ONE, ONE, TWO, THREE);
-        book.cancel(new RegionId(7), "again", at);
+        operatorController.cancel(new RegionId(7), "again", at);
         assertThat(admit(move, region, at)).isEmpty();
         admitted++;
       }
@@ -295,9 +320,9 @@ class OperatorControllerTest {
     List<Long> numbers = new ArrayList<>();
     for (int i = 0; i < 1_500; i++) {
       admit(move, start, i);
-      book.cancel(new RegionId(7), "again", i);
+      operatorController.cancel(new RegionId(7), "again", i);
     }
-    book.ended(10_000).forEach(progress -> numbers.add(progress.number()));
+    operatorController.ended(10_000).forEach(progress -> numbers.add(progress.number()));
     assertThat(numbers).hasSize(1_000).startsWith(1_500L, 1_499L);
   }
 }

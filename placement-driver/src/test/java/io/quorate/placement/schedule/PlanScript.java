@@ -43,10 +43,10 @@ class PlanScript {
 
   @Test
   void schedulersPlan() throws IOException {
-    ScriptRunner.run("schedules.txt", this::answer);
+    ScriptRunner.run("schedules.txt", this::respond);
   }
 
-  private String answer(String line) {
+  private String respond(String line) {
     StringBuilder text = new StringBuilder();
     for (String command : line.split(" *; *", -1)) {
       text.append(one(command.split(" +", -1)));
@@ -65,7 +65,7 @@ class PlanScript {
       case "store" -> store(words);
       case "region" -> region(words);
       case "damaged" ->
-        cluster.damaged(
+        cluster.corrupt(
             Long.parseLong(words[1]),
             Arrays.stream(words).skip(2).map(Long::valueOf).collect(Collectors.toSet()));
       case "old" -> cluster.health(Long.parseLong(words[1]), Map.of(), Set.of(), 0);
@@ -82,7 +82,7 @@ class PlanScript {
       case "plan" -> {
         return plan(words.length > 1 ? words[1] : "");
       }
-      case "obey" -> planned.forEach(cluster::obey);
+      case "obey" -> planned.forEach(cluster::execute);
       case "why" -> {
         return String.join(
             "\n",

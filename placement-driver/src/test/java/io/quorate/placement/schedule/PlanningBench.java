@@ -27,14 +27,14 @@ final class PlanningBench {
       List<Double> plans = new ArrayList<>();
       int planned = 0;
       for (int round = 0; round < ROUNDS; round++) {
-        long began = System.nanoTime();
+        long startedAt = System.nanoTime();
         ClusterView view =
             ClusterView.of(first.stores(), regions, ClusterView.Busy.NONE, first.nowNanos(), round);
         long counted = System.nanoTime();
         planned = Planner.plan(view, ScheduleConfig.defaults(), Planner.rules(List.of()), Set.of())
             .size();
         long ended = System.nanoTime();
-        views.add((counted - began) / 1e6);
+        views.add((counted - startedAt) / 1e6);
         plans.add((ended - counted) / 1e6);
       }
       System.out.printf(

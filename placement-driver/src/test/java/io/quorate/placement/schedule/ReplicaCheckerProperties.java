@@ -82,7 +82,7 @@ class ReplicaCheckerProperties {
       cluster.health(region, Map.of(10L * region, 0L), Set.of(), 0);
     }
     if (random.nextInt(6) == 0) {
-      cluster.damaged(region, Set.of(10L * region + random.nextInt(3)));
+      cluster.corrupt(region, Set.of(10L * region + random.nextInt(3)));
     }
   }
 }

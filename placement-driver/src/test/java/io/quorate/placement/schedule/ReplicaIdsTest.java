@@ -40,13 +40,13 @@ class ReplicaIdsTest {
   @Test
   void regionBornAfterTheBlockNeedsALaterOne() {
     ids.give(1_020, 1_000);
-    RegionId born = new RegionId(1_021);
-    assertThat(ids.suffices(born, 1)).isFalse();
-    assertThat(ids.isLow(born, 1)).isTrue();
+    RegionId child = new RegionId(1_021);
+    assertThat(ids.suffices(child, 1)).isFalse();
+    assertThat(ids.isLow(child, 1)).isTrue();
     assertThat(ids.suffices(new RegionId(7), 1)).isTrue();
     // 1021 to 1024 are the ids of the region and its first replicas.
     ids.give(2_024, 1_000);
-    assertThat(ids.suffices(born, 1)).isTrue();
+    assertThat(ids.suffices(child, 1)).isTrue();
     assertThat(ids.take()).isEqualTo(1_025);
   }
 

@@ -33,7 +33,7 @@ final class SimPlacementCluster {
   private long nowNanos = 7_200_000_000_000L;
   private long round;
   private ClusterView.Busy busy = ClusterView.Busy.NONE;
-  private final Map<RegionId, Set<Long>> damaged = new HashMap<>();
+  private final Map<RegionId, Set<Long>> corruptReplicas = new HashMap<>();
 
   void store(long id, Map<String, String> labels) {
     store(id, labels, StoreDescriptor.State.UP, StoreDescriptor.State.UP, 1_000, false);
@@ -134,8 +134,8 @@ final class SimPlacementCluster {
         new RegionLoad(written, read, samples)));
   }
 
-  void damaged(long id, Set<Long> replicas) {
-    damaged.put(new RegionId(id), replicas);
+  void corrupt(long id, Set<Long> replicas) {
+    corruptReplicas.put(new RegionId(id), replicas);
   }
 
   void busy(ClusterView.Busy now) {
@@ -166,17 +166,18 @@ final class SimPlacementCluster {
 
   ClusterView view() {
     return ClusterView.of(stores.values(), List.copyOf(regions.values()), busy, nowNanos, round++)
-        .withDamaged(damaged);
+        .withDamaged(corruptReplicas);
   }
 
   /** Executes all steps of an operator, unless an earlier operator has changed its regions. */
-  void obey(Operator operator) {
+  void execute(Operator operator) {
     if (!startOf.containsKey(operator.id().value())) {
       return;
     }
     RegionInfo region = region(operator.id().value());
     for (Step step : operator.withIds(() -> nextReplica++).steps()) {
-      region = step instanceof Step.Merge merge ? merge(region, merge.right()) : obey(region, step);
+      region =
+          step instanceof Step.Merge merge ? merge(region, merge.right()) : execute(region, step);
     }
     put(region);
   }
@@ -205,7 +206,7 @@ final class SimPlacementCluster {
         left.load());
   }
 
-  private static RegionInfo obey(RegionInfo region, Step step) {
+  private static RegionInfo execute(RegionInfo region, Step step) {
     RegionDescriptor before = region.descriptor();
     Optional<Peer> leader = region.leader();
     if (step instanceof Step.TransferLeader transfer) {

@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -9,9 +10,14 @@ import java.util.function.Consumer;
 /** Notifies waiters when an index is applied. One per group. Thread-safe. */
 final class AppliedWait {
   private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
   private final TreeMap<Long, List<Consumer<Boolean>>> waiting = new TreeMap<>();
+
   private volatile boolean empty = true;
   private volatile long applied;
+
+  @GuardedBy("lock")
   private boolean ended;
 
   long applied() {
@@ -78,6 +84,7 @@ final class AppliedWait {
     return released;
   }
 
+  @GuardedBy("lock")
   private boolean remove(long index, Consumer<Boolean> waiter) {
     List<Consumer<Boolean>> at = waiting.get(index);
     if (at == null || !at.remove(waiter)) {

@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.StateMachine;
 import io.quorate.raft.storage.SharedWrite;
@@ -12,7 +13,10 @@ import java.util.function.Supplier;
  * effect once: either through {@link #prepare} and the shared write, or through {@link #apply}.
  *
  * @param <R> type of the result for an entry
+ *
+ * @hidden
  */
+@Internal
 public interface BatchingStateMachine<R> extends StateMachine<R> {
   /**
    * Evaluated entries.

@@ -1,5 +1,7 @@
 package io.quorate.raft.host;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Calculates the delays that keep a data stream within a number of bytes per second. Callers pass the time.
  * Thread-safe.
@@ -9,6 +11,8 @@ final class ByteRate {
   private static final long BURST_NANOS = 50_000_000;
 
   private final double nanosPerByte;
+
+  @GuardedBy("this")
   private long freeAtNanos = Long.MIN_VALUE;
 
   ByteRate(long bytesPerSecond) {

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Completes a future with the result of a call that this module sends through jraft's transport.
  */
-record CallFuture(CompletableFuture<Message> answer) implements InvokeCallback {
+record CallFuture(CompletableFuture<Message> response) implements InvokeCallback {
   @Override
   public void complete(@Nullable Object result, @Nullable Throwable failure) {
     if (failure != null) {
-      answer.completeExceptionally(failure);
+      response.completeExceptionally(failure);
     } else {
-      answer.complete((Message) result);
+      response.complete((Message) result);
     }
   }
 }

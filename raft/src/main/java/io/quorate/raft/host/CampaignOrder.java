@@ -59,16 +59,16 @@ final class CampaignOrder {
    */
   static OptionalLong delayMillis(
       GroupId group, List<ReplicaId> voters, long lostStore, ReplicaId self, long jitter) {
-    List<ReplicaId> heirs = voters.stream()
+    List<ReplicaId> successors = voters.stream()
         .filter(voter -> voter.store() != lostStore)
         .sorted((a, b) -> Long.compare(a.replica(), b.replica()))
         .toList();
-    int place = heirs.indexOf(self);
+    int place = successors.indexOf(self);
     if (place < 0) {
       return OptionalLong.empty();
     }
-    int first = (int) Long.remainderUnsigned(group.value(), heirs.size());
-    int turn = Math.floorMod(place - first, heirs.size());
+    int first = (int) Long.remainderUnsigned(group.value(), successors.size());
+    int turn = Math.floorMod(place - first, successors.size());
     return OptionalLong.of(turn * TURN_MILLIS + jitter);
   }
 }

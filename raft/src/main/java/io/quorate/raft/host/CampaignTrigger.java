@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * ({@link CampaignOrder}). Thread-safe. Delayed elections run on the host's timers.
  */
 final class CampaignTrigger {
-  private static final Logger log = LoggerFactory.getLogger(CampaignTrigger.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CampaignTrigger.class);
 
   private final Group group;
   private final GroupNode node;
@@ -42,12 +42,14 @@ final class CampaignTrigger {
         .setGroupId(node.getGroupId())
         .setServerId(group.peer().toString())
         .setPeerId(group.peer().toString())
-        .setTerm(group.promisedTerm())
+        .setTerm(group.highestVoteTerm())
         .build();
     Message refusal = node.handleTimeoutNowRequest(
-        now, new RpcRequestClosure(Unanswered.INSTANCE, TimeoutNowResponse.getDefaultInstance()));
+        now,
+        new RpcRequestClosure(
+            IgnoredResponseContext.INSTANCE, TimeoutNowResponse.getDefaultInstance()));
     if (refusal != null) {
-      log.debug("election not started: group={} state={}", group.id(), node.getNodeState());
+      LOG.debug("election not started: group={} state={}", group.id(), node.getNodeState());
     }
   }
 
@@ -64,7 +66,7 @@ final class CampaignTrigger {
     CampaignOrder.delayMillis(group.id(), group.membership().voters(), store, self, jitterMillis)
         .ifPresent(delay -> {
           if (scheduled.compareAndSet(false, true)) {
-            long term = group.promisedTerm();
+            long term = group.highestVoteTerm();
             timers.later(delay, () -> takeTurn(leader.get(), term, delay));
           }
         });
@@ -72,7 +74,7 @@ final class CampaignTrigger {
 
   /** Takes this replica's turn, see {@link CampaignOrder#step}. */
   private void takeTurn(ReplicaId lost, long termThen, long waited) {
-    long term = group.promisedTerm();
+    long term = group.highestVoteTerm();
     boolean voted = term > termThen && meta.mayHaveVoted();
     CampaignOrder.Step step = CampaignOrder.step(lost, group.leadership().leader(), voted, waited);
     if (step == CampaignOrder.Step.WAIT) {
@@ -83,7 +85,7 @@ final class CampaignTrigger {
     }
     scheduled.set(false);
     if (step == CampaignOrder.Step.CAMPAIGN) {
-      log.info(
+      LOG.info(
           "starting an election, the leader's store is down: group={} leader={}", group.id(), lost);
       campaign();
     }

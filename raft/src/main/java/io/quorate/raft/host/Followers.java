@@ -102,13 +102,14 @@ final class Followers {
     led().ifPresent(to -> {
       others()
           .filter(other -> other.store() == store)
-          .forEach(other -> to.sendHeartbeat(host.peers().toPeer(other), new Unheard()));
+          .forEach(other -> to.sendHeartbeat(host.peers().toPeer(other), new IgnoredResponse()));
       host.transport().link(store).flush();
     });
   }
 
   /** Ignores the response to an extra heartbeat: the regular ones contain the same information. */
-  private static final class Unheard extends RpcResponseClosureAdapter<AppendEntriesResponse> {
+  private static final class IgnoredResponse
+      extends RpcResponseClosureAdapter<AppendEntriesResponse> {
     @Override
     public void run(Status status) {}
   }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * of its own apply stage. Owned by the {@link RaftHost}.
  */
 final class Group implements ReadIndexService.Group, GroupMachine.Events {
-  private static final Logger log = LoggerFactory.getLogger(Group.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Group.class);
   private static final long STOP_SECONDS = 10;
 
   private final GroupId id;
@@ -52,7 +52,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private final GroupMachine<?> machine;
   private final LeadershipView leadership;
   private final AppliedWait applied = new AppliedWait();
-  private final ReadIndexService barrier;
+  private final ReadIndexService readIndexService;
   private final QuorumCache quorums;
   private final GroupRequests requests;
   private final CampaignTrigger campaignTrigger;
@@ -67,7 +67,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private volatile @Nullable String ended;
   private volatile boolean ready;
   /** Written only by the apply stage. */
-  private long membershipsTold;
+  private long membershipsReported;
 
   <R> Group(
       GroupId id,
@@ -86,7 +86,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         new GroupSnapshots(id, host.peers(), host.database(), host.states(), host.ranges(), kind);
     this.leadership = new LeadershipView(self, meta::promisedTerm);
     this.machine = new GroupMachine<>(id, user, kind, host.config(), this, host.metrics());
-    this.barrier = new ReadIndexService(
+    this.readIndexService = new ReadIndexService(
         this,
         host.checks(),
         applied,
@@ -108,7 +108,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   /** Starts the node. Throws an exception with the reason if this fails. */
   void start() {
-    storage.onDamage(this::damaged);
+    storage.onDamage(this::onCorrupt);
     storage.onFailedRead(followers::releaseLocks);
     GroupStages stages = new GroupStages(host.loops(), storage, machine);
     host.timers().whileStarting(() -> stages.whileStarting(this::initNode));
@@ -147,7 +147,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   /** Called by the apply stage for every type of entry. */
   private void onApplied(long index) {
     if (!machine.broken()) {
-      tellMemberships(index);
+      reportMemberships(index);
       applied.advance(index);
       unapplied.applied(index);
     }
@@ -161,10 +161,10 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   /** Provides the metadata of snapshots for other replicas. */
   private final class Offers implements GroupSnapshots.Offers {
     @Override
-    public SnapshotMetadata asOf(RangeSnapshots.Pinned pinned, SnapshotMetadata cut) {
-      if (cut.index() >= pinned.index()) {
+    public SnapshotMetadata asOf(RangeSnapshots.Pinned pinned, SnapshotMetadata truncationPoint) {
+      if (truncationPoint.index() >= pinned.index()) {
         // Entries between the two indexes do not concern the state machine.
-        return cut;
+        return truncationPoint;
       }
       ConfigurationEntry then = started().log().getConfiguration(pinned.index());
       return new SnapshotMetadata(
@@ -184,7 +184,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   @Override
   public void applying(long index) {
-    tellMemberships(index - 1);
+    reportMemberships(index - 1);
   }
 
   /**
@@ -192,19 +192,19 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
    * configurations only. Every stable configuration is reported, even if several of them are between two entries, so
    * that all replicas see the same sequence.
    */
-  private void tellMemberships(long upTo) {
+  private void reportMemberships(long upTo) {
     LogManager entries = logManager;
-    if (entries == null || upTo <= membershipsTold) {
+    if (entries == null || upTo <= membershipsReported) {
       return;
     }
-    Deque<ConfigurationEntry> news = new ArrayDeque<>();
+    Deque<ConfigurationEntry> changes = new ArrayDeque<>();
     ConfigurationEntry at = entries.getConfiguration(upTo);
-    while (at.getId().getIndex() > membershipsTold) {
-      news.push(at);
+    while (at.getId().getIndex() > membershipsReported) {
+      changes.push(at);
       at = entries.getConfiguration(at.getId().getIndex() - 1);
     }
-    membershipsTold = upTo;
-    for (ConfigurationEntry next : news) {
+    membershipsReported = upTo;
+    for (ConfigurationEntry next : changes) {
       if (!next.getConf().isEmpty() && next.getOldConf().isEmpty()) {
         follow(entries, next.getId(), next.getConf());
       }
@@ -234,7 +234,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
    */
   @Override
   public void loaded(SnapshotMetadata snapshot) {
-    membershipsTold = Math.max(membershipsTold, snapshot.index());
+    membershipsReported = Math.max(membershipsReported, snapshot.index());
     if (snapshot.previous().isEmpty() && !snapshot.membership().equals(membership)) {
       membership = snapshot.membership();
       if (ready) {
@@ -260,22 +260,22 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
       if (isDown) {
         storage.shutdown();
       } else {
-        log.warn("group is still running: group={} elapsed_s={}", id, STOP_SECONDS);
+        LOG.warn("group is still running: group={} elapsed_s={}", id, STOP_SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    String why = "group=" + id + " is stopped";
-    end(why);
-    proposals.end(why);
+    String reason = "group=" + id + " is stopped";
+    end(reason);
+    proposals.end(reason);
     unapplied.end();
     return isDown;
   }
 
-  private void end(String why) {
-    ended = why;
+  private void end(String reason) {
+    ended = reason;
     leadership.stopLeading();
-    barrier.end(why);
+    readIndexService.end(reason);
     applied.end();
   }
 
@@ -341,15 +341,15 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     return unapplied;
   }
 
-  ReadIndexService barrier() {
-    return barrier;
+  ReadIndexService readIndexService() {
+    return readIndexService;
   }
 
   GroupRequests requests() {
     return requests;
   }
 
-  long promisedTerm() {
+  long highestVoteTerm() {
     return meta.promisedTerm();
   }
 
@@ -373,8 +373,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   }
 
   @Override
-  public void followingNobody() {
-    leadership.followNobody();
+  public void onLeaderUnknown() {
+    leadership.clearLeader();
   }
 
   @Override
@@ -387,8 +387,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
    * would remain the leader of a group that serves nothing. Its own error handling makes it step down, so that another
    * replica can lead.
    */
-  private void damaged(String reason) {
-    machine.damaged(reason);
+  private void onCorrupt(String reason) {
+    machine.onCorrupt(reason);
     failed(reason);
     node.silence();
     host.elections()
@@ -405,7 +405,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   }
 
   @Override
-  public boolean promisedBeyond(long term) {
+  public boolean knowsLaterTerm(long term) {
     return meta.promisedTerm() > term;
   }
 
@@ -420,8 +420,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   }
 
   @Override
-  public void ask(ReplicaId voter, GroupTerm question, Consumer<Boolean> answer) {
-    host.transport().link(voter.store()).confirm(question, answer);
+  public void requestConfirmation(ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
+    host.transport().link(voter.store()).confirm(query, onResponse);
   }
 
   @Override
@@ -430,18 +430,18 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   }
 
   @Override
-  public void asked(List<ReplicaId> voters) {
+  public void onRoundRequested(List<ReplicaId> voters) {
     voters.forEach(voter -> host.transport().link(voter.store()).flush());
   }
 
   @Override
-  public void underWay(boolean any) {
-    host.roundUnderWay(this, any);
+  public void inProgress(boolean any) {
+    host.roundInProgress(this, any);
   }
 
   /** Answers a ReadIndex request of another store. */
-  boolean refuses(GroupTerm asked) {
-    return !ready || asked.getReplicaId() != self.replica() || promisedBeyond(asked.getTerm());
+  boolean refuses(GroupTerm request) {
+    return !ready || request.getReplicaId() != self.replica() || knowsLaterTerm(request.getTerm());
   }
 
   // Methods that the host calls.

@@ -48,7 +48,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
 
     void following(LeaderChangeContext context);
 
-    void followingNobody();
+    void onLeaderUnknown();
 
     void failed(String reason);
 
@@ -59,7 +59,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     void loaded(SnapshotMetadata snapshot);
   }
 
-  private static final Logger log = LoggerFactory.getLogger(GroupMachine.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
 
   /** First byte of a saved state. An empty state is the initial state of a seeded group. */
   private static final int STATE_FORMAT = 1;
@@ -78,7 +78,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   /** The entries of the next {@link #onApply}, if they were prepared for a shared write. */
   private @Nullable PreparedApply<R> prepared;
   /** Description of an unreadable log record. Written by the thread that found it. */
-  private volatile @Nullable String damage;
+  private volatile @Nullable String corruption;
 
   GroupMachine(
       GroupId group,
@@ -113,7 +113,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
         || !(machine instanceof BatchingStateMachine<R> batching)) {
       return null;
     }
-    long begun = System.nanoTime();
+    long startedAt = System.nanoTime();
     List<LogEntry> batch = new ArrayList<>();
     int bytes = 0;
     for (long index = first; index <= last; index++) {
@@ -131,7 +131,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     events.applying(first);
     prepared = batching
         .prepare(batch)
-        .map(done -> new PreparedApply<>(done, last, begun))
+        .map(done -> new PreparedApply<>(done, last, startedAt))
         .orElse(null);
     return prepared;
   }
@@ -178,33 +178,34 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   }
 
   private void apply(List<LogEntry> batch, List<@Nullable Proposal<R>> proposals) {
-    List<R> answers;
+    List<R> responses;
     PreparedApply<R> shared = prepared;
     prepared = null;
-    long begun = shared == null ? System.nanoTime() : shared.begunNanos();
+    long startedAt = shared == null ? System.nanoTime() : shared.startNanos();
     try {
-      answers = shared != null && shared.isWritten() ? shared.finish(batch) : machine.apply(batch);
-      if (answers.size() != batch.size()) {
+      responses =
+          shared != null && shared.isWritten() ? shared.finish(batch) : machine.apply(batch);
+      if (responses.size() != batch.size()) {
         throw new IllegalStateException(
-            answers.size() + " results for " + batch.size() + " entries");
+            responses.size() + " results for " + batch.size() + " entries");
       }
     } catch (RuntimeException | Error e) {
-      String why = "entries " + batch.get(0).index() + " to "
+      String reason = "entries " + batch.get(0).index() + " to "
           + batch.get(batch.size() - 1).index() + " not applied: " + e;
-      log.error("applying log entries failed: group={} cause={}", group, why, e);
-      fail(why);
+      LOG.error("applying log entries failed: group={} cause={}", group, reason, e);
+      fail(reason);
       for (Proposal<R> proposal : proposals) {
         if (proposal != null) {
-          proposal.fail(new LogException(Kind.INDETERMINATE, why));
+          proposal.fail(new LogException(Kind.INDETERMINATE, reason));
         }
       }
       throw e;
     }
-    metrics.applied(batch.size(), System.nanoTime() - begun);
-    for (int i = 0; i < answers.size(); i++) {
+    metrics.applied(batch.size(), System.nanoTime() - startedAt);
+    for (int i = 0; i < responses.size(); i++) {
       Proposal<R> proposal = proposals.get(i);
       if (proposal != null) {
-        proposal.applied(answers.get(i));
+        proposal.applied(responses.get(i));
       }
     }
   }
@@ -230,7 +231,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   @Override
   public void onLeaderStart(long term) {
     if (!broken) {
-      log.info("became raft leader: group={} term={}", group, term);
+      LOG.info("became raft leader: group={} term={}", group, term);
       events.leading(term);
       machine.onLeading(term);
     }
@@ -240,7 +241,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   public void onLeaderStop(Status status) {
     long term = events.notLeading();
     if (term > 0) {
-      log.info(
+      LOG.info(
           "lost raft leadership: group={} term={} cause={}", group, term, status.getErrorMsg());
       machine.onLeadershipLost(term);
     }
@@ -253,7 +254,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
 
   @Override
   public void onStopFollowing(LeaderChangeContext context) {
-    events.followingNobody();
+    events.onLeaderUnknown();
   }
 
   /** Ignored: {@link #membership} reports changes, since it also sees entries that jraft does not report. */
@@ -280,9 +281,9 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   private void fail(String reason) {
     if (!broken) {
       broken = true;
-      log.error("group stopped after a failure: group={} cause={}", group, reason);
+      LOG.error("group stopped after a failure: group={} cause={}", group, reason);
       events.failed(reason);
-      String unreadable = damage;
+      String unreadable = corruption;
       if (unreadable == null) {
         machine.onFailure(reason);
       } else {
@@ -292,8 +293,8 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   }
 
   /** Sets the reason why the group is about to fail. Thread-safe. */
-  void damaged(String reason) {
-    damage = reason;
+  void onCorrupt(String reason) {
+    corruption = reason;
   }
 
   boolean broken() {
@@ -307,7 +308,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
     } catch (Exception e) {
       // The group stops on this replica. Its owner turns the rest into an empty replica,
       // immediately or at the next start, and that one requests the snapshot again.
-      log.error(
+      LOG.error(
           "snapshot installation failed: group={} index={}",
           group,
           fetched.load().getLastIncludedIndex(),
@@ -334,7 +335,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
       return;
     }
     if (out.size() > config.maxStateBytes()) {
-      log.error(
+      LOG.error(
           "state too large, the raft log is no longer truncated: group={} bytes={} limit={}",
           group,
           out.size(),
@@ -360,7 +361,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
       // the seed.
       boolean has = skipUpTo > 0 || index <= 1;
       if (!has) {
-        log.error(
+        LOG.error(
             "raft log truncated beyond the saved state: group={} truncated_index={} state_index={}",
             group,
             index,
@@ -382,7 +383,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
         }
         state.hooks().load(in);
       } catch (IOException e) {
-        log.error("loading the state failed: group={} index={}", group, index, e);
+        LOG.error("loading the state failed: group={} index={}", group, index, e);
         return false;
       }
     }

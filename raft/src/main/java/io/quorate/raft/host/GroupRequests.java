@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
  * stream, on shared threads. Votes and snapshot installations may block and have their own threads.
  */
 final class GroupRequests {
-  private static final Logger log = LoggerFactory.getLogger(GroupRequests.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GroupRequests.class);
   /** Maximum number of queued requests for one group. A leader has at most 256 pending appends. */
   private static final int QUEUE = 1024;
 
-  private record Append(long callId, AppendEntriesRequest request, int bytes, Answers answers) {}
+  private record Append(long callId, AppendEntriesRequest request, int bytes, Answers responder) {}
 
   private final Group group;
   private final NodeImpl node;
@@ -55,31 +55,31 @@ final class GroupRequests {
     this.node = node;
     this.meta = meta;
     this.host = host;
-    this.failures = new RepeatedFailureLog("request failed: group=" + group.id(), log::warn);
+    this.failures = new RepeatedFailureLog("request failed: group=" + group.id(), LOG::warn);
     this.appends = new Mailbox<>(
         QUEUE,
         MailboxThreads.shared().compute(),
         (append, sequence, last) -> handle(append),
-        (failure, sequence, append) -> refuse(append.callId(), append.answers(), failure),
+        (failure, sequence, append) -> refuse(append.callId(), append.responder(), failure),
         BlockingMode.NON_BLOCKING);
   }
 
   /** Handles a request of jraft. Never blocks. */
-  void accept(RaftMessage message, Answers answers) {
+  void accept(RaftMessage message, Answers responder) {
     long callId = message.getCallId();
 
-    guarded(callId, answers, () -> {
+    guarded(callId, responder, () -> {
       Message request = parse(message);
       if (!isAdmitted(request)) {
-        answers.refuse(callId, host.participation().reason());
+        responder.refuse(callId, host.participation().reason());
       } else if (request instanceof AppendEntriesRequest append) {
-        enqueue(new Append(callId, append, message.getPayload().size(), answers));
+        enqueue(new Append(callId, append, message.getPayload().size(), responder));
       } else if (request instanceof InstallSnapshotRequest install) {
         host.installs()
-            .execute(() -> guarded(callId, answers, () -> install(callId, install, answers)));
+            .execute(() -> guarded(callId, responder, () -> install(callId, install, responder)));
       } else {
         host.elections()
-            .execute(() -> guarded(callId, answers, () -> elect(callId, request, answers)));
+            .execute(() -> guarded(callId, responder, () -> elect(callId, request, responder)));
       }
     });
   }
@@ -97,7 +97,7 @@ final class GroupRequests {
   private void enqueue(Append append) {
     boolean applying = group.committedIndex() > group.appliedIndex();
     if (!group.unapplied().tryReserve(append.bytes(), applying)) {
-      append.answers().refuse(append.callId(), "the memory for log entries is in use");
+      append.responder().refuse(append.callId(), "the memory for log entries is in use");
       return;
     }
     // The node saves terms and votes under its lock. The stream's thread must not wait for that.
@@ -106,7 +106,7 @@ final class GroupRequests {
         : appends.offerBlocking(append);
     if (!queued) {
       group.unapplied().refused(append.bytes());
-      append.answers().refuse(append.callId(), "group=" + group.id() + " is busy");
+      append.responder().refuse(append.callId(), "group=" + group.id() + " is busy");
     }
   }
 
@@ -124,12 +124,12 @@ final class GroupRequests {
     boolean appended = false;
     try {
       AppendEntriesRequest request = append.request();
-      Message answer = node.handleAppendEntriesRequest(
+      Message response = node.handleAppendEntriesRequest(
           request,
           new RpcRequestClosure(
-              new Reply(callId, append.answers()), AppendEntriesResponse.getDefaultInstance()));
-      if (answer != null) {
-        append.answers().answer(callId, answer);
+              new Reply(callId, append.responder()), AppendEntriesResponse.getDefaultInstance()));
+      if (response != null) {
+        append.responder().answer(callId, response);
         return;
       }
       appended = true;
@@ -144,43 +144,44 @@ final class GroupRequests {
     }
   }
 
-  private void install(long callId, InstallSnapshotRequest request, Answers answers) {
-    Message answer = node.handleInstallSnapshot(
+  private void install(long callId, InstallSnapshotRequest request, Answers responder) {
+    Message response = node.handleInstallSnapshot(
         request,
         new RpcRequestClosure(
-            new Reply(callId, answers), InstallSnapshotResponse.getDefaultInstance()));
-    if (answer != null) {
-      answers.answer(callId, answer);
+            new Reply(callId, responder), InstallSnapshotResponse.getDefaultInstance()));
+    if (response != null) {
+      responder.answer(callId, response);
     }
   }
 
-  private void elect(long callId, Message request, Answers answers) {
-    Message answer;
+  private void elect(long callId, Message request, Answers responder) {
+    Message response;
     if (!group.hasBase()) {
       // This replica may replace one that had more data. Its vote could elect a candidate that
       // lacks committed entries.
-      answers.refuse(callId, "group=" + group.id() + " has no data on this store and cannot vote");
+      responder.refuse(
+          callId, "group=" + group.id() + " has no data on this store and cannot vote");
       return;
     }
     if (request instanceof RequestVoteRequest vote) {
-      answer =
+      response =
           vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
     } else if (request instanceof TimeoutNowRequest now) {
-      answer = node.handleTimeoutNowRequest(
+      response = node.handleTimeoutNowRequest(
           now,
           new RpcRequestClosure(
-              new Reply(callId, answers), TimeoutNowResponse.getDefaultInstance()));
+              new Reply(callId, responder), TimeoutNowResponse.getDefaultInstance()));
     } else {
       throw new IllegalStateException(
           "no handler for request type " + request.getClass().getName());
     }
-    if (answer != null) {
-      answers.answer(callId, answer);
+    if (response != null) {
+      responder.answer(callId, response);
     }
   }
 
   /** Handles a heartbeat. Takes the node's lock for a short check. */
-  RaftHeartbeatResponse pulse(RaftHeartbeat raftHeartbeat, long fromStore) {
+  RaftHeartbeatResponse onHeartbeat(RaftHeartbeat raftHeartbeat, long fromStore) {
     AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
         .setGroupId(node.getGroupId())
         .setServerId(leader(fromStore, raftHeartbeat.getFromReplica()))
@@ -190,21 +191,25 @@ final class GroupRequests {
         .setPrevLogTerm(raftHeartbeat.getPreviousTerm())
         .setCommittedIndex(raftHeartbeat.getCommittedIndex())
         .build();
-    Message answer = node.handleAppendEntriesRequest(
+    Message response = node.handleAppendEntriesRequest(
         request,
-        new RpcRequestClosure(Unanswered.INSTANCE, AppendEntriesResponse.getDefaultInstance()));
-    return toAnswer(raftHeartbeat.getCallId(), answer);
+        new RpcRequestClosure(
+            IgnoredResponseContext.INSTANCE, AppendEntriesResponse.getDefaultInstance()));
+    return responseCallback(raftHeartbeat.getCallId(), response);
   }
 
-  static RaftHeartbeatResponse refused(long callId, String why) {
-    return RaftHeartbeatResponse.newBuilder().setCallId(callId).setFailure(why).build();
+  static RaftHeartbeatResponse refused(long callId, String reason) {
+    return RaftHeartbeatResponse.newBuilder()
+        .setCallId(callId)
+        .setFailure(reason)
+        .build();
   }
 
-  private static RaftHeartbeatResponse toAnswer(long callId, @Nullable Message answer) {
-    if (answer instanceof ErrorResponse error) {
+  private static RaftHeartbeatResponse responseCallback(long callId, @Nullable Message reply) {
+    if (reply instanceof ErrorResponse error) {
       return refused(callId, "refused: " + error.getErrorMsg());
     }
-    if (!(answer instanceof AppendEntriesResponse response)) {
+    if (!(reply instanceof AppendEntriesResponse response)) {
       return refused(callId, "no response");
     }
     RaftHeartbeatResponse.Builder built = RaftHeartbeatResponse.newBuilder()
@@ -222,18 +227,18 @@ final class GroupRequests {
         replica, id -> group.peers().toPeer(new ReplicaId(store, id)).toString());
   }
 
-  private void guarded(long callId, Answers answers, Runnable work) {
+  private void guarded(long callId, Answers responder, Runnable work) {
     try {
       work.run();
     } catch (RuntimeException e) {
-      refuse(callId, answers, e);
+      refuse(callId, responder, e);
     }
   }
 
   /** Logs why a request or heartbeat failed. */
   void report(Throwable failure) {
     if (isRepeatedInstallation(failure)) {
-      log.debug("request refused, the snapshot is being loaded: group={}", group.id());
+      LOG.debug("request refused, the snapshot is being loaded: group={}", group.id());
     } else {
       failures.failed(failure);
     }
@@ -247,17 +252,17 @@ final class GroupRequests {
     return failure instanceof NullPointerException && "curCopier".equals(failure.getMessage());
   }
 
-  private void refuse(long callId, Answers answers, Throwable failure) {
+  private void refuse(long callId, Answers responder, Throwable failure) {
     report(failure);
     Object cause = isRepeatedInstallation(failure) ? "snapshot is being loaded" : failure;
-    answers.refuse(callId, "group=" + group.id() + ": " + cause);
+    responder.refuse(callId, "group=" + group.id() + ": " + cause);
   }
 
   /** Receives a response that jraft sends later. */
-  private record Reply(long callId, Answers answers) implements RpcContext {
+  private record Reply(long callId, Answers responder) implements RpcContext {
     @Override
     public void sendResponse(Object response) {
-      answers.answer(callId, (Message) response);
+      responder.answer(callId, (Message) response);
     }
 
     @Override

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * once a snapshot exists.
  */
 final class GroupSnapshots implements SnapshotStorage {
-  private static final Logger log = LoggerFactory.getLogger(GroupSnapshots.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
 
   private final GroupId group;
   private final PeerIds peers;
@@ -48,9 +48,9 @@ final class GroupSnapshots implements SnapshotStorage {
     /**
      * Returns the metadata for the pinned state.
      *
-     * @param cut newest metadata before that state
+     * @param truncationPoint newest metadata before that state
      */
-    SnapshotMetadata asOf(RangeSnapshots.Pinned pinned, SnapshotMetadata cut);
+    SnapshotMetadata asOf(RangeSnapshots.Pinned pinned, SnapshotMetadata truncationPoint);
 
     /** Returns the first index of the log. */
     long firstIndex();
@@ -142,7 +142,7 @@ final class GroupSnapshots implements SnapshotStorage {
       newest = snapshot;
       return true;
     } catch (IllegalStateException e) {
-      log.error(
+      LOG.error(
           "saving a snapshot failed: group={} index={} cause={}",
           group,
           snapshot.index(),

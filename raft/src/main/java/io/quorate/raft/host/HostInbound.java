@@ -40,7 +40,7 @@ final class HostInbound implements Inbound {
 
   private final Supplier<RangeSnapshotTransfer> ranges;
   private volatile MissingReplica missing = (group, replica) -> {};
-  private volatile StoreMessageListener words = (from, word) -> {};
+  private volatile StoreMessageListener storeMessageListener = (from, message) -> {};
 
   HostInbound(
       long store,
@@ -63,55 +63,55 @@ final class HostInbound implements Inbound {
   }
 
   void setStoreMessageListener(StoreMessageListener listener) {
-    words = listener;
+    storeMessageListener = listener;
   }
 
   @Override
-  public void word(long fromStore, ByteString word) {
-    words.onMessage(fromStore, word.toByteArray());
+  public void word(long fromStore, ByteString message) {
+    storeMessageListener.onMessage(fromStore, message.toByteArray());
   }
 
   /**
    * Reports a replica that a leader expects on this store. Only leaders send appends. A replica with a higher number
    * replaces the existing one.
    */
-  private void tellMissing(long groupId, @Nullable Group here, long asked) {
-    if (asked > 0 && (here == null || here.self().replica() < asked)) {
-      missing.wanted(new GroupId(groupId), new ReplicaId(store, asked));
+  private void reportMissing(long groupId, @Nullable Group here, long requested) {
+    if (requested > 0 && (here == null || here.self().replica() < requested)) {
+      missing.wanted(new GroupId(groupId), new ReplicaId(store, requested));
     }
   }
 
   @Override
-  public void snapshot(SnapshotFetch asked, SnapshotOutput out) {
-    ranges.get().serve(asked, out);
+  public void snapshot(SnapshotFetch request, SnapshotOutput out) {
+    ranges.get().serve(request, out);
   }
 
   @Override
-  public void request(long fromStore, RaftMessage message, Answers answers) {
+  public void request(long fromStore, RaftMessage message, Answers responder) {
     if (MessageTypes.isPiece(message.getType())) {
-      compute.execute(() -> piece(message, answers));
+      compute.execute(() -> piece(message, responder));
       return;
     }
     Group group = groups.get(message.getGroupId());
     if (group == null || !group.ready() || group.self().replica() != message.getToReplica()) {
       if (MessageTypes.isAppend(message.getType())) {
-        tellMissing(message.getGroupId(), group, message.getToReplica());
+        reportMissing(message.getGroupId(), group, message.getToReplica());
       }
     }
     if (group == null || !group.ready()) {
       boolean kept = MessageTypes.isVote(message.getType())
-          && votes.keep(fromStore, message, answers, System.nanoTime());
+          && votes.keep(fromStore, message, responder, System.nanoTime());
       if (!kept) {
-        answers.refuse(
+        responder.refuse(
             message.getCallId(), "group=" + message.getGroupId() + " is not on this store");
       }
     } else if (group.self().replica() != message.getToReplica()) {
-      answers.refuse(
+      responder.refuse(
           message.getCallId(),
           "group=" + message.getGroupId() + " has replica " + group.self() + " on this store, not r"
               + message.getToReplica());
     } else {
-      group.requests().accept(message, answers);
+      group.requests().accept(message, responder);
     }
   }
 
@@ -124,44 +124,44 @@ final class HostInbound implements Inbound {
     votes.expire(System.nanoTime());
   }
 
-  private void piece(RaftMessage message, Answers answers) {
+  private void piece(RaftMessage message, Answers responder) {
     try {
       GetFileRequest request =
           (GetFileRequest) MessageTypes.parse(message.getType(), message.getPayload());
-      answers.answer(message.getCallId(), states.piece(request));
+      responder.answer(message.getCallId(), states.piece(request));
     } catch (InvalidProtocolBufferException e) {
-      answers.refuse(message.getCallId(), "request cannot be decoded: " + e.getMessage());
+      responder.refuse(message.getCallId(), "request cannot be decoded: " + e.getMessage());
     }
   }
 
   @Override
-  public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers answers) {
+  public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
     for (int from = 0; from < raftHeartbeats.size(); from += PORTION) {
       List<RaftHeartbeat> portion =
           raftHeartbeats.subList(from, Math.min(raftHeartbeats.size(), from + PORTION));
-      compute.execute(() -> answer(fromStore, portion, answers));
+      compute.execute(() -> respond(fromStore, portion, responder));
     }
   }
 
-  private void answer(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers answers) {
+  private void respond(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
     List<RaftHeartbeatResponse> all = new ArrayList<>(raftHeartbeats.size());
     for (RaftHeartbeat raftHeartbeat : raftHeartbeats) {
-      all.add(answer(fromStore, raftHeartbeat));
+      all.add(respond(fromStore, raftHeartbeat));
     }
-    answers.pulses(all);
+    responder.pulses(all);
   }
 
-  private RaftHeartbeatResponse answer(long fromStore, RaftHeartbeat raftHeartbeat) {
+  private RaftHeartbeatResponse respond(long fromStore, RaftHeartbeat raftHeartbeat) {
     Group group = groups.get(raftHeartbeat.getGroupId());
     if (group == null || !group.ready() || group.self().replica() != raftHeartbeat.getToReplica()) {
-      tellMissing(raftHeartbeat.getGroupId(), group, raftHeartbeat.getToReplica());
+      reportMissing(raftHeartbeat.getGroupId(), group, raftHeartbeat.getToReplica());
       return GroupRequests.refused(raftHeartbeat.getCallId(), "replica is not on this store");
     }
     if (!participation.follows(raftHeartbeat.getTerm())) {
       return GroupRequests.refused(raftHeartbeat.getCallId(), participation.reason());
     }
     try {
-      return group.requests().pulse(raftHeartbeat, fromStore);
+      return group.requests().onHeartbeat(raftHeartbeat, fromStore);
     } catch (RuntimeException e) {
       group.requests().report(e);
       return GroupRequests.refused(raftHeartbeat.getCallId(), String.valueOf(e.getMessage()));
@@ -169,16 +169,16 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public boolean refuses(GroupTerm asked) {
-    Group group = groups.get(asked.getGroupId());
-    return group == null || !participation.follows(asked.getTerm()) || group.refuses(asked);
+  public boolean refuses(GroupTerm request) {
+    Group group = groups.get(request.getGroupId());
+    return group == null || !participation.follows(request.getTerm()) || group.refuses(request);
   }
 
   @Override
   public void truncationBounds(long fromStore, List<TruncationBound> bounds) {
     for (TruncationBound bound : bounds) {
       Group group = groups.get(bound.getGroupId());
-      if (group != null && group.promisedTerm() <= bound.getTerm()) {
+      if (group != null && group.highestVoteTerm() <= bound.getTerm()) {
         group.logTruncator().bound(bound.getIndex());
       }
     }

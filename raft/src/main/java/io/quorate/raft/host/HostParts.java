@@ -113,7 +113,7 @@ final class HostParts {
     return checks;
   }
 
-  void roundUnderWay(Group group, boolean any) {
+  void roundInProgress(Group group, boolean any) {
     if (any) {
       rounds.add(group);
     } else {
@@ -126,7 +126,7 @@ final class HostParts {
     long now = System.nanoTime();
     checks.expire(now);
     if (!rounds.isEmpty()) {
-      rounds.forEach(group -> group.barrier().expire(now));
+      rounds.forEach(group -> group.readIndexService().expire(now));
     }
   }
 }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * network.
  */
 final class HostThreads implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(HostThreads.class);
+  private static final Logger LOG = LoggerFactory.getLogger(HostThreads.class);
   private static final long IDLE_SECONDS = 10;
   private static final long CLOSE_SECONDS = 10;
 
@@ -63,7 +63,7 @@ final class HostThreads implements AutoCloseable {
           thread.setName(name + thread.getPoolIndex());
           return thread;
         },
-        (thread, failure) -> log.error("raft thread task failed: thread={}", thread, failure),
+        (thread, failure) -> LOG.error("raft thread task failed: thread={}", thread, failure),
         true,
         threads,
         threads,
@@ -80,7 +80,7 @@ final class HostThreads implements AutoCloseable {
     try {
       for (ExecutorService pool : pools) {
         if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-          log.warn("raft threads are still running: elapsed_s={}", CLOSE_SECONDS);
+          LOG.warn("raft threads are still running: elapsed_s={}", CLOSE_SECONDS);
           return;
         }
       }

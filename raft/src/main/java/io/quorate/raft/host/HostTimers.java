@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.util.timer.HashedWheelTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.raft.jraft.JraftThreads;
@@ -26,12 +27,12 @@ import org.slf4j.LoggerFactory;
  * cost one wake-up and are sent in one frame. For the same reason, their delays are rounded to a common interval.
  */
 final class HostTimers implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(HostTimers.class);
-  /** Each tick costs a wake-up. The shortest relevant delay is {@link #BEAT_NANOS}. */
+  private static final Logger LOG = LoggerFactory.getLogger(HostTimers.class);
+  /** Each tick costs a wake-up. The shortest relevant delay is {@link #HEARTBEAT_NANOS}. */
   private static final int TICK_MILLIS = 25;
 
   private static final int WHEEL = 256;
-  private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /**
    * jraft requests timers without a reference to the host. So the host stores itself here while it starts a node on
@@ -40,16 +41,16 @@ final class HostTimers implements AutoCloseable {
   private static final ThreadLocal<@Nullable HostTimers> STARTING = new ThreadLocal<>();
 
   private final RepeatedFailureLog timerFailures =
-      new RepeatedFailureLog("jraft timer failed", log::error);
+      new RepeatedFailureLog("jraft timer failed", LOG::error);
   private final HashedWheelTimer wheel;
-  private final Due beats;
+  private final Due heartbeats;
   private volatile boolean closed;
   private final Due elections;
 
-  HostTimers(long store, Executor beatExecutor, Executor electionExecutor) {
+  HostTimers(long store, Executor heartbeatExecutor, Executor electionExecutor) {
     this.wheel = new HashedWheelTimer(
         DaemonThreads.named("raft-timer-s" + store), TICK_MILLIS, TimeUnit.MILLISECONDS, WHEEL);
-    this.beats = new Due(beatExecutor, 64);
+    this.heartbeats = new Due(heartbeatExecutor, 64);
     // Elections may block on disk I/O one after the other, so fewer of them run as one task.
     this.elections = new Due(electionExecutor, 4);
   }
@@ -73,14 +74,14 @@ final class HostTimers implements AutoCloseable {
   }
 
   Scheduler scheduler() {
-    return new BeatScheduler();
+    return new HeartbeatScheduler();
   }
 
   /**
    * Runs a task periodically on the timer's thread until the host closes. The task must not block.
    */
   void every(long millis, Runnable task) {
-    every(millis, task, new RepeatedFailureLog("periodic task failed", log::error));
+    every(millis, task, new RepeatedFailureLog("periodic task failed", LOG::error));
   }
 
   private void every(long millis, Runnable task, RepeatedFailureLog failures) {
@@ -129,6 +130,8 @@ final class HostTimers implements AutoCloseable {
     private final Executor executor;
     private final int portion;
     private final ReentrantLock lock = new ReentrantLock();
+
+    @GuardedBy("lock")
     private List<Runnable> tasks = new ArrayList<>();
 
     Due(Executor executor, int portion) {
@@ -165,7 +168,7 @@ final class HostTimers implements AutoCloseable {
       }
       for (Runnable task : batch) {
         try {
-          JraftThreads.runWithAftermath(task);
+          JraftThreads.runWithDeferredTasks(task);
         } catch (RuntimeException e) {
           timerFailures.failed(e);
         }
@@ -198,17 +201,17 @@ final class HostTimers implements AutoCloseable {
   }
 
   /** Runs jraft's heartbeats and other one-time tasks. */
-  private final class BeatScheduler implements Scheduler {
+  private final class HeartbeatScheduler implements Scheduler {
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
       OneShot shot = new OneShot(command);
       long nanos = unit.toNanos(Math.max(0, delay));
-      if (nanos > 2 * BEAT_NANOS) {
+      if (nanos > 2 * HEARTBEAT_NANOS) {
         long now = System.nanoTime();
         long due = now + nanos;
-        nanos = due - Math.floorMod(due, BEAT_NANOS) - now;
+        nanos = due - Math.floorMod(due, HEARTBEAT_NANOS) - now;
       }
-      shot.arm(wheel.newTimeout(timeout -> beats.add(shot), nanos, TimeUnit.NANOSECONDS));
+      shot.arm(wheel.newTimeout(timeout -> heartbeats.add(shot), nanos, TimeUnit.NANOSECONDS));
       return shot;
     }
 

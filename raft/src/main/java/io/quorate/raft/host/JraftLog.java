@@ -54,7 +54,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   @Override
   public Leadership leadership() {
     return isSuspended()
-        ? new Leadership(group.promisedTerm(), Optional.empty(), false)
+        ? new Leadership(group.highestVoteTerm(), Optional.empty(), false)
         : group.leadership().now();
   }
 
@@ -85,12 +85,12 @@ final class JraftLog<R> implements ReplicatedLog<R> {
     if (refusal.isPresent()) {
       return CompletableFuture.failedFuture(refusal.get());
     }
-    Optional<Proposal<R>> begun = group.proposals().begin(data.length);
-    if (begun.isEmpty()) {
+    Optional<Proposal<R>> started = group.proposals().begin(data.length);
+    if (started.isEmpty()) {
       return failed(
           Kind.BUSY, "too many proposals are pending, or they fill the memory for log entries");
     }
-    Proposal<R> proposal = begun.get();
+    Proposal<R> proposal = started.get();
     try {
       node.apply(new Task(ByteBuffer.wrap(data), proposal, expectedTerm));
     } catch (IllegalStateException stopping) {
@@ -99,7 +99,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
       proposal.fail(new LogException(Kind.INDETERMINATE, String.valueOf(stopping.getMessage())));
     }
     group.proposals().handed(proposal, "group=" + group.id() + " is stopped");
-    return proposal.answer();
+    return proposal.response();
   }
 
   private Optional<LogException> refusal(byte[] data, long expectedTerm) {
@@ -124,8 +124,8 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   public CompletableFuture<ReadPoint> readIndex() {
     return group
         .ended()
-        .map(why -> JraftLog.<ReadPoint>failed(Kind.REFUSED, why))
-        .orElseGet(() -> group.barrier().arrive());
+        .map(reason -> JraftLog.<ReadPoint>failed(Kind.REFUSED, reason))
+        .orElseGet(() -> group.readIndexService().arrive());
   }
 
   @Override
@@ -145,16 +145,16 @@ final class JraftLog<R> implements ReplicatedLog<R> {
 
   @Override
   public CompletableFuture<Void> transferLeadership(ReplicaId to) {
-    CompletableFuture<Void> told = new CompletableFuture<>();
-    waiting.execute(() -> guarded(told, () -> {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    waiting.execute(() -> guarded(done, () -> {
       Status status = node.transferLeadershipTo(group.peers().toPeer(to));
       if (status.isOk()) {
-        told.complete(null);
+        done.complete(null);
       } else {
-        told.completeExceptionally(JraftStatusMapper.ofTransfer(status));
+        done.completeExceptionally(JraftStatusMapper.ofTransfer(status));
       }
     }));
-    return told;
+    return done;
   }
 
   @Override
@@ -165,15 +165,16 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   /**
    * Converts exceptions of jraft into failures: the group has stopped, or its current state does not allow the request.
    */
-  private void guarded(CompletableFuture<?> answer, Runnable work) {
+  private void guarded(CompletableFuture<?> response, Runnable work) {
     try {
       work.run();
     } catch (IllegalStateException | IllegalArgumentException e) {
-      answer.completeExceptionally(new LogException(Kind.REFUSED, String.valueOf(e.getMessage())));
+      response.completeExceptionally(
+          new LogException(Kind.REFUSED, String.valueOf(e.getMessage())));
     }
   }
 
-  private static <T> CompletableFuture<T> failed(Kind kind, String why) {
-    return CompletableFuture.failedFuture(new LogException(kind, why));
+  private static <T> CompletableFuture<T> failed(Kind kind, String reason) {
+    return CompletableFuture.failedFuture(new LogException(kind, reason));
   }
 }

@@ -21,38 +21,39 @@ final class JraftStatusMapper {
    * Maps the status of a proposal that was passed to jraft (NodeImpl.apply, executeApplyingTasks).
    */
   static LogException ofProposal(Status status) {
-    String why = text(status);
+    String reason = text(status);
     return new LogException(
         switch (status.getRaftError()) {
-          case EPERM -> ofPermission(why);
+          case EPERM -> ofPermission(reason);
           case EBUSY -> Kind.BUSY;
           case ENODESHUTDOWN -> Kind.REFUSED;
           default -> Kind.INDETERMINATE;
         },
-        why);
+        reason);
   }
 
-  private static Kind ofPermission(String why) {
-    if (why.equals(NOT_LEADER)) {
+  private static Kind ofPermission(String reason) {
+    if (reason.equals(NOT_LEADER)) {
       return Kind.NOT_LEADER;
     }
-    return why.startsWith(STALE_TERM) ? Kind.STALE_TERM : Kind.INDETERMINATE;
+    return reason.startsWith(STALE_TERM) ? Kind.STALE_TERM : Kind.INDETERMINATE;
   }
 
   /**
    * Maps the status of a membership change (NodeImpl.unsafeRegisterConfChange, ConfigurationCtx).
    */
   static LogException ofChange(Status status) {
-    String why = text(status);
+    String reason = text(status);
     RaftError error = status.getRaftError();
-    if (error == RaftError.EPERM && why.equals(NOT_LEADER_CHANGE)) {
-      return new LogException(Kind.NOT_LEADER, why);
+    if (error == RaftError.EPERM && reason.equals(NOT_LEADER_CHANGE)) {
+      return new LogException(Kind.NOT_LEADER, reason);
     }
     if (error == RaftError.EBUSY) {
-      return new LogException(Kind.BUSY, why);
+      return new LogException(Kind.BUSY, reason);
     }
     // If a peer does not catch up, jraft cancels the change before it writes anything.
-    return new LogException(error == RaftError.ECATCHUP ? Kind.REFUSED : Kind.INDETERMINATE, why);
+    return new LogException(
+        error == RaftError.ECATCHUP ? Kind.REFUSED : Kind.INDETERMINATE, reason);
   }
 
   /** Maps the status of a leadership transfer, which is decided before anything is sent. */

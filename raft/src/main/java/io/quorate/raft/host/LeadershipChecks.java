@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.raft.mailbox.BatchEnd;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -30,11 +31,17 @@ final class LeadershipChecks {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Runnable start = this::start;
+
+  @GuardedBy("lock")
   private Set<Rounds> waiting = new LinkedHashSet<>();
   /** Groups whose rounds the current check waits for. */
+  @GuardedBy("lock")
   private final Set<Rounds> open = new HashSet<>();
 
+  @GuardedBy("lock")
   private final Set<Rounds> slow = new HashSet<>();
+
+  @GuardedBy("lock")
   private long startedNanos;
 
   /** The group has reads that wait for a round. */

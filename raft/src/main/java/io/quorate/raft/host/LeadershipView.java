@@ -56,7 +56,7 @@ final class LeadershipView {
     leader = Optional.of(newLeader);
   }
 
-  void followNobody() {
+  void clearLeader() {
     leader = Optional.empty();
   }
 }

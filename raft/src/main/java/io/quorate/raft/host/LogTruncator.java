@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * may report bounds, and jraft's threads report the end of a truncation.
  */
 final class LogTruncator {
-  private static final Logger log = LoggerFactory.getLogger(LogTruncator.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LogTruncator.class);
 
   /** Longer than any reader needs between its check of an index and the read. */
   private static final Duration DELETE_AFTER = Duration.ofSeconds(2);
@@ -24,7 +24,7 @@ final class LogTruncator {
   private final Truncation.Limits limits;
 
   private volatile long bound;
-  private volatile long bytesAtCut;
+  private volatile long bytesAtTruncation;
   private volatile long warnedBytes;
 
   LogTruncator(
@@ -47,12 +47,12 @@ final class LogTruncator {
 
   /** Returns the bytes written since the last truncation, or since the start. */
   long logBytes() {
-    return storage.appendedBytes() - bytesAtCut;
+    return storage.appendedBytes() - bytesAtTruncation;
   }
 
   /** Returns whether the log is long enough for a truncation. */
   boolean isDue() {
-    return logBytes() >= limits().cutBytes();
+    return logBytes() >= limits().truncateBytes();
   }
 
   /** A log that delays the reuse of the shared files may be truncated at any length. */
@@ -66,54 +66,54 @@ final class LogTruncator {
   }
 
   /** Deletes records that were truncated some time ago. */
-  void deleteCutRecords() {
+  void deleteTruncatedRecords() {
     if (group.ready()) {
       storage.deleteCutRecords(DELETE_AFTER);
     }
   }
 
   /** Truncates the log if it is due. */
-  void maybeCut() {
+  void maybeTruncate() {
     if (!group.ready() || group.ended().isPresent()) {
       return;
     }
     long grown = logBytes();
-    long lastCut = snapshots.newest().map(SnapshotMetadata::index).orElse(0L);
+    long lastTruncation = snapshots.newest().map(SnapshotMetadata::index).orElse(0L);
     switch (Truncation.decide(
         grown,
         limits(),
-        lastCut,
+        lastTruncation,
         group.appliedIndex(),
         small ? Long.MAX_VALUE : bound,
         host.ranges().held(group.id()).orElse(Long.MAX_VALUE))) {
-      case CUT -> cut(grown);
-      case HELD_BACK -> warnHeldBack(grown, lastCut);
+      case TRUNCATE -> truncate(grown);
+      case HELD_BACK -> warnHeldBack(grown, lastTruncation);
       case NOTHING -> {}
     }
   }
 
-  private void cut(long grown) {
+  private void truncate(long grown) {
     long before = storage.appendedBytes();
     group.node().snapshot(status -> {
       if (status.isOk()) {
-        bytesAtCut = before;
+        bytesAtTruncation = before;
         warnedBytes = 0;
-        log.info("raft log truncated: group={} bytes={}", group.id(), grown);
+        LOG.info("raft log truncated: group={} bytes={}", group.id(), grown);
       } else {
-        log.debug("raft log not truncated: group={} cause={}", group.id(), status);
+        LOG.debug("raft log not truncated: group={} cause={}", group.id(), status);
       }
     });
   }
 
-  private void warnHeldBack(long grown, long lastCut) {
+  private void warnHeldBack(long grown, long lastTruncation) {
     if (grown >= Math.max(host.config().maxLogBytes(), 2 * warnedBytes)) {
       warnedBytes = grown;
-      log.warn(
+      LOG.warn(
           "raft log kept for a slow replica: group={} bytes={} matched_index={} last_truncated_index={}",
           group.id(),
           grown,
           bound,
-          lastCut);
+          lastTruncation);
     }
   }
 }

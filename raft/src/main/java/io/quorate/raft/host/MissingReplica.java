@@ -1,12 +1,16 @@
 package io.quorate.raft.host;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
 
 /**
  * Receives notifications about replicas that other stores' leaders expect on this store but that do
  * not exist here.
+ *
+ * @hidden
  */
+@Internal
 @FunctionalInterface
 public interface MissingReplica {
   /**

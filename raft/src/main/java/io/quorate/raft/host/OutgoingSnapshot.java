@@ -1,6 +1,7 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.quorate.failure.ClosedException;
 import io.quorate.proto.SnapshotFile;
@@ -25,10 +26,17 @@ final class OutgoingSnapshot {
   private final byte[] description;
   private final RangeSnapshots.Pinned pinned;
   private final Path directory;
+
+  @GuardedBy("this")
   private @Nullable SnapshotFiles files;
+
+  @GuardedBy("this")
   private boolean closed;
+
+  @GuardedBy("this")
   private boolean released;
-  private volatile boolean spoiled;
+
+  private volatile boolean failed;
   int users;
   boolean fetched;
   long lastUsedNanos;
@@ -92,7 +100,7 @@ final class OutgoingSnapshot {
       whole = true;
       return built;
     } finally {
-      spoiled = !whole;
+      failed = !whole;
       release();
     }
   }
@@ -111,10 +119,11 @@ final class OutgoingSnapshot {
   }
 
   /** Returns whether writing the files has failed. Another snapshot must then replace this one. */
-  boolean spoiled() {
-    return spoiled;
+  boolean failed() {
+    return failed;
   }
 
+  @GuardedBy("this")
   private void release() {
     if (!released) {
       released = true;

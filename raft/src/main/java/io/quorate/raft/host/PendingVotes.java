@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.proto.RaftMessage;
 import io.quorate.raft.transport.Inbound.Answers;
 import java.util.ArrayDeque;
@@ -15,36 +16,38 @@ import java.util.List;
 final class PendingVotes {
   /** Receives a request when its replica exists. */
   interface Receiver {
-    void request(long fromStore, RaftMessage message, Answers answers);
+    void request(long fromStore, RaftMessage message, Answers responder);
   }
 
-  private record Early(long fromStore, RaftMessage message, Answers answers, long since) {}
+  private record Early(long fromStore, RaftMessage message, Answers responder, long since) {}
 
   private final int most;
-  private final long patienceNanos;
+  private final long timeoutNanos;
+
+  @GuardedBy("this")
   private final ArrayDeque<Early> kept = new ArrayDeque<>();
 
   /**
    * @param most maximum number of requests, over all groups; further ones are rejected immediately
    */
-  PendingVotes(int most, long patienceNanos) {
+  PendingVotes(int most, long timeoutNanos) {
     this.most = most;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
   }
 
   /** Keeps a request. Returns false if the limit is reached. */
-  synchronized boolean keep(long fromStore, RaftMessage message, Answers answers, long now) {
+  synchronized boolean keep(long fromStore, RaftMessage message, Answers responder, long now) {
     if (kept.size() >= most) {
       return false;
     }
-    kept.addLast(new Early(fromStore, message, answers, now));
+    kept.addLast(new Early(fromStore, message, responder, now));
     return true;
   }
 
   /** Passes on the requests for a group whose replica has started. */
   void arrived(long group, Receiver to) {
     for (Early early : take(group)) {
-      to.request(early.fromStore(), early.message(), early.answers());
+      to.request(early.fromStore(), early.message(), early.responder());
     }
   }
 
@@ -65,13 +68,13 @@ final class PendingVotes {
   void expire(long now) {
     List<Early> late = new ArrayList<>();
     synchronized (this) {
-      while (!kept.isEmpty() && now - kept.getFirst().since() > patienceNanos) {
+      while (!kept.isEmpty() && now - kept.getFirst().since() > timeoutNanos) {
         late.add(kept.removeFirst());
       }
     }
     for (Early early : late) {
       early
-          .answers()
+          .responder()
           .refuse(
               early.message().getCallId(),
               "group=" + early.message().getGroupId() + " is not on this store");

@@ -13,16 +13,16 @@ import org.rocksdb.WriteBatch;
 final class PreparedApply<R> implements StageLoop.Write {
   private final BatchingStateMachine.Prepared<R> prepared;
   private final long lastIndex;
-  private final long begunNanos;
+  private final long startNanos;
   private boolean written;
 
   /** Failure of the state machine after the write. It must stop only this group. */
   private @Nullable Throwable failure;
 
-  PreparedApply(BatchingStateMachine.Prepared<R> prepared, long lastIndex, long begunNanos) {
+  PreparedApply(BatchingStateMachine.Prepared<R> prepared, long lastIndex, long startNanos) {
     this.prepared = prepared;
     this.lastIndex = lastIndex;
-    this.begunNanos = begunNanos;
+    this.startNanos = startNanos;
   }
 
   /** Writes the records of all groups that can begin now, as one batch. */
@@ -69,8 +69,8 @@ final class PreparedApply<R> implements StageLoop.Write {
     return prepared.finish().get();
   }
 
-  long begunNanos() {
-    return begunNanos;
+  long startNanos() {
+    return startNanos;
   }
 
   @Override

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
  * it.
  */
 final class Proposal<R> implements Closure {
-  private final CompletableFuture<R> answer = new CompletableFuture<>();
+  private final CompletableFuture<R> response = new CompletableFuture<>();
   private final Proposals open;
   private final int bytes;
   private final RaftMetrics metrics;
-  private final long madeNanos = System.nanoTime();
+  private final long createdNanos = System.nanoTime();
 
   Proposal(Proposals open, int bytes, RaftMetrics metrics) {
     this.open = open;
@@ -22,8 +22,8 @@ final class Proposal<R> implements Closure {
     this.metrics = metrics;
   }
 
-  CompletableFuture<R> answer() {
-    return answer;
+  CompletableFuture<R> response() {
+    return response;
   }
 
   int bytes() {
@@ -32,14 +32,14 @@ final class Proposal<R> implements Closure {
 
   void applied(R result) {
     if (open.close(this)) {
-      metrics.proposed(System.nanoTime() - madeNanos);
-      answer.complete(result);
+      metrics.proposed(System.nanoTime() - createdNanos);
+      response.complete(result);
     }
   }
 
   void fail(LogException failure) {
     if (open.close(this)) {
-      answer.completeExceptionally(failure);
+      response.completeExceptionally(failure);
     }
   }
 

@@ -62,9 +62,9 @@ final class Proposals {
    * Must be called after a proposal was passed to the node. If the node had just stopped, it would
    * never respond.
    */
-  void handed(Proposal<?> proposal, String why) {
+  void handed(Proposal<?> proposal, String reason) {
     if (ended) {
-      abandon(proposal, why);
+      abandon(proposal, reason);
     }
   }
 
@@ -72,12 +72,12 @@ final class Proposals {
    * Fails all pending proposals after the node has stopped. If a task reached one of its stages during the shutdown,
    * jraft never completes it.
    */
-  void end(String why) {
+  void end(String reason) {
     ended = true;
-    open.forEach(proposal -> abandon(proposal, why));
+    open.forEach(proposal -> abandon(proposal, reason));
   }
 
-  private static void abandon(Proposal<?> proposal, String why) {
-    proposal.fail(new LogException(LogException.Kind.INDETERMINATE, why));
+  private static void abandon(Proposal<?> proposal, String reason) {
+    proposal.fail(new LogException(LogException.Kind.INDETERMINATE, reason));
   }
 }

@@ -4,11 +4,15 @@ import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
+import io.quorate.api.Internal;
 
 /**
  * Makes each node use its host's timers. jraft would create four timer wheels with ticks of one millisecond for each
  * node. jraft finds this class with its service loader, once per process. Stateless.
+ *
+ * @hidden
  */
+@Internal
 @SPI(name = "quorate", priority = 100)
 public final class QuorateTimerFactory implements RaftTimerFactory {
   @Override

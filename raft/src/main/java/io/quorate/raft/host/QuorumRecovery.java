@@ -3,6 +3,7 @@ package io.quorate.raft.host;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.storage.LogManager;
+import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
@@ -24,9 +25,12 @@ import org.slf4j.LoggerFactory;
  * and the new members elect that replica, which commits the entry. After a crash the election continues with the same entry.
  *
  * <p>Thread-safe; never blocks.
+ *
+ * @hidden
  */
+@Internal
 public final class QuorumRecovery {
-  private static final Logger log = LoggerFactory.getLogger(QuorumRecovery.class);
+  private static final Logger LOG = LoggerFactory.getLogger(QuorumRecovery.class);
   private static final long CHECK_MILLIS = 100;
   private static final int CHECKS_MAX = 100;
 
@@ -76,7 +80,7 @@ public final class QuorumRecovery {
         return;
       }
       if (group.leadership().leader().isPresent()) {
-        log.info(
+        LOG.info(
             "recovery skipped, the group has a leader: group={} leader={}",
             id,
             group.leadership().leader());
@@ -85,7 +89,7 @@ public final class QuorumRecovery {
       Configuration members = new Configuration();
       voters.forEach(voter -> members.addPeer(group.peers().toPeer(voter)));
       Optional<String> refusal = RecoveryEntry.append(group, members, first);
-      log.warn(
+      LOG.warn(
           "group members replaced by surviving replicas: group={} members={} refusal={}",
           id,
           voters,

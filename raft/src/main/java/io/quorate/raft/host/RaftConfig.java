@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.api.Api;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.raft.mailbox.StageLoop;
 import io.quorate.raft.storage.RaftDatabaseConfig;
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
  * @param snapshots bounds of range snapshots
  * @param loops limits of the append loop and of the apply loop
  */
+@Api
 public record RaftConfig(
     long clusterId,
     long storeId,
@@ -182,17 +184,17 @@ public record RaftConfig(
     return transport.frameBytes() + maxEntryBytes + MESSAGE_OVERHEAD;
   }
 
-  public RaftConfig withTimeouts(Duration election, Duration delay, Duration beat) {
+  public RaftConfig withTimeouts(Duration election, Duration delay, Duration heartbeatInterval) {
     return with(builder -> {
       builder.electionTimeout = election;
       builder.maxElectionDelay = delay;
-      builder.heartbeat = beat;
+      builder.heartbeat = heartbeatInterval;
     });
   }
 
-  public RaftConfig withSnapshotLogBytes(long cutAfter, long atMost) {
+  public RaftConfig withSnapshotLogBytes(long truncateAfter, long atMost) {
     return with(builder -> {
-      builder.snapshotLogBytes = cutAfter;
+      builder.snapshotLogBytes = truncateAfter;
       builder.maxLogBytes = atMost;
     });
   }

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.api.Api;
 import io.quorate.proto.TruncationBound;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
@@ -45,10 +46,11 @@ import org.slf4j.LoggerFactory;
  * Runs the groups of one store on shared threads, one database and one transport. The store's process owns the database
  * and the gRPC server. Several hosts may run in one process. Thread-safe.
  */
+@Api
 public final class RaftHost implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
   private static final AtomicInteger HOSTS = new AtomicInteger();
-  private static final long CUT_EVERY_MILLIS = 1000;
+  private static final long TRUNCATE_EVERY_MILLIS = 1000;
   private static final long EXPIRE_EVERY_MILLIS = 50;
   private static final int STOPPED_AT_ONCE = 8;
 
@@ -82,18 +84,18 @@ public final class RaftHost implements AutoCloseable {
     this.threads = new HostThreads(config);
     this.timers =
         new HostTimers(config.storeId(), MailboxThreads.shared().compute(), threads.elections());
-    AtomicReference<RaftTransport> made = new AtomicReference<>();
+    AtomicReference<RaftTransport> created = new AtomicReference<>();
     StateSnapshotTransfer states = new StateSnapshotTransfer(
         config.storeId(),
         config.maxStateBytes(),
         5 * config.electionTimeout().toMillis(),
-        made::get);
+        created::get);
     this.ranges = new RangeSnapshotTransfer(
         config.storeId(),
         config.snapshots(),
         database.directory().resolve("snapshots"),
         threads.senders(),
-        made::get);
+        created::get);
     this.inbound = new HostInbound(
         config.storeId(), config.transport(), groups, participation, states, () -> ranges);
     this.transport = new RaftTransport(
@@ -102,7 +104,7 @@ public final class RaftHost implements AutoCloseable {
         addresses,
         channels,
         inbound);
-    made.set(transport);
+    created.set(transport);
     DatabaseMetrics.bind(metrics, database);
     RaftMetrics meters = new RaftMetrics(metrics, groups);
     RaftMetrics.bindLeaderChecks(metrics, transport);
@@ -143,7 +145,7 @@ public final class RaftHost implements AutoCloseable {
     timers.every(EXPIRE_EVERY_MILLIS, parts::expireRounds);
     timers.every(EXPIRE_EVERY_MILLIS, inbound::expireVotes);
     timers.every(EXPIRE_EVERY_MILLIS, parts.loops()::tick);
-    timers.every(CUT_EVERY_MILLIS, () -> JraftThreads.callbacks().execute(this::cutLogs));
+    timers.every(TRUNCATE_EVERY_MILLIS, () -> JraftThreads.callbacks().execute(this::truncateLogs));
   }
 
   /**
@@ -171,8 +173,6 @@ public final class RaftHost implements AutoCloseable {
    * @deprecated use {@link #setStoreMessageListener}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   public void onWord(WordListener listener) {
     setStoreMessageListener(listener::heard);
   }
@@ -181,10 +181,8 @@ public final class RaftHost implements AutoCloseable {
    * @deprecated use {@link #sendStoreMessage}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
-  public void say(long store, byte[] word) {
-    sendStoreMessage(store, word);
+  public void say(long store, byte[] message) {
+    sendStoreMessage(store, message);
   }
 
   /** Sends an application message to another store. It may be lost, and arrives at most once. */
@@ -308,23 +306,23 @@ public final class RaftHost implements AutoCloseable {
         .map(running -> running.logTruncator().logBytes());
   }
 
-  private void cutLogs() {
+  private void truncateLogs() {
     ranges.expire();
     Map<Long, List<TruncationBound>> messages = new HashMap<>();
     for (Group group : groups.values()) {
-      group.logTruncator().deleteCutRecords();
+      group.logTruncator().deleteTruncatedRecords();
       if (group.logTruncator().isDue()) {
         group.followers().replicated().ifPresent(index -> {
           group.logTruncator().bound(index);
-          tell(group, index, messages);
+          report(group, index, messages);
         });
-        group.logTruncator().maybeCut();
+        group.logTruncator().maybeTruncate();
       }
     }
     messages.forEach((store, bounds) -> transport.link(store).bounds(bounds));
   }
 
-  private void tell(Group group, long index, Map<Long, List<TruncationBound>> messages) {
+  private void report(Group group, long index, Map<Long, List<TruncationBound>> messages) {
     TruncationBound bound = TruncationBound.newBuilder()
         .setGroupId(group.id().value())
         .setTerm(group.leadership().leadingTerm())
@@ -398,7 +396,7 @@ public final class RaftHost implements AutoCloseable {
     timers.close();
     threads.close();
     ranges.close();
-    log.info("raft host closed: store={} groups={}", config.storeId(), stops.size());
+    LOG.info("raft host closed: store={} groups={}", config.storeId(), stops.size());
   }
 
   private static void await(Future<?> stop) {
@@ -407,7 +405,7 @@ public final class RaftHost implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (java.util.concurrent.ExecutionException e) {
-      log.error("stopping a group failed", e.getCause());
+      LOG.error("stopping a group failed", e.getCause());
     }
   }
 }

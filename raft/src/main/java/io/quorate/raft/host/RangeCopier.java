@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
  * disk error and stop the replica permanently.
  */
 final class RangeCopier extends SnapshotCopier {
-  private static final Logger log = LoggerFactory.getLogger(RangeCopier.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RangeCopier.class);
 
   private final GroupId group;
   private final String uri;
   private final RangeSnapshotTransfer exchange;
   private final RangeSnapshots ranges;
   private final SnapshotFetching fetching = new SnapshotFetching();
-  private final AtomicBoolean begun = new AtomicBoolean();
+  private final AtomicBoolean started = new AtomicBoolean();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable SnapshotReader reader;
 
@@ -40,7 +40,7 @@ final class RangeCopier extends SnapshotCopier {
 
   @Override
   public void join() throws InterruptedException {
-    if (!begun.compareAndSet(false, true)) {
+    if (!started.compareAndSet(false, true)) {
       ended.await();
       return;
     }
@@ -48,7 +48,7 @@ final class RangeCopier extends SnapshotCopier {
       reader = exchange.fetch(group, uri, ranges, fetching);
     } catch (RuntimeException e) {
       // Report a temporary error in every case, so that the leader retries.
-      log.info("receiving a snapshot failed: group={} cause={}", group, e.getMessage());
+      LOG.info("receiving a snapshot failed: group={} cause={}", group, e.getMessage());
       setError(RaftError.EAGAIN, "%s", e.getMessage());
     } finally {
       ended.countDown();

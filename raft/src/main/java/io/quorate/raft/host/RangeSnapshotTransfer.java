@@ -1,6 +1,7 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.proto.SnapshotFetch;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * above it. A retry with a newer index would cancel the running download, and this could repeat forever.
  */
 final class RangeSnapshotTransfer {
-  private static final Logger log = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
   private static final String SCHEME = "quorate-range://";
   /** Maximum number of offered snapshots, as a multiple of those that can be sent concurrently. */
   private static final int OFFERS_PER_SENDING = 2;
@@ -60,6 +61,8 @@ final class RangeSnapshotTransfer {
   private final AtomicLong sentBytes = new AtomicLong();
   private final AtomicLong receivedBytes = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
   private final Map<GroupId, OutgoingSnapshot> offers = new HashMap<>();
 
   RangeSnapshotTransfer(
@@ -120,7 +123,7 @@ final class RangeSnapshotTransfer {
       boolean reaches =
           kept != null && (kept.index() >= firstIndex || kept.index() == newest.index());
       boolean suffices = kept == null || kept.suffices(ranges);
-      if (kept != null && kept.users == 0 && (!reaches || !suffices || kept.spoiled())) {
+      if (kept != null && kept.users == 0 && (!reaches || !suffices || kept.failed())) {
         offers.remove(group);
         useless = kept;
         kept = null;
@@ -136,7 +139,7 @@ final class RangeSnapshotTransfer {
         return RangeReader.offered(kept.meta(), uri(kept.number()));
       }
     } catch (RuntimeException e) {
-      log.error("creating a snapshot failed: group={} cause={}", group, e.getMessage(), e);
+      LOG.error("creating a snapshot failed: group={} cause={}", group, e.getMessage(), e);
     } finally {
       lock.unlock();
       if (useless != null) {
@@ -151,6 +154,7 @@ final class RangeSnapshotTransfer {
     return RangeReader.offered(SnapshotMetas.toMeta(newest, peers), uri(0));
   }
 
+  @GuardedBy("lock")
   private OutgoingSnapshot pin(
       GroupId group,
       RangeSnapshots ranges,
@@ -228,17 +232,17 @@ final class RangeSnapshotTransfer {
   }
 
   /** Handles another store's download on a thread that may block. */
-  void serve(SnapshotFetch asked, SnapshotOutput out) {
-    OutgoingSnapshot offer = begin(asked);
+  void serve(SnapshotFetch request, SnapshotOutput out) {
+    OutgoingSnapshot offer = begin(request);
     if (offer == null) {
-      out.refuse("snapshot " + asked.getNumber() + " of group " + asked.getGroupId()
+      out.refuse("snapshot " + request.getNumber() + " of group " + request.getGroupId()
           + " is no longer available; request a new one");
     } else if (!sending.tryAcquire()) {
       end(offer);
       out.refuse("store " + store + " is already sending " + config.maxSending() + " snapshots");
     } else {
       try {
-        senders.execute(() -> sendOrSayWhyNot(offer, out));
+        senders.execute(() -> sendOrReportFailure(offer, out));
       } catch (RejectedExecutionException closing) {
         sending.release();
         end(offer);
@@ -247,11 +251,11 @@ final class RangeSnapshotTransfer {
     }
   }
 
-  private @Nullable OutgoingSnapshot begin(SnapshotFetch asked) {
+  private @Nullable OutgoingSnapshot begin(SnapshotFetch request) {
     lock.lock();
     try {
-      OutgoingSnapshot offer = offers.get(new GroupId(asked.getGroupId()));
-      if (offer == null || offer.number() != asked.getNumber()) {
+      OutgoingSnapshot offer = offers.get(new GroupId(request.getGroupId()));
+      if (offer == null || offer.number() != request.getNumber()) {
         return null;
       }
       offer.users++;
@@ -272,21 +276,21 @@ final class RangeSnapshotTransfer {
     }
   }
 
-  private void sendOrSayWhyNot(OutgoingSnapshot offer, SnapshotOutput out) {
-    long begun = System.nanoTime();
+  private void sendOrReportFailure(OutgoingSnapshot offer, SnapshotOutput out) {
+    long startedAt = System.nanoTime();
     try {
       long bytes = send(offer, out);
-      log.info(
+      LOG.info(
           "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
           offer.group(),
           offer.index(),
           bytes,
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       out.refuse("store " + store + " is stopping");
     } catch (Exception e) {
-      log.warn(
+      LOG.warn(
           "sending a snapshot failed: group={} index={} cause={}",
           offer.group(),
           offer.index(),
@@ -363,7 +367,7 @@ final class RangeSnapshotTransfer {
 
   private void fetch(
       GroupId group, long from, long number, SnapshotReceiver receiver, SnapshotFetching fetching) {
-    long begun = System.nanoTime();
+    long startedAt = System.nanoTime();
     transport
         .get()
         .fetch(from, group.value(), number, config.installTimeout().toMillis(), fetching, piece -> {
@@ -371,13 +375,13 @@ final class RangeSnapshotTransfer {
           receiver.take(piece);
           receivedBytes.addAndGet(receiver.bytes() - before);
         });
-    log.info(
+    LOG.info(
         "snapshot received: group={} index={} from_store={} bytes={} elapsed_ms={}",
         group,
         receiver.finish().getLastIncludedIndex(),
         from,
         receiver.bytes(),
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
   }
 
   void close() {

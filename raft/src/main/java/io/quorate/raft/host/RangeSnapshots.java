@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.api.Api;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ import org.rocksdb.WriteBatch;
  * log may be truncated. Files are created on demand for a replica that needs them. The application implements this
  * interface.
  */
+@Api
 public interface RangeSnapshots {
   /** Pins the current state. Must be fast and thread-safe, also while entries are applied. */
   Pinned pin();

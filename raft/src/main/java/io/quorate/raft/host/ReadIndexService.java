@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.proto.GroupTerm;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogException;
@@ -49,7 +50,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
     Optional<Long> leadingTerm();
 
     /** Returns whether this replica itself knows a later term. */
-    boolean promisedBeyond(long term);
+    boolean knowsLaterTerm(long term);
 
     long committedIndex();
 
@@ -63,16 +64,16 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
      * Adds a request to the next message for the voter's store. If the stream is lost, the answer
      * is false.
      */
-    void ask(ReplicaId voter, GroupTerm question, Consumer<Boolean> answer);
+    void requestConfirmation(ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse);
 
     /** Returns whether the voter's store has answered the last request of any group, or answers it in time. */
     boolean isPrompt(ReplicaId voter);
 
     /** Called after all requests of the round were added. */
-    void asked(List<ReplicaId> voters);
+    void onRoundRequested(List<ReplicaId> voters);
 
     /** Says whether the group has a round under way, which {@link #expire} must be called for. Called under a lock. */
-    void underWay(boolean any);
+    void inProgress(boolean any);
   }
 
   /** A round. Guarded by the service's lock. */
@@ -103,8 +104,14 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
   private final AtomicInteger open = new AtomicInteger();
 
   private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
   private List<CompletableFuture<ReadPoint>> waiting = new ArrayList<>();
+
+  @GuardedBy("lock")
   private @Nullable Round round;
+
+  @GuardedBy("lock")
   private @Nullable String ended;
 
   ReadIndexService(
@@ -162,7 +169,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
       lock.unlock();
     }
     if (!over) {
-      askSpare(late);
+      requestFromSpareVoters(late);
       return;
     }
     fail(late.reads, Kind.NOT_LEADER, "leadership of term " + late.term + " not confirmed in time");
@@ -170,11 +177,11 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /** Fails all reads after the group has stopped. */
-  void end(String why) {
+  void end(String reason) {
     List<CompletableFuture<ReadPoint>> reads = new ArrayList<>();
     lock.lock();
     try {
-      ended = why;
+      ended = reason;
       reads.addAll(waiting);
       if (round != null) {
         reads.addAll(round.reads);
@@ -185,7 +192,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
       lock.unlock();
     }
     checks.forget(this);
-    fail(reads, Kind.REFUSED, why);
+    fail(reads, Kind.REFUSED, reason);
   }
 
   /** Starts a round for the reads that wait, with the rounds of other groups. */
@@ -201,7 +208,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
       confirmed(next);
       return false;
     }
-    ask(next);
+    requestConfirmation(next);
     return true;
   }
 
@@ -220,7 +227,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
       waiting = new ArrayList<>();
       round = ended == null ? open(reads) : null;
       if (round != null) {
-        group.underWay(true);
+        group.inProgress(true);
         return round;
       }
     } finally {
@@ -242,9 +249,10 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /** Under the lock. */
+  @GuardedBy("lock")
   private void clearRound() {
     round = null;
-    group.underWay(false);
+    group.inProgress(false);
   }
 
   /** Reads that arrived during the round share the next check. */
@@ -269,7 +277,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
       return null;
     }
     Round opened = new Round(term, group.committedIndex(), group.quorum(), reads);
-    (group.promisedBeyond(term) ? opened.refused : opened.confirmed).add(group.self());
+    (group.knowsLaterTerm(term) ? opened.refused : opened.confirmed).add(group.self());
     return opened;
   }
 
@@ -277,7 +285,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
    * Asks as many voters as a majority needs: each message costs both stores about as much as serving some reads. The
    * order starts after this store, so that all its groups ask the same store, and each store is asked by another one.
    */
-  private void ask(Round started) {
+  private void requestConfirmation(Round started) {
     List<ReplicaId> others = new ArrayList<>(started.quorum.voters());
     others.remove(group.self());
     others.sort(Comparator.comparing((ReplicaId voter) -> !group.isPrompt(voter))
@@ -291,10 +299,10 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
     } finally {
       lock.unlock();
     }
-    ask(started, first);
+    requestConfirmation(started, first);
   }
 
-  private void askSpare(Round of) {
+  private void requestFromSpareVoters(Round of) {
     List<ReplicaId> spare;
     lock.lock();
     try {
@@ -305,23 +313,23 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
       lock.unlock();
     }
     if (!spare.isEmpty()) {
-      ask(of, spare);
+      requestConfirmation(of, spare);
     }
   }
 
-  private void ask(Round started, List<ReplicaId> others) {
-    GroupTerm.Builder question =
+  private void requestConfirmation(Round started, List<ReplicaId> others) {
+    GroupTerm.Builder query =
         GroupTerm.newBuilder().setGroupId(group.id().value()).setTerm(started.term);
     for (ReplicaId voter : others) {
-      group.ask(
+      group.requestConfirmation(
           voter,
-          question.setReplicaId(voter.replica()).build(),
-          yes -> answered(started, voter, yes));
+          query.setReplicaId(voter.replica()).build(),
+          yes -> onResponse(started, voter, yes));
     }
-    group.asked(others);
+    group.onRoundRequested(others);
   }
 
-  private void answered(Round of, ReplicaId voter, boolean yes) {
+  private void onResponse(Round of, ReplicaId voter, boolean yes) {
     boolean reached;
     boolean open;
     lock.lock();
@@ -340,7 +348,7 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
     }
     if (open) {
       if (!yes) {
-        askSpare(of);
+        requestFromSpareVoters(of);
       }
       return;
     }
@@ -366,12 +374,12 @@ final class ReadIndexService implements LeadershipChecks.Rounds {
     reads.forEach(read -> read.complete(point));
   }
 
-  private void fail(List<CompletableFuture<ReadPoint>> reads, Kind kind, String why) {
+  private void fail(List<CompletableFuture<ReadPoint>> reads, Kind kind, String reason) {
     if (reads.isEmpty()) {
       return;
     }
     open.addAndGet(-reads.size());
-    LogException failure = new LogException(kind, why);
+    LogException failure = new LogException(kind, reason);
     reads.forEach(read -> read.completeExceptionally(failure));
   }
 }

@@ -42,7 +42,8 @@ final class RecoveryEntry {
       }
       Message refusal = node.handleAppendEntriesRequest(
           request(group, members, data),
-          new RpcRequestClosure(Unanswered.INSTANCE, AppendEntriesResponse.getDefaultInstance()));
+          new RpcRequestClosure(
+              IgnoredResponseContext.INSTANCE, AppendEntriesResponse.getDefaultInstance()));
       return Optional.ofNullable(refusal).map(Message::toString);
     });
   }
@@ -50,7 +51,7 @@ final class RecoveryEntry {
   private static AppendEntriesRequest request(Group group, Configuration members, byte[] data) {
     LogManager entries = JraftFields.log(group.node());
     long last = entries.getLastLogIndex();
-    long term = group.promisedTerm() + 1;
+    long term = group.highestVoteTerm() + 1;
     EntryMeta.Builder entry = EntryMeta.newBuilder()
         .setTerm(term)
         .setType(EntryType.ENTRY_TYPE_CONFIGURATION)

@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 
 /**
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param keep how long an unused snapshot is kept for a retry, since a newer one would cancel the running download
  * @param installTimeout time after which the leader asks again whether a replica has installed the snapshot
  */
+@Api
 public record SnapshotConfig(
     int maxSending,
     int maxReceiving,

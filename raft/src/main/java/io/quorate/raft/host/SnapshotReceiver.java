@@ -59,8 +59,8 @@ final class SnapshotReceiver implements AutoCloseable {
         case HEAD -> {
           meta = SnapshotMeta.parseFrom(piece.getHead().getMeta());
           description = piece.getHead().getDescription().toByteArray();
-          refusal.apply(description).ifPresent(why -> {
-            throw new IllegalStateException(why);
+          refusal.apply(description).ifPresent(reason -> {
+            throw new IllegalStateException(reason);
           });
         }
         case FILES -> begin(piece.getFiles().getFilesList());

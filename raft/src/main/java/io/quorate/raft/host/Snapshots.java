@@ -1,11 +1,13 @@
 package io.quorate.raft.host;
 
+import io.quorate.api.Api;
 import io.quorate.raft.SnapshotHooks;
 import java.util.Optional;
 
 /**
  * Defines how a group's log is truncated, and how a replica recovers that needs truncated entries.
  */
+@Api
 public sealed interface Snapshots {
   /**
    * For state machines with a small state. The whole state is saved with each truncation and sent to replicas that need

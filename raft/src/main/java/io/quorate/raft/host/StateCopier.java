@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * replica permanently.
  */
 final class StateCopier extends SnapshotCopier {
-  private static final Logger log = LoggerFactory.getLogger(StateCopier.class);
+  private static final Logger LOG = LoggerFactory.getLogger(StateCopier.class);
 
   private final GroupId group;
   private final String uri;
@@ -46,14 +46,14 @@ final class StateCopier extends SnapshotCopier {
     try {
       StateSnapshotTransfer.Whole whole = exchange.fetch(uri, group.value(), () -> cancelled);
       reader = keep.apply(whole);
-      log.info(
+      LOG.info(
           "state received: group={} bytes={} index={} from_store={}",
           group,
           whole.state().length(),
           whole.meta().getLastIncludedIndex(),
           uri);
     } catch (IllegalStateException e) {
-      log.warn("receiving the state failed: group={} cause={}", group, e.getMessage());
+      LOG.warn("receiving the state failed: group={} cause={}", group, e.getMessage());
       setError(RaftError.EAGAIN, "%s", e.getMessage());
     }
   }

@@ -87,7 +87,7 @@ final class StateSnapshotTransfer {
     long number = Long.parseLong(parts[1]);
     ByteString whole = ByteString.EMPTY;
     while (true) {
-      GetFileResponse piece = ask(from, group, number, whole.size(), cancelled);
+      GetFileResponse piece = request(from, group, number, whole.size(), cancelled);
       whole = whole.concat(piece.getData());
       if (whole.size() > maxStateBytes + HEAD_BYTES + PIECE_BYTES) {
         throw new IllegalStateException("state exceeds " + maxStateBytes + " bytes");
@@ -101,7 +101,7 @@ final class StateSnapshotTransfer {
     }
   }
 
-  private GetFileResponse ask(
+  private GetFileResponse request(
       long from, long group, long number, long offset, Supplier<Boolean> cancelled)
       throws InterruptedException {
     if (cancelled.get()) {
@@ -114,10 +114,13 @@ final class StateSnapshotTransfer {
         .setCount(PIECE_BYTES)
         .setReadPartly(true)
         .build();
-    CompletableFuture<Message> answer = new CompletableFuture<>();
-    transport.get().link(from).call(group, 0, request, new CallFuture(answer), pieceTimeoutMillis);
+    CompletableFuture<Message> response = new CompletableFuture<>();
+    transport
+        .get()
+        .link(from)
+        .call(group, 0, request, new CallFuture(response), pieceTimeoutMillis);
     try {
-      return (GetFileResponse) answer.get();
+      return (GetFileResponse) response.get();
     } catch (java.util.concurrent.ExecutionException | CancellationException e) {
       throw new IllegalStateException(
           "store " + from + " rejected the state request: " + e.getMessage(), e);

@@ -5,7 +5,7 @@ final class Truncation {
   /** The decision for a group's log. */
   enum Step {
     NOTHING,
-    CUT,
+    TRUNCATE,
     /** The log is long enough for a truncation, but a replica still needs the entries. */
     HELD_BACK
   }
@@ -15,31 +15,32 @@ final class Truncation {
   /**
    * Limits for the length of a log.
    *
-   * @param cutBytes size since the last truncation at which the log is truncated
+   * @param truncateBytes size since the last truncation at which the log is truncated
    * @param maxBytes size since the last truncation at which the log is truncated even if slow replicas need the
    *     entries; {@code Long.MAX_VALUE} if those could not recover
    */
-  record Limits(long cutBytes, long maxBytes) {}
+  record Limits(long truncateBytes, long maxBytes) {}
 
   /**
    * Decides for one replica. jraft keeps the entries of one interval: a truncation at the applied index deletes the
    * entries up to the previous truncation. So every replica that is waited for must have reached that index.
    *
    * @param grown bytes written since the last truncation
-   * @param lastCut index of the last truncation
+   * @param lastTruncation index of the last truncation
    * @param applied index of the new truncation
    * @param bound index up to which every replica has the log, as last reported by the leader; {@code Long.MAX_VALUE}
    *     for small state machines, whose slow replicas receive the whole state
    * @param held index of a snapshot that is being sent to another replica, which continues from there; {@code
    *     Long.MAX_VALUE} if there is none
    */
-  static Step decide(long grown, Limits limits, long lastCut, long applied, long bound, long held) {
+  static Step decide(
+      long grown, Limits limits, long lastTruncation, long applied, long bound, long held) {
     // A second truncation at the same index would make jraft delete the interval that it keeps.
-    if (grown < limits.cutBytes() || applied <= lastCut) {
+    if (grown < limits.truncateBytes() || applied <= lastTruncation) {
       return Step.NOTHING;
     }
-    boolean waited = lastCut > bound && grown < limits.maxBytes();
+    boolean waited = lastTruncation > bound && grown < limits.maxBytes();
     // The entry at the snapshot's index must stay, too: jraft sends its term with the next entries.
-    return waited || lastCut >= held ? Step.HELD_BACK : Step.CUT;
+    return waited || lastTruncation >= held ? Step.HELD_BACK : Step.TRUNCATE;
   }
 }

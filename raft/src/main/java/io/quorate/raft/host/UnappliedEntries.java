@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.memory.MemoryPool;
 import java.util.ArrayDeque;
 
@@ -12,7 +13,10 @@ final class UnappliedEntries {
   private final MemoryPool store;
 
   // Guarded by this.
+  @GuardedBy("this")
   private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private boolean ended;
 
   /**

@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
  * order, on few threads that stop when idle.
  */
 public final class JraftThreads {
-  private static final Logger log = LoggerFactory.getLogger(JraftThreads.class);
+  private static final Logger LOG = LoggerFactory.getLogger(JraftThreads.class);
   private static final int THREADS = 16;
 
   /**
    * Tasks that the current thread submitted while it runs timers. It runs them itself afterwards, when it holds no
    * lock.
    */
-  private static final ThreadLocal<@Nullable Deque<Runnable>> AFTERWARDS = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable Deque<Runnable>> DEFERRED_TASKS = new ThreadLocal<>();
 
   private static final Executor CALLBACKS = new ForkJoinPool(
       THREADS,
@@ -35,7 +35,7 @@ public final class JraftThreads {
         thread.setName("raft-callback-" + thread.getPoolIndex());
         return thread;
       },
-      (thread, failure) -> log.error("jraft thread task failed: thread={}", thread, failure),
+      (thread, failure) -> LOG.error("jraft thread task failed: thread={}", thread, failure),
       true);
 
   private static boolean adopted;
@@ -57,9 +57,9 @@ public final class JraftThreads {
   }
 
   private static void take(Runnable task) {
-    Deque<Runnable> afterwards = AFTERWARDS.get();
-    if (afterwards != null) {
-      afterwards.add(task);
+    Deque<Runnable> deferred = DEFERRED_TASKS.get();
+    if (deferred != null) {
+      deferred.add(task);
     } else if (!LocalRunQueue.takesCallback(task, CALLBACKS)) {
       CALLBACKS.execute(task);
     }
@@ -69,14 +69,14 @@ public final class JraftThreads {
    * Runs a task and then, on the same thread, the tasks that it submitted to jraft's pools. This saves a thread switch
    * for each heartbeat.
    */
-  public static void runWithAftermath(Runnable task) {
-    Deque<Runnable> afterwards = new ArrayDeque<>(2);
-    AFTERWARDS.set(afterwards);
+  public static void runWithDeferredTasks(Runnable task) {
+    Deque<Runnable> deferred = new ArrayDeque<>(2);
+    DEFERRED_TASKS.set(deferred);
     try {
       task.run();
     } finally {
-      AFTERWARDS.remove();
-      for (Runnable next = afterwards.poll(); next != null; next = afterwards.poll()) {
+      DEFERRED_TASKS.remove();
+      for (Runnable next = deferred.poll(); next != null; next = deferred.poll()) {
         next.run();
       }
     }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * batch wakes each connection once and sends one message for everything that it has made ready. Confined to its thread.
  */
 public final class BatchEnd {
-  private static final Logger log = LoggerFactory.getLogger(BatchEnd.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BatchEnd.class);
   private static final ThreadLocal<@Nullable BatchEnd> HERE = new ThreadLocal<>();
 
   private final Set<Runnable> actions = new LinkedHashSet<>();
@@ -96,7 +96,7 @@ public final class BatchEnd {
       action.run();
     } catch (RuntimeException failure) {
       // The other actions belong to other connections.
-      log.error("action at the end of a batch failed", failure);
+      LOG.error("action at the end of a batch failed", failure);
     }
   }
 }

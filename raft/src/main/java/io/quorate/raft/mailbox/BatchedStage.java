@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param <W> type of the writes
  */
 public final class BatchedStage<E, W extends StageLoop.Write> extends EventQueue<E> {
-  private static final Logger log = LoggerFactory.getLogger(BatchedStage.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BatchedStage.class);
 
   /** Prepares writes. Never runs concurrently with the stage's handler. */
   public interface Preparer<E, W> {
@@ -64,7 +64,7 @@ public final class BatchedStage<E, W extends StageLoop.Write> extends EventQueue
       return preparer.prepare(events);
     } catch (RuntimeException | Error failure) {
       // The handler repeats the work, and stops its group if it fails too.
-      log.debug("preparing a shared write failed", failure);
+      LOG.debug("preparing a shared write failed", failure);
       return null;
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft.mailbox;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,11 +27,15 @@ public abstract sealed class EventQueue<E> permits Mailbox, BatchedStage {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition idle = lock.newCondition();
+
+  @GuardedBy("lock")
   private List<E> queued = new ArrayList<>();
 
   /** Whether the handler may block on one of the queued events. */
+  @GuardedBy("lock")
   private boolean blocking;
 
+  @GuardedBy("lock")
   private boolean closed;
 
   /** Number of events that are queued or being handled. Above 0, a batch is scheduled. Changed under the lock. */

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Confined to its thread.
  */
 public final class LocalRunQueue {
-  private static final Logger log = LoggerFactory.getLogger(LocalRunQueue.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LocalRunQueue.class);
   private static final ThreadLocal<LocalRunQueue> HERE =
       ThreadLocal.withInitial(LocalRunQueue::new);
 
@@ -58,8 +58,6 @@ public final class LocalRunQueue {
    * @deprecated use {@link #handle}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   public static void togetherHere(Runnable arrivals) {
     handle(arrivals);
   }
@@ -68,8 +66,6 @@ public final class LocalRunQueue {
    * @deprecated use {@link #handle}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   public static void togetherOnLoop(Runnable arrivals) {
     handle(arrivals);
   }
@@ -111,7 +107,7 @@ public final class LocalRunQueue {
       task.work().run();
     } catch (RuntimeException | Error failure) {
       // Like a thread pool: the task ends and the thread continues.
-      log.error("mailbox task failed", failure);
+      LOG.error("mailbox task failed", failure);
     }
     callbacks = false;
   }
@@ -157,7 +153,7 @@ public final class LocalRunQueue {
       try {
         pool.execute(() -> handle(() -> HERE.get().tasks.addAll(batch)));
       } catch (RejectedExecutionException closed) {
-        log.debug("mailbox tasks rejected, their pool is closed: tasks={}", batch.size());
+        LOG.debug("mailbox tasks rejected, their pool is closed: tasks={}", batch.size());
       }
     });
   }

@@ -45,8 +45,6 @@ public final class Mailbox<E> extends EventQueue<E> {
    * @deprecated pass a {@link BlockingMode}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   public Mailbox(
       int capacity, Executor executor, Handler<E> handler, FailureHandler<E> failures, Pace pace) {
     this(capacity, executor, handler, failures, pace.mode());

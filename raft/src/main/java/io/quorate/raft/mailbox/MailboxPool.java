@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * wakes the most recently active worker. An ordinary thread pool would rotate through all its threads.
  */
 public final class MailboxPool implements Executor {
-  private static final Logger log = LoggerFactory.getLogger(MailboxPool.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MailboxPool.class);
 
   private final ForkJoinPool pool;
 
@@ -37,7 +37,7 @@ public final class MailboxPool implements Executor {
     return new ForkJoinPool(
         threads,
         factory,
-        (thread, failure) -> log.error("mailbox thread task failed: thread={}", thread, failure),
+        (thread, failure) -> LOG.error("mailbox thread task failed: thread={}", thread, failure),
         true);
   }
 
@@ -52,8 +52,8 @@ public final class MailboxPool implements Executor {
   }
 
   /** Accepts no more tasks and waits for the queued ones. Returns whether all of them ended within the timeout. */
-  public boolean close(Duration patience) throws InterruptedException {
+  public boolean close(Duration timeout) throws InterruptedException {
     pool.shutdown();
-    return pool.awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+    return pool.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

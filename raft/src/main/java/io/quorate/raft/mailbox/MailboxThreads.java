@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * reference to the host. They are daemon threads that stop when idle, and are never shut down.
  */
 public final class MailboxThreads {
-  private static final Logger log = LoggerFactory.getLogger(MailboxThreads.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MailboxThreads.class);
   private static final Object GATE = new Object();
   private static @Nullable MailboxConfig chosen;
   private static @Nullable MailboxThreads shared;
@@ -41,7 +41,7 @@ public final class MailboxThreads {
   public static void configure(MailboxConfig config) {
     synchronized (GATE) {
       if (shared != null && !config.equals(chosen)) {
-        log.info("mailbox threads already started, configuration ignored: config={}", config);
+        LOG.info("mailbox threads already started, configuration ignored: config={}", config);
         return;
       }
       chosen = config;

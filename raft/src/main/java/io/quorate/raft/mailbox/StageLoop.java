@@ -1,5 +1,6 @@
 package io.quorate.raft.mailbox;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.BatchCounter;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param <W> type of the writes
  */
 public final class StageLoop<W extends StageLoop.Write> {
-  private static final Logger log = LoggerFactory.getLogger(StageLoop.class);
+  private static final Logger LOG = LoggerFactory.getLogger(StageLoop.class);
 
   /** The part of one group in a shared write. */
   public interface Write {
@@ -68,17 +69,24 @@ public final class StageLoop<W extends StageLoop.Write> {
   private final ReentrantLock lock = new ReentrantLock();
 
   /** Stages with events. Contains each group at most once. */
+  @GuardedBy("lock")
   private final ArrayDeque<BatchedStage<?, W>> ready = new ArrayDeque<>();
 
   /** The next round. Any thread of the loop may write it. */
+  @GuardedBy("lock")
   private List<Prepared<W>> prepared = new ArrayList<>();
 
+  @GuardedBy("lock")
   private long preparedBytes;
+
+  @GuardedBy("lock")
   private long preparedSince;
 
   /** Start of the oldest wait, or the time at which the last thread joined if that is later. */
+  @GuardedBy("lock")
   private long waitingSince;
 
+  @GuardedBy("lock")
   private int running;
 
   /**
@@ -132,14 +140,16 @@ public final class StageLoop<W extends StageLoop.Write> {
     try {
       threads.execute(this::run);
     } catch (RejectedExecutionException closed) {
-      log.debug("stage loop not started, the host is closed");
+      LOG.debug("stage loop not started, the host is closed");
     }
   }
 
+  @GuardedBy("lock")
   private boolean hasWork() {
     return !ready.isEmpty() || !prepared.isEmpty();
   }
 
+  @GuardedBy("lock")
   private boolean isOverdue() {
     return clock.getAsLong() - waitingSince >= maxWaitNanos;
   }
@@ -150,7 +160,7 @@ public final class StageLoop<W extends StageLoop.Write> {
         step.run();
       } catch (RuntimeException | Error failure) {
         // Catch all exceptions: the other groups need the loop.
-        log.error("stage loop step failed", failure);
+        LOG.error("stage loop step failed", failure);
       }
     }
   }
@@ -177,6 +187,7 @@ public final class StageLoop<W extends StageLoop.Write> {
     }
   }
 
+  @GuardedBy("lock")
   private boolean isRoundOverdue() {
     return clock.getAsLong() - preparedSince >= maxWaitNanos;
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft.segment;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -15,18 +16,27 @@ public final class GroupEntries {
   private final ReentrantLock structure = new ReentrantLock();
 
   /** Index of the first entry. Has no meaning while there is none. */
+  @GuardedBy("this")
   private long first;
 
   /** Position of entry {@link #first} in {@link #positions}, which is used as a ring. */
+  @GuardedBy("this")
   private int head;
 
+  @GuardedBy("this")
   private int size;
+
+  @GuardedBy("this")
   private long[] positions = new long[SMALLEST];
 
   /** Last index that may be stored elsewhere, or 0. */
+  @GuardedBy("this")
   private long lastMoved;
 
+  @GuardedBy("this")
   private boolean used;
+
+  @GuardedBy("this")
   private boolean deleted;
 
   GroupEntries(long group) {
@@ -152,10 +162,12 @@ public final class GroupEntries {
     return size == 0 && !used;
   }
 
+  @GuardedBy("this")
   private long at(int i) {
     return positions[(head + i) % positions.length];
   }
 
+  @GuardedBy("this")
   private void resize(int length) {
     long[] resized = new long[length];
     for (int i = 0; i < size; i++) {

@@ -1,8 +1,13 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
+
 /**
  * @deprecated use {@link WriteBatchEncoder}
+ *
+ * @hidden
  */
+@Internal
 @Deprecated
 public final class BatchBytes extends WriteBatchEncoder {
   public BatchBytes(int expectedBytes) {

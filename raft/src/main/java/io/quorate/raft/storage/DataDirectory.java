@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.file.DurableFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The data directory of one process: a lock against a second process, and an identity file that is replaced atomically. Blocks on
  * disk I/O. Not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class DataDirectory implements AutoCloseable {
   private static final String LOCK = "LOCK";
 

@@ -5,12 +5,16 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.BaseUnits;
+import io.quorate.api.Internal;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Registers the metrics of the database and its log writer. The values are read only when they are collected.
  * Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class DatabaseMetrics {
   private DatabaseMetrics() {}
 

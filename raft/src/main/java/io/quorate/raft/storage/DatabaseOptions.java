@@ -50,9 +50,9 @@ final class DatabaseOptions {
     this.writeBuffers = keep(new WriteBufferManager(config.writeBufferBytes(), cache));
   }
 
-  private <T extends AutoCloseable> T keep(T made) {
-    opened.push(made);
-    return made;
+  private <T extends AutoCloseable> T keep(T created) {
+    opened.push(created);
+    return created;
   }
 
   Map<String, ColumnFamilyOptions> families(List<FamilySpec> callerFamilies) {

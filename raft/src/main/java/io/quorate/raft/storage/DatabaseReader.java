@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.Membership;
@@ -36,7 +37,10 @@ import org.rocksdb.RocksIterator;
 /**
  * Reads the database of a stopped process without changing a file. Not thread-safe. Blocks on disk I/O. Methods throw
  * {@link IllegalStateException} if a record is corrupt.
+ *
+ * @hidden
  */
+@Internal
 public final class DatabaseReader implements AutoCloseable {
   /** The cluster id is only part of jraft's names, which are not stored. */
   private static final PeerIds PEERS = new PeerIds(0);

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,7 +10,10 @@ import java.nio.file.Path;
  *
  * @param capacity total size in bytes
  * @param available bytes that this process can still write
+ *
+ * @hidden
  */
+@Internal
 public record DiskSpace(long capacity, long available) {
   /** Reads the space of a directory's file system. Blocks on disk I/O. */
   @FunctionalInterface

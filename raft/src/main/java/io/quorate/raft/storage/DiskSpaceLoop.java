@@ -1,5 +1,7 @@
 package io.quorate.raft.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
 import io.quorate.concurrent.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +16,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Measures the free space of a data directory and manages the ballast file. It must be opened before the process's
  * database and closed after it. Thread-safe; measures on its own thread.
+ *
+ * @hidden
  */
+@Internal
 public final class DiskSpaceLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceLoop.class);
 
@@ -24,8 +29,13 @@ public final class DiskSpaceLoop implements AutoCloseable {
   private final SpaceConfig config;
   private final BallastStore ballast;
   private final ScheduledExecutorService thread;
+
+  @GuardedBy("this")
   private Consumer<Boolean> listener = DiskSpaceLoop::ignore;
+
+  @GuardedBy("this")
   private boolean unreadable;
+
   private volatile DiskSpace space = new DiskSpace(0, Long.MAX_VALUE);
   private volatile SpaceLimits limits = new SpaceLimits(0, 0);
   private volatile boolean full;

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -12,7 +13,10 @@ import java.nio.file.Path;
  *
  * @param files size of all its files, including write-ahead logs
  * @param live the part of it that is not waiting for deletion
+ *
+ * @hidden
  */
+@Internal
 public record DiskUse(long files, long live) {
   /**
    * Measures the files of the directory. The database reports the sizes of the table files, since there may be many.
@@ -40,7 +44,7 @@ public record DiskUse(long files, long live) {
   private static long sizeIfThere(Path file) throws IOException {
     try {
       return Files.size(file);
-    } catch (NoSuchFileException gone) {
+    } catch (NoSuchFileException missing) {
       return 0;
     }
   }

@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.api.Internal;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.DiskFailedException;
@@ -19,9 +20,12 @@ import org.slf4j.LoggerFactory;
  * Detects that the disk of a database hangs, and that it works again. One thread checks the operations in progress and never
  * touches the disk. A second one syncs a small write every second, so that the stall of an idle disk is found too.
  * Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class DiskWatchdogLoop implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(DiskWatchdogLoop.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdogLoop.class);
 
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -77,9 +81,9 @@ public final class DiskWatchdogLoop implements AutoCloseable {
     listener.accept(stall.isStalled());
     if (stall.isStalled()) {
       stalls.incrementAndGet();
-      log.error("disk is stalled: data={} timeout_ms={}", database.directory(), timeout.toMillis());
+      LOG.error("disk is stalled: data={} timeout_ms={}", database.directory(), timeout.toMillis());
     } else {
-      log.warn("disk responds again: data={}", database.directory());
+      LOG.warn("disk responds again: data={}", database.directory());
     }
   }
 
@@ -90,7 +94,7 @@ public final class DiskWatchdogLoop implements AutoCloseable {
       probesFinished.incrementAndGet();
     } catch (DiskFailedException | ClosedException e) {
       // The database has reported a failure to its owner.
-      log.debug("disk probe failed: cause={}", e.getMessage());
+      LOG.debug("disk probe failed: cause={}", e.getMessage());
     }
   }
 

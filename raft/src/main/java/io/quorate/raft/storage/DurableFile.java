@@ -1,9 +1,15 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Replaces small files so that a crash cannot damage them. Stateless. Blocks on disk I/O. */
+/**
+ * Replaces small files so that a crash cannot damage them. Stateless. Blocks on disk I/O.
+ *
+ * @hidden
+ */
+@Internal
 public final class DurableFile {
   private DurableFile() {}
 

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Api;
 import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyOptions;
 
@@ -12,6 +13,7 @@ import org.rocksdb.ColumnFamilyOptions;
  * @param sequencePrefixBytes length of a key prefix under which each new key is next to the previous one; 0 if there is
  *     none. RocksDB then keeps the position for each prefix instead of searching its write buffer. For few prefixes only
  */
+@Api
 public record FamilySpec(String name, Consumer<ColumnFamilyOptions> tune, int sequencePrefixBytes) {
   public FamilySpec(String name, Consumer<ColumnFamilyOptions> tune) {
     this(name, tune, 0);

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * queue. A disk error is final: all later appends fail, no write is retried, and the owner is told to stop.
  */
 final class GroupCommitLoop<T> {
-  private static final Logger log = LoggerFactory.getLogger(GroupCommitLoop.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GroupCommitLoop.class);
 
   private static final String FAILED = "log write failed, the store stops: ";
 
@@ -77,14 +78,23 @@ final class GroupCommitLoop<T> {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition work = lock.newCondition();
-  private final Condition room = lock.newCondition();
+  private final Condition notFull = lock.newCondition();
+
+  @GuardedBy("lock")
   private final ArrayDeque<Ticket<T>> queue = new ArrayDeque<>();
+
+  @GuardedBy("lock")
   private long queued;
-  private boolean resting;
+
+  @GuardedBy("lock")
+  private boolean idle;
   /** Whether an appender is writing itself. The writer's thread waits in the meantime. */
+  @GuardedBy("lock")
   private boolean direct;
 
+  @GuardedBy("lock")
   private boolean closed;
+
   private volatile @Nullable String failure;
   private volatile Totals totals = Totals.NONE;
 
@@ -169,7 +179,7 @@ final class GroupCommitLoop<T> {
     lock.lock();
     try {
       // Only while the thread is waiting is it certain that it does not start a write.
-      if (!resting || direct || closed || failure != null || !queue.isEmpty()) {
+      if (!idle || direct || closed || failure != null || !queue.isEmpty()) {
         return false;
       }
       direct = true;
@@ -191,7 +201,7 @@ final class GroupCommitLoop<T> {
       try {
         direct = false;
         if (!queue.isEmpty() || closed) {
-          resting = false;
+          idle = false;
           work.signal();
         }
       } finally {
@@ -206,15 +216,15 @@ final class GroupCommitLoop<T> {
     try {
       // A batch above the limit is accepted when the queue is empty.
       while (failure == null && !closed && queued > 0 && queued + bytes > queueBytes) {
-        room.awaitUninterruptibly();
+        notFull.awaitUninterruptibly();
       }
       if (failure != null || closed) {
         return false;
       }
       queue.add(ticket);
       queued += bytes;
-      if (resting && !direct) {
-        resting = false;
+      if (idle && !direct) {
+        idle = false;
         work.signal();
       }
       return true;
@@ -247,10 +257,10 @@ final class GroupCommitLoop<T> {
         if (closed && !direct) {
           return false;
         }
-        resting = true;
+        idle = true;
         work.awaitUninterruptibly();
       }
-      resting = false;
+      idle = false;
       long taken = 0;
       Ticket<T> next = queue.peek();
       while (next != null && (round.isEmpty() || taken + next.bytes <= batchBytes)) {
@@ -259,7 +269,7 @@ final class GroupCommitLoop<T> {
         next = queue.peek();
       }
       queued -= taken;
-      room.signalAll();
+      notFull.signalAll();
       return true;
     } finally {
       lock.unlock();
@@ -273,12 +283,12 @@ final class GroupCommitLoop<T> {
       batch.addAll(ticket.records);
       bytes += ticket.bytes;
     }
-    long begun = System.nanoTime();
+    long startedAt = System.nanoTime();
     DiskOperations.Operation watched = operations.begin();
     try (watched) {
       sink.write(batch);
     }
-    totals = totals.plus(new Totals(batch.size(), 1, bytes, System.nanoTime() - begun));
+    totals = totals.plus(new Totals(batch.size(), 1, bytes, System.nanoTime() - startedAt));
   }
 
   private void release(List<Ticket<T>> round, Outcome outcome) {
@@ -289,7 +299,7 @@ final class GroupCommitLoop<T> {
   }
 
   private void fail(String reason, Throwable cause, List<Ticket<T>> round) {
-    log.error("{}", reason, cause);
+    LOG.error("{}", reason, cause);
     List<Ticket<T>> stranded = new ArrayList<>(round);
     lock.lock();
     try {
@@ -297,7 +307,7 @@ final class GroupCommitLoop<T> {
       stranded.addAll(queue);
       queue.clear();
       queued = 0;
-      room.signalAll();
+      notFull.signalAll();
     } finally {
       lock.unlock();
     }
@@ -311,7 +321,7 @@ final class GroupCommitLoop<T> {
     try {
       closed = true;
       work.signal();
-      room.signalAll();
+      notFull.signalAll();
     } finally {
       lock.unlock();
     }

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
@@ -10,7 +11,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
-/** Creates, lists and deletes the Raft state of groups in a database. Thread-safe. */
+/**
+ * Creates, lists and deletes the Raft state of groups in a database. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class GroupSeeds {
   private final RaftDatabase database;
 
@@ -80,7 +86,7 @@ public final class GroupSeeds {
     delete(batch, group, false);
   }
 
-  private void delete(WriteBatch batch, GroupId group, boolean keepsPromises) {
+  private void delete(WriteBatch batch, GroupId group, boolean keepsVotes) {
     SegmentStore segments = database.segments();
     if (segments != null) {
       segments.log().prepareDelete(group.value());
@@ -91,7 +97,7 @@ public final class GroupSeeds {
       records.seek(RaftKeys.start(group));
       while (database.isThere(records) && RaftKeys.getLong(records.key(), 0) == group.value()) {
         byte[] key = records.key();
-        if (!keepsPromises || key[RaftKeys.GROUP_BYTES] != RaftKeys.HARD_STATE) {
+        if (!keepsVotes || key[RaftKeys.GROUP_BYTES] != RaftKeys.HARD_STATE) {
           batch.delete(database.raftFamily(), key);
         }
         records.next();

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
@@ -14,7 +15,10 @@ import org.rocksdb.WriteBatch;
 /**
  * Writes records of the Raft state to the database and makes them durable, with one write and one sync for as many
  * appends of all groups as possible ({@link GroupCommitLoop}). Thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class LogWriter {
   /**
    * Totals since the start, of the Raft log and the other Raft state.
@@ -42,7 +46,7 @@ public final class LogWriter {
 
   private final RocksDB db;
   private final WalBypass bypass;
-  private final SyncedSequenceFile note;
+  private final SyncedSequenceFile syncMarker;
   private final boolean sync;
   private final GroupCommitLoop<WriteBatchEncoder> commits;
   private final Owner owner;
@@ -51,13 +55,13 @@ public final class LogWriter {
   LogWriter(
       RocksDB db,
       WalBypass bypass,
-      SyncedSequenceFile note,
+      SyncedSequenceFile syncMarker,
       RaftDatabaseConfig config,
       String name,
       Owner owner) {
     this.db = db;
     this.bypass = bypass;
-    this.note = note;
+    this.syncMarker = syncMarker;
     this.sync = config.syncLog();
     this.owner = owner;
     this.commits = new GroupCommitLoop<>(
@@ -73,8 +77,6 @@ public final class LogWriter {
    * @deprecated pass a {@link WriteBatchEncoder}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   public void append(BatchBytes batch) {
     append((WriteBatchEncoder) batch);
   }
@@ -147,7 +149,7 @@ public final class LogWriter {
     // writes in it, until the disk has finished.
     db.flushWal(sync);
     if (sync) {
-      note.synced(written);
+      syncMarker.synced(written);
     }
   }
 

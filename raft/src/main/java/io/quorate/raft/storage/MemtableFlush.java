@@ -1,12 +1,18 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.util.List;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Flushes memtables to compressed files, so that RocksDB can delete its write-ahead logs. Stateless. */
+/**
+ * Flushes memtables to compressed files, so that RocksDB can delete its write-ahead logs. Stateless.
+ *
+ * @hidden
+ */
+@Internal
 public final class MemtableFlush {
   private static final Logger LOG = LoggerFactory.getLogger(MemtableFlush.class);
 

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,10 @@ import org.slf4j.LoggerFactory;
  * Loads RocksDB's native library. RocksDB's own loader extracts a copy into the temporary directory at each start, and
  * a killed process leaves it there. This class shares one file between all processes, or deletes the copy immediately
  * after loading it. Thread-safe; blocks on disk I/O.
+ *
+ * @hidden
  */
+@Internal
 public final class NativeLibrary {
   /** System property with a directory in which the library is kept for later starts. */
   static final String DIRECTORY = "quorate.native.directory";
@@ -32,7 +36,7 @@ public final class NativeLibrary {
   /** RocksDB's own variable. If it is set, RocksDB's own loader is used. */
   private static final String ROCKSDB_DIRECTORY = "ROCKSDB_SHAREDLIB_DIR";
 
-  private static final Logger log = LoggerFactory.getLogger(NativeLibrary.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
   /** File name that RocksDB.loadLibrary(List) expects. */
   private static final String FILE = Environment.getJniLibraryFileName("rocksdbjni");
@@ -99,7 +103,7 @@ public final class NativeLibrary {
       step.run();
       return true;
     } catch (IOException | UnsatisfiedLinkError e) {
-      log.debug("native library not loaded: directory={}", directory, e);
+      LOG.debug("native library not loaded: directory={}", directory, e);
       failures.add(directory + " (" + e + ")");
       return false;
     }

@@ -28,7 +28,7 @@ import org.rocksdb.Status;
 record OpenedDatabase(
     RocksDB db,
     Map<String, ColumnFamilyHandle> families,
-    SyncedSequenceFile note,
+    SyncedSequenceFile syncMarker,
     boolean segmented) {
   /** RocksDB has no status code for a locked directory, only these messages. */
   private static final List<String> LOCKED =
@@ -63,13 +63,13 @@ record OpenedDatabase(
       handles.forEach(opened::push);
       requireSyncedRecords(directory, db, synced);
       RocksFiles.requireTables(directory, db);
-      SyncedSequenceFile note = SyncedSequenceFile.open(directory, synced);
-      opened.push(note);
+      SyncedSequenceFile syncMarker = SyncedSequenceFile.open(directory, synced);
+      opened.push(syncMarker);
       Map<String, ColumnFamilyHandle> families = new LinkedHashMap<>();
       for (String name : specs.keySet()) {
         families.put(name, handles.get(families.size()));
       }
-      return new OpenedDatabase(db, families, note, segmented);
+      return new OpenedDatabase(db, families, syncMarker, segmented);
     } catch (RocksDBException e) {
       throw explain(directory, e);
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.quorate.api.Internal;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import java.util.Collection;
@@ -13,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Converts replica ids to jraft's peer ids and back. For jraft a store is a host with a logical name, and the replica
  * id is the peer's index. The name contains the cluster id, because jraft has one node registry per process and
  * embedded clusters must not share names.
+ *
+ * @hidden
  */
+@Internal
 public final class PeerIds {
   /** Placeholder: the name is never resolved as an address. */
   private static final int PORT = 1;

@@ -1,11 +1,17 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.mailbox.StageLoop;
 import io.quorate.raft.segment.SegmentBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encoded log entries of one group that share a write and a sync with those of other groups. Not thread-safe. */
+/**
+ * Encoded log entries of one group that share a write and a sync with those of other groups. Not thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class PreparedAppend implements StageLoop.Write {
   private final SegmentStore store;
   private final SegmentBatch batch;

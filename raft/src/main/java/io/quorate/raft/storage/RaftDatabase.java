@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Api;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * application's families have the state of a single moment, and every acknowledged append and vote is present. A write
  * error is final.
  */
+@Api
 public final class RaftDatabase implements AutoCloseable {
   static final String LOG = "log";
   static final String RAFT = "raft";
@@ -45,7 +47,7 @@ public final class RaftDatabase implements AutoCloseable {
   private final Deque<AutoCloseable> opened;
   private final WalBypass bypass;
   private final LogWriter writer;
-  private final SyncedSequenceFile note;
+  private final SyncedSequenceFile syncMarker;
   private final RaftDatabaseConfig config;
   private final String name;
   private volatile @Nullable SegmentStore segments;
@@ -70,7 +72,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.db = files.db();
     this.families = files.families();
     this.opened = opened;
-    this.note = files.note();
+    this.syncMarker = files.syncMarker();
     this.config = config;
     this.name = Objects.toString(directory.getFileName(), "root");
     this.bypass = new WalBypass(db, families.values(), config.walBypassAfterBytes());
@@ -78,7 +80,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.writer = new LogWriter(
         db,
         bypass,
-        note,
+        syncMarker,
         config,
         name,
         new LogWriter.Owner(
@@ -268,7 +270,7 @@ public final class RaftDatabase implements AutoCloseable {
     run("sync failed", () -> {
       long written = bypass.recoverableSequence();
       db.flushWal(true);
-      note.synced(written);
+      syncMarker.synced(written);
     });
   }
 
@@ -311,12 +313,12 @@ public final class RaftDatabase implements AutoCloseable {
    */
   void probe() {
     run("sync failed", () -> {
-      note.rewrite();
+      syncMarker.rewrite();
       SegmentStore store = segments;
       if (config.syncLog()) {
-        note.sync();
+        syncMarker.sync();
         if (store != null) {
-          store.syncNote();
+          store.syncMarker();
         }
       }
     });
@@ -403,7 +405,7 @@ public final class RaftDatabase implements AutoCloseable {
         bypass.suspend();
         long written = db.getLatestSequenceNumber();
         db.flushWal(true);
-        note.synced(written);
+        syncMarker.synced(written);
       }
     } catch (RocksDBException | IOException e) {
       log.error("database sync failed at close: cause={}", e.getMessage());

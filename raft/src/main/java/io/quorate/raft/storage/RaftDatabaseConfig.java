@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Api;
 import io.quorate.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
  * @param diskStallTimeout time for a write or a sync after which the disk counts as stalled; twice as long for a flush. At
  *     least 1 s
  */
+@Api
 public record RaftDatabaseConfig(
     long blockCacheBytes,
     long writeBufferBytes,

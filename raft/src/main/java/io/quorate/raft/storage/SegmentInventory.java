@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.file.DurableFile;
 import io.quorate.raft.segment.SegmentedLog;
 import java.io.IOException;
@@ -28,6 +29,7 @@ final class SegmentInventory implements AutoCloseable {
   private final RandomAccessFile file;
   private final boolean sync;
 
+  @GuardedBy("this")
   private int oldest;
 
   private volatile int newest;

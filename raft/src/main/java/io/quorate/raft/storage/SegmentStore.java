@@ -29,7 +29,7 @@ final class SegmentStore implements AutoCloseable {
   private static final int SEGMENT_MAX = 32 << 20;
 
   private final SegmentedLog log;
-  private final SyncedSequenceFile note;
+  private final SyncedSequenceFile syncMarker;
   private final SegmentInventory inventory;
   private final GroupCommitLoop<SegmentBatch> appends;
   private final SegmentCleaner cleaner;
@@ -38,13 +38,13 @@ final class SegmentStore implements AutoCloseable {
   private SegmentStore(
       RaftDatabase database,
       SegmentedLog log,
-      SyncedSequenceFile note,
+      SyncedSequenceFile syncMarker,
       SegmentInventory inventory,
       RaftDatabaseConfig config,
       String name,
       Consumer<String> onFailure) {
     this.log = log;
-    this.note = note;
+    this.syncMarker = syncMarker;
     this.inventory = inventory;
     this.onFailure = onFailure;
     this.cleaner = new SegmentCleaner(database, log, inventory, name);
@@ -82,8 +82,8 @@ final class SegmentStore implements AutoCloseable {
           SpaceLimits.logBytes(config.walBytes() / 2, DiskSpace.of(directory).capacity());
       int segmentBytes = (int) Math.max(SEGMENT_MIN, Math.min(SEGMENT_MAX, bytes / SEGMENTS));
       long synced = SyncedSequenceFile.read(directory);
-      SyncedSequenceFile note = SyncedSequenceFile.open(directory, synced);
-      opened.push(note);
+      SyncedSequenceFile syncMarker = SyncedSequenceFile.open(directory, synced);
+      opened.push(syncMarker);
       SegmentedLog log = SegmentedLog.open(
           directory,
           new SegmentedLog.Config(segmentBytes, SEGMENTS, config.syncLog()),
@@ -91,13 +91,13 @@ final class SegmentStore implements AutoCloseable {
               .map(LogBounds::start)
               .orElse(Long.MAX_VALUE),
           synced,
-          note::synced);
+          syncMarker::synced);
       opened.push(log);
       deleteOutdatedRows(database, log);
       SegmentInventory inventory =
           SegmentInventory.create(database.directory(), log, config.syncLog());
       opened.clear();
-      return new SegmentStore(database, log, note, inventory, config, name, onFailure);
+      return new SegmentStore(database, log, syncMarker, inventory, config, name, onFailure);
     } catch (SegmentedLog.LossException e) {
       throw new DataLossException(database.directory(), String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -161,8 +161,8 @@ final class SegmentStore implements AutoCloseable {
   }
 
   /** Makes the recorded position of the last synced block durable. */
-  void syncNote() throws IOException {
-    note.sync();
+  void syncMarker() throws IOException {
+    syncMarker.sync();
   }
 
   GroupCommitLoop.Totals totals() {
@@ -184,7 +184,7 @@ final class SegmentStore implements AutoCloseable {
     appends.close();
     log.close();
     try (inventory) {
-      note.close();
+      syncMarker.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

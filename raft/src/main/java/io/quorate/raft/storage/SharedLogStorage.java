@@ -7,6 +7,8 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.failure.DiskFailedException;
@@ -24,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first index is stored. Family {@code raft} contains copies of the configuration entries, so that a start does
  * not read the log. {@link EntryStore} contains the entries.
+ *
+ * @hidden
  */
+@Internal
 public final class SharedLogStorage implements LogStorage {
   private final RaftDatabase database;
   private final GroupId group;
@@ -36,7 +41,7 @@ public final class SharedLogStorage implements LogStorage {
   private final Object recordsLock = new Object();
 
   private final AtomicLong appendedBytes = new AtomicLong();
-  private volatile Consumer<String> onDamage = reason -> {};
+  private volatile Consumer<String> onCorruption = reason -> {};
   private volatile Runnable onFailedRead = () -> {};
 
   /** First index of the log, also if the log is empty. */
@@ -48,11 +53,13 @@ public final class SharedLogStorage implements LogStorage {
   /** Index of the first record on disk. Records before {@link #first} are truncated, and are deleted a little later. */
   private volatile long firstRecord = 1;
 
-  private volatile long cutNanos;
+  private volatile long truncatedNanos;
 
   /** Truncated records before this index are deleted next, some time after {@link #deletedNanos}. */
+  @GuardedBy("recordsLock")
   private long deletedBefore;
 
+  @GuardedBy("recordsLock")
   private long deletedNanos;
 
   /** Whether {@link #first} is stored. Otherwise the first append determines it. */
@@ -86,7 +93,7 @@ public final class SharedLogStorage implements LogStorage {
    * throws. Must be called before init.
    */
   public void onDamage(Consumer<String> listener) {
-    onDamage = listener;
+    onCorruption = listener;
   }
 
   /** Sets what runs on the reading thread before a read throws, for whatever reason. Before init. */
@@ -148,7 +155,7 @@ public final class SharedLogStorage implements LogStorage {
       return left;
     }
     if (index < first) {
-      return readCut(index);
+      return readTruncated(index);
     }
     if (index > last) {
       return null;
@@ -224,7 +231,7 @@ public final class SharedLogStorage implements LogStorage {
     if (!bounded) {
       firstRecord = from;
     }
-    began(bounds);
+    onBoundsStored(bounds);
     added(appended, bytes);
     return appended.size();
   }
@@ -255,7 +262,7 @@ public final class SharedLogStorage implements LogStorage {
     appendedBytes.addAndGet(bytes);
   }
 
-  private void began(LogBounds bounds) {
+  private void onBoundsStored(LogBounds bounds) {
     start = bounds.start();
     first = bounds.first();
     bounded = true;
@@ -283,8 +290,8 @@ public final class SharedLogStorage implements LogStorage {
     }
     configurations.deletedBefore(firstIndexKept);
     placeholder = null;
-    cutNanos = System.nanoTime();
-    began(bounds);
+    truncatedNanos = System.nanoTime();
+    onBoundsStored(bounds);
     if (firstIndexKept > last) {
       last = 0;
     }
@@ -315,7 +322,7 @@ public final class SharedLogStorage implements LogStorage {
         if (deletedBefore <= firstRecord) {
           // Not all truncated records: under load the newest ones are never old enough.
           deletedBefore = first;
-          deletedNanos = cutNanos;
+          deletedNanos = truncatedNanos;
         }
         deleted = System.nanoTime() - deletedNanos >= age.toNanos()
             && new LogBounds(deletedBefore, start).isRecoverable(database, group)
@@ -405,7 +412,7 @@ public final class SharedLogStorage implements LogStorage {
   }
 
   /** Returns an entry that was truncated after its reader had checked the bounds; null if it is already deleted. */
-  private @Nullable LogEntry readCut(long index) {
+  private @Nullable LogEntry readTruncated(long index) {
     return index < firstRecord ? null : stored(index).orElse(null);
   }
 
@@ -413,7 +420,7 @@ public final class SharedLogStorage implements LogStorage {
     Optional<LogEntry> entry = stored(index);
     // Otherwise it was truncated since the bounds were checked, or is missing.
     if (entry.isEmpty() && index >= first && index <= last) {
-      throw damaged(index, "record missing");
+      throw corruption(index, "record missing");
     }
     return entry.orElse(null);
   }
@@ -424,13 +431,13 @@ public final class SharedLogStorage implements LogStorage {
       return record.map(value -> LogRecord.read(RaftKeys.log(group, index), value, peers));
     } catch (CorruptDataException e) {
       entries.foundCorrupt(index);
-      throw damaged(index, String.valueOf(e.getMessage()));
+      throw corruption(index, String.valueOf(e.getMessage()));
     }
   }
 
-  private LogEntryCorruptedException damaged(long index, String what) {
+  private LogEntryCorruptedException corruption(long index, String what) {
     String reason = "group=" + group + " log entry " + index + ": " + what;
-    onDamage.accept(reason);
+    onCorruption.accept(reason);
     return new LogEntryCorruptedException(reason);
   }
 }

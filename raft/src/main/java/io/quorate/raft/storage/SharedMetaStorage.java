@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
 import java.util.Optional;
@@ -12,12 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * Term and vote of one group in family {@code raft}. The group's node calls it under its lock; {@link #promisedTerm}
  * and {@link #isSettledIn} are thread-safe. Changes are durable when the method returns. A disk error throws {@link
  * IllegalStateException}, so that this replica never sends a vote that it could forget.
+ *
+ * @hidden
  */
+@Internal
 public final class SharedMetaStorage implements RaftMetaStorage {
   private final RaftDatabase database;
   private final PeerIds peers;
   private final byte[] key;
-  private final AtomicLong promised = new AtomicLong();
+  private final AtomicLong highestVoteTerm = new AtomicLong();
   private volatile HardState state = HardState.unvoted(0);
   private volatile boolean saving;
 
@@ -38,7 +42,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
         .get(database.raftFamily(), key)
         .map(value -> HardState.decode(key, value))
         .orElse(state);
-    promise(state.term());
+    recordVoteTerm(state.term());
   }
 
   @Override
@@ -50,7 +54,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
    * afterwards.
    */
   public long promisedTerm() {
-    return promised.get();
+    return highestVoteTerm.get();
   }
 
   /** Returns whether this term is the saved one, and no change waits for the disk. */
@@ -103,7 +107,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
       throw new IllegalStateException(
           "term must not decrease from " + state.term() + " to " + next.term());
     }
-    promise(next.term());
+    recordVoteTerm(next.term());
     byte[] value = next.encode(key);
     saving = true;
     try {
@@ -117,7 +121,7 @@ public final class SharedMetaStorage implements RaftMetaStorage {
     }
   }
 
-  private void promise(long term) {
-    promised.accumulateAndGet(term, Math::max);
+  private void recordVoteTerm(long term) {
+    highestVoteTerm.accumulateAndGet(term, Math::max);
   }
 }

@@ -1,9 +1,14 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
+
 /**
  * The records of one state machine in a write that several groups share. The same thread calls {@link #tryBegin} and
  * {@link #end}. A write that has not begun may be dropped.
+ *
+ * @hidden
  */
+@Internal
 public interface SharedWrite {
   /** Returns the effects of the entries together with the applied index. */
   WriteBatchEncoder records();

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import java.nio.ByteBuffer;
@@ -14,7 +15,10 @@ import java.util.Optional;
  * @param term term of that entry
  * @param membership membership at that entry
  * @param previous the outgoing membership if a change was in progress at that entry
+ *
+ * @hidden
  */
+@Internal
 public record SnapshotMetadata(
     long index, long term, Membership membership, Optional<Membership> previous) {
   byte[] encode(byte[] key) {

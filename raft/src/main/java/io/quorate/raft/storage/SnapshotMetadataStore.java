@@ -1,12 +1,18 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.raft.GroupId;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** Stores the {@link SnapshotMetadata} of each group in family {@code raft}. Thread-safe. */
+/**
+ * Stores the {@link SnapshotMetadata} of each group in family {@code raft}. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class SnapshotMetadataStore {
   private final RaftDatabase database;
 

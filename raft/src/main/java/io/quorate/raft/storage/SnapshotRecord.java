@@ -1,11 +1,15 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.Membership;
 import java.util.Optional;
 
 /**
  * @deprecated use {@link SnapshotMetadata}
+ *
+ * @hidden
  */
+@Internal
 @Deprecated
 public record SnapshotRecord(
     long index, long term, Membership membership, Optional<Membership> previous) {

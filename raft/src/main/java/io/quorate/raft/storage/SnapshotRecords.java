@@ -1,12 +1,16 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import java.util.Optional;
 import org.rocksdb.WriteBatch;
 
 /**
  * @deprecated use {@link SnapshotMetadataStore}
+ *
+ * @hidden
  */
+@Internal
 @Deprecated
 public final class SnapshotRecords {
   private final SnapshotMetadataStore store;

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -10,7 +11,10 @@ import org.rocksdb.Slice;
 /**
  * Stores the whole state of small state machines together with their {@link SnapshotMetadata}, in pieces in family
  * {@code raft}. Only one thread at a time may use it for the same group.
+ *
+ * @hidden
  */
+@Internal
 public final class SnapshotStates {
   /**
    * Sorts before the record types of {@link RaftKeys}, because the last of these is read up to the end of the group.
@@ -29,8 +33,6 @@ public final class SnapshotStates {
    * @deprecated pass {@link SnapshotMetadata}
    */
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // The annotation that it suggests would add a dependency for every user.
   public void save(GroupId group, SnapshotRecord snapshot, byte[] state) {
     save(group, snapshot.metadata(), state);
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.util.OptionalLong;
 
 /**
@@ -8,7 +9,10 @@ import java.util.OptionalLong;
  * @param reserve in bytes; empty: {@link SpaceLimits#defaultReserve}
  * @param ballast whether a file occupies a part of the reserve and is deleted when the disk is nearly full
  * @param reader measures the disk
+ *
+ * @hidden
  */
+@Internal
 public record SpaceConfig(OptionalLong reserve, boolean ballast, DiskSpace.Reader reader) {
   public SpaceConfig {
     if (reserve.isPresent() && reserve.getAsLong() < 0) {

@@ -1,11 +1,16 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
+
 /**
  * Decides by the free disk space what a process may still write. Immutable.
  *
  * @param reserve users' writes are refused if less space is free
  * @param ballast size of the file that is deleted when the disk is nearly full
+ *
+ * @hidden
  */
+@Internal
 public record SpaceLimits(long reserve, long ballast) {
   private static final long MB = 1 << 20;
   private static final long RESERVE_MAX = 1024 * MB;

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -20,16 +21,20 @@ final class SyncedSequenceFile implements AutoCloseable {
   static final String FILE = "durable.note";
   private static final int BYTES = 2 * Long.BYTES;
   /** The second number is the first XOR this value. Otherwise the file is corrupt. */
-  private static final long TURNED = 0x51_75_6f_72_61_74_65_31L;
+  private static final long XOR_MASK = 0x51_75_6f_72_61_74_65_31L;
 
   private final RandomAccessFile file;
   private final ReentrantLock lock = new ReentrantLock();
-  private final byte[] bytes = new byte[BYTES];
-  private long noted;
 
-  private SyncedSequenceFile(RandomAccessFile file, long noted) {
+  @GuardedBy("lock")
+  private final byte[] bytes = new byte[BYTES];
+
+  @GuardedBy("lock")
+  private long recorded;
+
+  private SyncedSequenceFile(RandomAccessFile file, long recorded) {
     this.file = file;
-    this.noted = noted;
+    this.recorded = recorded;
   }
 
   /**
@@ -51,7 +56,7 @@ final class SyncedSequenceFile implements AutoCloseable {
       ByteBuffer numbers = ByteBuffer.wrap(bytes);
       long sequence = numbers.getLong();
       long turned = numbers.getLong();
-      if (sequence >= 0 && turned == (sequence ^ TURNED)) {
+      if (sequence >= 0 && turned == (sequence ^ XOR_MASK)) {
         return sequence;
       }
       if (sequence == 0 && turned == 0) {
@@ -61,16 +66,16 @@ final class SyncedSequenceFile implements AutoCloseable {
     throw new DataLossException(directory, "the file " + FILE + " is corrupt");
   }
 
-  static SyncedSequenceFile open(Path directory, long noted) throws IOException {
+  static SyncedSequenceFile open(Path directory, long recorded) throws IOException {
     return new SyncedSequenceFile(
-        new RandomAccessFile(directory.resolve(FILE).toFile(), "rw"), noted);
+        new RandomAccessFile(directory.resolve(FILE).toFile(), "rw"), recorded);
   }
 
   /** Records that everything up to this sequence number was synced. */
   void synced(long sequence) throws IOException {
     lock.lock();
     try {
-      if (sequence > noted) {
+      if (sequence > recorded) {
         write(sequence);
       }
     } finally {
@@ -82,17 +87,18 @@ final class SyncedSequenceFile implements AutoCloseable {
   void rewrite() throws IOException {
     lock.lock();
     try {
-      write(noted);
+      write(recorded);
     } finally {
       lock.unlock();
     }
   }
 
+  @GuardedBy("lock")
   private void write(long sequence) throws IOException {
-    ByteBuffer.wrap(bytes).putLong(sequence).putLong(sequence ^ TURNED);
+    ByteBuffer.wrap(bytes).putLong(sequence).putLong(sequence ^ XOR_MASK);
     file.seek(0);
     file.write(bytes);
-    noted = sequence;
+    recorded = sequence;
   }
 
   /** Makes the number durable. An interrupt of the calling thread would close the file. */

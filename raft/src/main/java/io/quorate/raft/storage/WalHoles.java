@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * the data before it.
  */
 final class WalHoles {
-  private static final Logger log = LoggerFactory.getLogger(WalHoles.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WalHoles.class);
 
   private static final int BLOCK = 32 << 10;
 
@@ -36,7 +36,7 @@ final class WalHoles {
     long hole = find(file);
     if (hole != NO_HOLE) {
       try (RandomAccessFile wal = new RandomAccessFile(file.toFile(), "rw")) {
-        log.warn(
+        LOG.warn(
             "write-ahead log has a hole, the replay ends there: file={} offset={} size={}",
             file,
             hole,

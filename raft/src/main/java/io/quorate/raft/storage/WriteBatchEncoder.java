@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.api.Internal;
 import java.util.Arrays;
 import java.util.List;
 
@@ -10,7 +11,10 @@ import java.util.List;
  * <p>Format of a batch: sequence number (8 bytes, set by RocksDB), number of records (4, little-endian), records.
  * Format of a record: tag, family (varint), key and, except for deletes, value. Key and value are preceded by their
  * lengths (varint).
+ *
+ * @hidden
  */
+@Internal
 @SuppressWarnings("deprecation") // The former name must stay usable.
 public sealed class WriteBatchEncoder permits BatchBytes {
   static final int HEADER = 12;

@@ -23,7 +23,7 @@ final class Calls {
 
   private final int limit;
   private final Map<Long, Call> open = new ConcurrentHashMap<>();
-  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong callIds = new AtomicLong();
 
   Calls(int limit) {
     this.limit = limit;
@@ -39,7 +39,7 @@ final class Calls {
     if (open.size() >= limit) {
       return 0;
     }
-    long number = numbers.incrementAndGet();
+    long number = callIds.incrementAndGet();
     open.put(
         number,
         new Call(
@@ -77,8 +77,8 @@ final class Calls {
     return all;
   }
 
-  static RemotingException failed(String why) {
-    return new RemotingException(why);
+  static RemotingException failed(String reason) {
+    return new RemotingException(reason);
   }
 
   static InvokeTimeoutException timedOut() {

@@ -1,5 +1,6 @@
 package io.quorate.raft.transport;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.proto.CheckLeaderRequest;
 import io.quorate.proto.CheckLeaderResponse;
@@ -22,15 +23,21 @@ import java.util.function.Consumer;
  * one. Thread-safe.
  */
 final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
-  private record Question(GroupTerm asked, Consumer<Boolean> answer) {}
+  private record PendingCheck(GroupTerm request, Consumer<Boolean> onResponse) {}
 
   /** Answers take less than a millisecond. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final BatchCounter sent;
   private final ReentrantLock lock = new ReentrantLock();
-  private Map<Long, Question> waiting = new LinkedHashMap<>();
-  private List<Question> underWay = List.of();
+
+  @GuardedBy("lock")
+  private Map<Long, PendingCheck> waiting = new LinkedHashMap<>();
+
+  @GuardedBy("lock")
+  private List<PendingCheck> inProgress = List.of();
+
+  @GuardedBy("lock")
   private long round;
   /** When the pending message was sent; 0 if none is pending. */
   private volatile long sentNanos;
@@ -41,10 +48,10 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   }
 
   /** Asks the store with the next message; a lost stream answers no. */
-  void ask(GroupTerm asked, Consumer<Boolean> answer) {
+  void requestConfirmation(GroupTerm request, Consumer<Boolean> onResponse) {
     lock.lock();
     try {
-      waiting.put(asked.getGroupId(), new Question(asked, answer));
+      waiting.put(request.getGroupId(), new PendingCheck(request, onResponse));
     } finally {
       lock.unlock();
     }
@@ -57,19 +64,19 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   }
 
   @Override
-  public boolean board(RaftFrame.Builder frame) {
+  public boolean contribute(RaftFrame.Builder frame) {
     lock.lock();
     try {
-      if (waiting.isEmpty() || !underWay.isEmpty()) {
+      if (waiting.isEmpty() || !inProgress.isEmpty()) {
         return false;
       }
-      underWay = new ArrayList<>(waiting.values());
+      inProgress = new ArrayList<>(waiting.values());
       sentNanos = System.nanoTime() | 1;
       waiting = new LinkedHashMap<>();
       CheckLeaderRequest.Builder confirm = CheckLeaderRequest.newBuilder().setRound(++round);
-      underWay.forEach(question -> confirm.addGroups(question.asked()));
+      inProgress.forEach(query -> confirm.addGroups(query.request()));
       frame.setCheckLeader(confirm);
-      sent.count(underWay.size());
+      sent.count(inProgress.size());
       return true;
     } finally {
       lock.unlock();
@@ -80,43 +87,43 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
    * Delivers the answers and returns whether more requests are waiting. Ignores responses of
    * earlier rounds.
    */
-  boolean answered(CheckLeaderResponse answer) {
-    List<Question> done;
+  boolean onResponse(CheckLeaderResponse response) {
+    List<PendingCheck> done;
     boolean more;
     lock.lock();
     try {
-      if (answer.getRound() != round) {
+      if (response.getRound() != round) {
         return false;
       }
-      done = underWay;
-      underWay = List.of();
+      done = inProgress;
+      inProgress = List.of();
       sentNanos = 0;
       more = !waiting.isEmpty();
     } finally {
       lock.unlock();
     }
-    Set<Integer> refused = new HashSet<>(answer.getRefusedList());
+    Set<Integer> refused = new HashSet<>(response.getRefusedList());
     for (int i = 0; i < done.size(); i++) {
-      done.get(i).answer().accept(!refused.contains(i));
+      done.get(i).onResponse().accept(!refused.contains(i));
     }
     return more;
   }
 
   /** Answers all pending and waiting requests with false after the stream was lost. */
   void lost() {
-    List<Question> done = new ArrayList<>();
+    List<PendingCheck> done = new ArrayList<>();
     lock.lock();
     try {
-      done.addAll(underWay);
-      Collection<Question> unsent = waiting.values();
+      done.addAll(inProgress);
+      Collection<PendingCheck> unsent = waiting.values();
       done.addAll(unsent);
-      underWay = List.of();
+      inProgress = List.of();
       sentNanos = 0;
       waiting = new LinkedHashMap<>();
       round++;
     } finally {
       lock.unlock();
     }
-    done.forEach(question -> question.answer().accept(false));
+    done.forEach(query -> query.onResponse().accept(false));
   }
 }

@@ -1,9 +1,15 @@
 package io.quorate.raft.transport;
 
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.quorate.api.Internal;
 import java.util.concurrent.Executor;
 
-/** Connects jraft's options of a group with the transport of its host. */
+/**
+ * Connects jraft's options of a group with the transport of its host.
+ *
+ * @hidden
+ */
+@Internal
 public interface GroupRpc {
   RaftTransport transport();
 

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * thread, because jraft calls this class while it holds locks.
  */
 final class GroupRpcClient implements RpcClient {
-  private static final Logger log = LoggerFactory.getLogger(GroupRpcClient.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GroupRpcClient.class);
 
   private final Map<Endpoint, PeerLink> links = new ConcurrentHashMap<>();
   private final Map<String, Long> replicas = new ConcurrentHashMap<>();
@@ -99,14 +99,14 @@ final class GroupRpcClient implements RpcClient {
     if (request instanceof AppendEntriesRequest append
         && append.getEntriesCount() == 0
         && !append.hasData()) {
-      link.pulse(pulse(rpc, append), callback, timeoutMs);
+      link.sendHeartbeat(sendHeartbeat(rpc, append), callback, timeoutMs);
       return;
     }
     Message message = (Message) request;
-    InvokeCallback answered = request instanceof RequestVoteRequest
+    InvokeCallback responseCallback = request instanceof RequestVoteRequest
         ? (result, failure) -> elect(rpc, () -> callback.complete(result, failure))
         : callback;
-    link.call(rpc.group(), replica(addressee(message)), message, answered, timeoutMs);
+    link.call(rpc.group(), replica(addressee(message)), message, responseCallback, timeoutMs);
   }
 
   /** Counts a vote. A vote that arrives while the host is closing is ignored. */
@@ -114,11 +114,11 @@ final class GroupRpcClient implements RpcClient {
     try {
       rpc.elections().execute(counting);
     } catch (RejectedExecutionException closing) {
-      log.debug("vote response ignored, the host is closing: group={}", rpc.group());
+      LOG.debug("vote response ignored, the host is closing: group={}", rpc.group());
     }
   }
 
-  private RaftHeartbeat.Builder pulse(GroupRpc rpc, AppendEntriesRequest append) {
+  private RaftHeartbeat.Builder sendHeartbeat(GroupRpc rpc, AppendEntriesRequest append) {
     return RaftHeartbeat.newBuilder()
         .setGroupId(rpc.group())
         .setFromReplica(replica(append.getServerId()))

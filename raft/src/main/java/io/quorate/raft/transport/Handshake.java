@@ -54,10 +54,10 @@ final class Handshake {
       return Optional.of(
           "this is store " + envelope.getFromStore() + ", expected " + expectedStore);
     }
-    return strangers(envelope, self, others);
+    return foreignPeerError(envelope, self, others);
   }
 
-  private static Optional<String> strangers(
+  private static Optional<String> foreignPeerError(
       Envelope envelope, StoreIdentity self, PeerAddresses others) {
     long meant = envelope.getToIncarnation();
     if (meant != 0 && self.incarnation() != 0 && meant != self.incarnation()) {

@@ -2,6 +2,7 @@ package io.quorate.raft.transport;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.api.Internal;
 import io.quorate.proto.GroupTerm;
 import io.quorate.proto.RaftHeartbeat;
 import io.quorate.proto.RaftHeartbeatResponse;
@@ -13,28 +14,31 @@ import java.util.List;
 /**
  * Receives messages from other stores. Called on the streams' threads in the order of each stream. Implementations must
  * not block and must be fast.
+ *
+ * @hidden
  */
+@Internal
 public interface Inbound {
   /** Handles a request for one group. It is answered once, on any thread. */
-  void request(long fromStore, RaftMessage request, Answers answers);
+  void request(long fromStore, RaftMessage request, Answers responder);
 
   /** Handles the heartbeats of one or more groups. */
-  void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers answers);
+  void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
 
   /**
    * Returns whether this store cannot confirm the leader of that term: the replica knows a later term, or does not
    * exist here.
    */
-  boolean refuses(GroupTerm asked);
+  boolean refuses(GroupTerm request);
 
   /** Receives the indexes up to which logs may be truncated, from the leaders on that store. */
   void truncationBounds(long fromStore, List<TruncationBound> bounds);
 
   /** Receives an application message from the other store. It belongs to no group. */
-  default void word(long fromStore, ByteString word) {}
+  default void word(long fromStore, ByteString message) {}
 
   /** Sends a snapshot to another store. The implementation must do this on a thread that may block. */
-  default void snapshot(SnapshotFetch asked, SnapshotOutput out) {
+  default void snapshot(SnapshotFetch request, SnapshotOutput out) {
     out.refuse("snapshots are not supported");
   }
 
@@ -43,10 +47,10 @@ public interface Inbound {
 
   /** Sends responses on the stream of the request. They are dropped silently if that stream has ended. */
   interface Answers {
-    void answer(long callId, Message answer);
+    void answer(long callId, Message response);
 
-    void refuse(long callId, String why);
+    void refuse(long callId, String reason);
 
-    void pulses(List<RaftHeartbeatResponse> answers);
+    void pulses(List<RaftHeartbeatResponse> responses);
   }
 }

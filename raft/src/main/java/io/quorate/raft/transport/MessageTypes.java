@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.quorate.api.Internal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,10 @@ import java.util.Map;
 /**
  * The fixed table of jraft messages in {@code RaftMessage}. The position in the table is the type number in the
  * protocol.
+ *
+ * @hidden
  */
+@Internal
 public final class MessageTypes {
   private static final List<Message> TABLE = List.of(
       ErrorResponse.getDefaultInstance(),

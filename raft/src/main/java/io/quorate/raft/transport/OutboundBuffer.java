@@ -1,5 +1,6 @@
 package io.quorate.raft.transport;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.quorate.memory.MemoryPool;
 import io.quorate.proto.CheckLeaderResponse;
@@ -32,7 +33,7 @@ final class OutboundBuffer {
 
   /** Adds messages from other queues to a frame. Returns whether it added any. */
   interface FrameContributor {
-    boolean board(RaftFrame.Builder frame);
+    boolean contribute(RaftFrame.Builder frame);
   }
 
   private final TransportConfig config;
@@ -41,31 +42,53 @@ final class OutboundBuffer {
 
   private final FrameContributor frameContributor;
   /** Counts the bytes of all streams' messages. */
-  private final MemoryPool all;
+  private final MemoryPool sharedMemory;
 
   private final Runnable drain = this::drain;
   private final Runnable start = this::start;
 
   private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
   private final ArrayDeque<RaftMessage> messages = new ArrayDeque<>();
+
+  @GuardedBy("lock")
   private final ArrayDeque<CheckLeaderResponse> checkLeaderResponses = new ArrayDeque<>();
+
+  @GuardedBy("lock")
   private List<RaftHeartbeat> raftHeartbeats = new ArrayList<>();
+
+  @GuardedBy("lock")
   private List<RaftHeartbeatResponse> raftHeartbeatResponses = new ArrayList<>();
+
+  @GuardedBy("lock")
   private List<TruncationBound> bounds = new ArrayList<>();
-  private final ArrayDeque<ByteString> words = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private final ArrayDeque<ByteString> storeMessages = new ArrayDeque<>();
+
+  @GuardedBy("lock")
   private long bytes;
+
+  @GuardedBy("lock")
   private boolean draining;
+
+  @GuardedBy("lock")
   private boolean urgent;
+
+  @GuardedBy("lock")
   private @Nullable Stream stream;
+
+  @GuardedBy("lock")
   private Executor drainer;
 
   OutboundBuffer(
       TransportConfig config,
-      MemoryPool all,
+      MemoryPool sharedMemory,
       Executor executor,
       FrameContributor frameContributor) {
     this.config = config;
-    this.all = all;
+    this.sharedMemory = sharedMemory;
     this.executor = executor;
     this.drainer = executor;
     this.frameContributor = frameContributor;
@@ -78,10 +101,10 @@ final class OutboundBuffer {
     try {
       if (messages.isEmpty()) {
         // However large it is and whatever other streams hold, one message can always be sent.
-        all.add(size);
+        sharedMemory.add(size);
       } else if (messages.size() >= config.queuedMessages()
           || bytes + size > config.queuedBytes()
-          || !all.tryReserve(size)) {
+          || !sharedMemory.tryReserve(size)) {
         return false;
       }
       messages.add(message);
@@ -95,7 +118,7 @@ final class OutboundBuffer {
   }
 
   /** Queues a heartbeat for the next frame or the next {@link #flush}. */
-  boolean offerPulse(RaftHeartbeat raftHeartbeat) {
+  boolean offerHeartbeat(RaftHeartbeat raftHeartbeat) {
     lock.lock();
     try {
       return raftHeartbeats.size() < config.queuedMessages() && raftHeartbeats.add(raftHeartbeat);
@@ -104,11 +127,11 @@ final class OutboundBuffer {
     }
   }
 
-  void offerPulseAnswers(List<RaftHeartbeatResponse> answers) {
+  void offerHeartbeatResponses(List<RaftHeartbeatResponse> responses) {
     lock.lock();
     try {
       if (raftHeartbeatResponses.size() < config.queuedMessages()) {
-        raftHeartbeatResponses.addAll(answers);
+        raftHeartbeatResponses.addAll(responses);
         urgent = true;
       }
     } finally {
@@ -127,11 +150,11 @@ final class OutboundBuffer {
   }
 
   /** Queues an application message. Drops it if the limit is reached. */
-  void offerWord(ByteString word) {
+  void offerStoreMessage(ByteString message) {
     lock.lock();
     try {
-      if (words.size() < config.queuedMessages()) {
-        words.add(word);
+      if (storeMessages.size() < config.queuedMessages()) {
+        storeMessages.add(message);
         urgent = true;
       }
     } finally {
@@ -140,11 +163,11 @@ final class OutboundBuffer {
     BatchEnd.run(start);
   }
 
-  void offerConfirmAnswer(CheckLeaderResponse answer) {
+  void offerConfirmResponse(CheckLeaderResponse response) {
     lock.lock();
     try {
       if (checkLeaderResponses.size() < config.queuedMessages()) {
-        checkLeaderResponses.add(answer);
+        checkLeaderResponses.add(response);
         urgent = true;
       }
     } finally {
@@ -207,8 +230,8 @@ final class OutboundBuffer {
       raftHeartbeats = new ArrayList<>();
       raftHeartbeatResponses = new ArrayList<>();
       bounds = new ArrayList<>();
-      words.clear();
-      all.release(bytes);
+      storeMessages.clear();
+      sharedMemory.release(bytes);
       bytes = 0;
     } finally {
       lock.unlock();
@@ -270,16 +293,17 @@ final class OutboundBuffer {
     }
   }
 
+  @GuardedBy("lock")
   private @Nullable RaftFrame next() {
     RaftFrame.Builder frame = RaftFrame.newBuilder();
-    boolean any = frameContributor.board(frame);
+    boolean any = frameContributor.contribute(frame);
     int size = 0;
     while (!messages.isEmpty() && size < config.frameBytes()) {
       RaftMessage message = messages.remove();
       size += message.getPayload().size();
       frame.addMessages(message);
     }
-    all.release(size);
+    sharedMemory.release(size);
     bytes -= size;
     any |= frame.getMessagesCount() > 0;
     if (!checkLeaderResponses.isEmpty()) {
@@ -301,9 +325,9 @@ final class OutboundBuffer {
       bounds.clear();
       any = true;
     }
-    if (!words.isEmpty()) {
-      frame.addAllStoreMessages(words);
-      words.clear();
+    if (!storeMessages.isEmpty()) {
+      frame.addAllStoreMessages(storeMessages);
+      storeMessages.clear();
       any = true;
     }
     urgent = any;

@@ -1,11 +1,13 @@
 package io.quorate.raft.transport;
 
+import io.quorate.api.Api;
 import java.util.Optional;
 
 /**
  * Provides the addresses and incarnations of other stores. It is called for every connection, because addresses can
  * change.
  */
+@Api
 public interface PeerAddresses {
   /** Returns the store's {@code host:port}; empty if unknown. Must be thread-safe and must not block. */
   Optional<String> address(long storeId);

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.quorate.api.Internal;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.memory.MemoryPool;
 import io.quorate.proto.CheckLeaderResponse;
@@ -31,9 +32,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends this store's requests to one other store: calls, heartbeats and ReadIndex requests. Thread-safe. Responses are
  * handled in order for each group: on the connection's event loop if they cannot block, otherwise on shared threads.
+ *
+ * @hidden
  */
+@Internal
 public final class PeerLink {
-  private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
   /** Number of mailboxes that handle the responses of different groups in parallel. */
   private static final int LANES = 4;
 
@@ -75,7 +79,7 @@ public final class PeerLink {
           executor,
           (task, sequence, last) -> task.run(),
           (failure, sequence, task) ->
-              log.error("response handling failed: from_store={}", store, failure),
+              LOG.error("response handling failed: from_store={}", store, failure),
           BlockingMode.NON_BLOCKING));
     }
   }
@@ -112,25 +116,27 @@ public final class PeerLink {
   }
 
   /** Sends a heartbeat with the next frame or tick. */
-  void pulse(RaftHeartbeat.Builder pulse, InvokeCallback callback, long timeoutMillis) {
+  void sendHeartbeat(RaftHeartbeat.Builder heartbeat, InvokeCallback callback, long timeoutMillis) {
     if (!stream.ensure()) {
       fail(callback, "store " + store + " is not reachable");
       return;
     }
-    long number = calls.register(pulse.getGroupId(), callback, System.nanoTime(), timeoutMillis);
-    if (number == 0 || !outboundBuffer.offerPulse(pulse.setCallId(number).build())) {
+    long number =
+        calls.register(heartbeat.getGroupId(), callback, System.nanoTime(), timeoutMillis);
+    if (number == 0
+        || !outboundBuffer.offerHeartbeat(heartbeat.setCallId(number).build())) {
       calls.remove(number);
       fail(callback, "send queue is full for store " + store);
     }
   }
 
   /** Queues a ReadIndex request. {@link #flush} sends the queued ones. */
-  public void confirm(GroupTerm asked, Consumer<Boolean> answer) {
+  public void confirm(GroupTerm request, Consumer<Boolean> onResponse) {
     if (!stream.ensure()) {
-      executor.execute(() -> answer.accept(false));
+      executor.execute(() -> onResponse.accept(false));
       return;
     }
-    confirms.ask(asked, answer);
+    confirms.requestConfirmation(request, onResponse);
   }
 
   /** Returns whether the store can be reached, and no ReadIndex request has waited for an unusually long time. */
@@ -145,9 +151,9 @@ public final class PeerLink {
   }
 
   /** Sends an application message to the other store. It may be lost. */
-  public void word(ByteString word) {
+  public void word(ByteString message) {
     if (stream.ensure()) {
-      outboundBuffer.offerWord(word);
+      outboundBuffer.offerStoreMessage(message);
     }
   }
 
@@ -192,8 +198,8 @@ public final class PeerLink {
   }
 
   /** Fails a call without sending it. The callback does not run on the calling thread. */
-  void fail(InvokeCallback callback, String why) {
-    executor.execute(() -> callback.complete(null, Calls.failed(why)));
+  void fail(InvokeCallback callback, String reason) {
+    executor.execute(() -> callback.complete(null, Calls.failed(reason)));
   }
 
   private void fail(Calls.Call call, Exception cause) {
@@ -205,16 +211,16 @@ public final class PeerLink {
       fail(call, Calls.failed(message.getFailure()));
       return;
     }
-    Message answer;
+    Message reply;
     try {
-      answer = MessageTypes.parse(message.getType(), message.getPayload());
+      reply = MessageTypes.parse(message.getType(), message.getPayload());
     } catch (InvalidProtocolBufferException e) {
       fail(call, Calls.failed("response cannot be decoded: " + e.getMessage()));
       return;
     }
-    Runnable completion = () -> call.callback().complete(answer, null);
+    Runnable completion = () -> call.callback().complete(reply, null);
     if (call.caughtUp()
-        && answer instanceof AppendEntriesResponse response
+        && reply instanceof AppendEntriesResponse response
         && response.getSuccess()) {
       lane(call.group()).put(completion);
     } else {
@@ -223,24 +229,24 @@ public final class PeerLink {
     }
   }
 
-  private void pulseAnswered(RaftHeartbeatResponse answer) {
-    Optional<Calls.Call> call = calls.remove(answer.getCallId());
+  private void onHeartbeatResponse(RaftHeartbeatResponse reply) {
+    Optional<Calls.Call> call = calls.remove(reply.getCallId());
     if (call.isEmpty()) {
       return;
     }
     Message response;
-    if (answer.getFailure().isEmpty()) {
+    if (reply.getFailure().isEmpty()) {
       AppendEntriesResponse.Builder built = AppendEntriesResponse.newBuilder()
-          .setSuccess(answer.getSuccess())
-          .setTerm(answer.getTerm());
-      if (answer.hasLastIndex()) {
-        built.setLastLogIndex(answer.getLastIndex());
+          .setSuccess(reply.getSuccess())
+          .setTerm(reply.getTerm());
+      if (reply.hasLastIndex()) {
+        built.setLastLogIndex(reply.getLastIndex());
       }
       response = built.build();
     } else {
       response = ErrorResponse.newBuilder()
           .setErrorCode(-1)
-          .setErrorMsg(answer.getFailure())
+          .setErrorMsg(reply.getFailure())
           .build();
     }
     call.get().callback().complete(response, null);
@@ -252,9 +258,9 @@ public final class PeerLink {
       Optional<Calls.Call> call = calls.remove(message.getCallId());
       call.ifPresent(open -> complete(open, message));
     }
-    List<RaftHeartbeatResponse> answers = frame.getHeartbeatResponsesList();
-    if (!answers.isEmpty()) {
-      executor.execute(() -> answers.forEach(this::pulseAnswered));
+    List<RaftHeartbeatResponse> responses = frame.getHeartbeatResponsesList();
+    if (!responses.isEmpty()) {
+      executor.execute(() -> responses.forEach(this::onHeartbeatResponse));
     }
     if (frame.hasCheckLeaderResponse()) {
       // The reads of all groups go on together, and what arrived meanwhile shares the next message.
@@ -262,16 +268,16 @@ public final class PeerLink {
     }
   }
 
-  private void confirmed(CheckLeaderResponse answer) {
-    if (confirms.answered(answer)) {
+  private void confirmed(CheckLeaderResponse response) {
+    if (confirms.onResponse(response)) {
       flush();
     }
   }
 
-  private void lost(String why) {
+  private void lost(String reason) {
     confirms.lost();
     for (Calls.Call call : calls.removeAll()) {
-      fail(call, Calls.failed(why));
+      fail(call, Calls.failed(reason));
     }
   }
 
@@ -283,8 +289,8 @@ public final class PeerLink {
     }
 
     @Override
-    public void lost(String why) {
-      PeerLink.this.lost(why);
+    public void lost(String reason) {
+      PeerLink.this.lost(reason);
     }
 
     @Override

@@ -23,13 +23,13 @@ final class PeerStream {
     void frame(RaftFrame frame);
 
     /** The stream ended or could not be opened. All pending calls are lost. */
-    void lost(String why);
+    void lost(String reason);
 
     /** A connection attempt failed. */
     void unreachable();
   }
 
-  private static final Logger log = LoggerFactory.getLogger(PeerStream.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
   /** Bytes that gRPC buffers before the stream is no longer ready. */
   private static final int READY_BYTES = 1 << 20;
 
@@ -98,7 +98,7 @@ final class PeerStream {
   }
 
   /** Closes the connection as if it had failed. */
-  void reset(String why) {
+  void reset(String reason) {
     Connection had;
     lock.lock();
     try {
@@ -107,7 +107,7 @@ final class PeerStream {
       lock.unlock();
     }
     if (had != null) {
-      had.end(why);
+      had.end(reason);
     }
   }
 
@@ -190,15 +190,15 @@ final class PeerStream {
       } finally {
         lock.unlock();
       }
-      log.info(
+      LOG.info(
           "connected to store: store={} to_store={} address={}", self.storeId(), store, address);
     }
 
     @Override
     public void onError(Throwable failure) {
       Status status = Status.fromThrowable(failure);
-      String said = status.getDescription();
-      end(said == null ? status.getCode().name() : status.getCode() + ": " + said);
+      String message = status.getDescription();
+      end(message == null ? status.getCode().name() : status.getCode() + ": " + message);
     }
 
     @Override
@@ -220,7 +220,7 @@ final class PeerStream {
       }
     }
 
-    void end(String why) {
+    void end(String reason) {
       boolean stopping;
       lock.lock();
       try {
@@ -239,14 +239,14 @@ final class PeerStream {
       }
       channel.shutdownNow();
       if (!stopping && (open || failures <= 2)) {
-        log.info(
+        LOG.info(
             "connection to store failed: store={} to_store={} address={} cause={}",
             self.storeId(),
             store,
             address,
-            why);
+            reason);
       }
-      listener.lost("store " + store + ": " + why);
+      listener.lost("store " + store + ": " + reason);
       if (stopping) {
         return;
       }

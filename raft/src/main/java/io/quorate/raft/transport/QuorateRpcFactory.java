@@ -6,12 +6,16 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
+import io.quorate.api.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces jraft's Bolt transport. jraft finds this class with its service loader, once per process. Stateless: a
  * client gets its host from the options of its group.
+ *
+ * @hidden
  */
+@Internal
 @SPI(name = "quorate", priority = 100)
 public final class QuorateRpcFactory implements RaftRpcFactory {
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.raft.transport;
 
 import io.grpc.BindableService;
+import io.quorate.api.Internal;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.failure.ClosedException;
 import io.quorate.memory.MemoryPool;
@@ -18,7 +19,10 @@ import java.util.function.Consumer;
 /**
  * Manages all streams between this store and other stores. It has no thread of its own: the host of the groups calls
  * {@link #tick}.
+ *
+ * @hidden
  */
+@Internal
 public final class RaftTransport implements AutoCloseable {
   private static final long EXPIRE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 

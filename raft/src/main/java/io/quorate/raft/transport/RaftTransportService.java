@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * store replaces the older one.
  */
 final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase {
-  private static final Logger log = LoggerFactory.getLogger(RaftTransportService.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RaftTransportService.class);
   private static final int READY_BYTES = 1 << 20;
 
   private final StoreIdentity self;
@@ -64,14 +64,14 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
   }
 
   @Override
-  public void fetchSnapshot(SnapshotFetch asked, StreamObserver<SnapshotPiece> response) {
+  public void fetchSnapshot(SnapshotFetch request, StreamObserver<SnapshotPiece> response) {
     SnapshotResponse out = new SnapshotResponse((ServerCallStreamObserver<SnapshotPiece>) response);
     Optional<String> mismatch = Handshake.mismatch(
-        RaftFrame.newBuilder().setEnvelope(asked.getEnvelope()).build(), self, 0, others);
+        RaftFrame.newBuilder().setEnvelope(request.getEnvelope()).build(), self, 0, others);
     if (mismatch.isPresent() || closed) {
       out.refuse(mismatch.orElse("store is stopping"));
     } else {
-      inbound.snapshot(asked, out);
+      inbound.snapshot(request, out);
     }
   }
 
@@ -104,7 +104,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         return;
       }
       if (from == 0) {
-        greet(frame);
+        handshake(frame);
         return;
       }
       if (frame.getMessagesCount() > 0) {
@@ -123,12 +123,12 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
       if (frame.getTruncationBoundsCount() > 0) {
         inbound.truncationBounds(from, frame.getTruncationBoundsList());
       }
-      for (ByteString word : frame.getStoreMessagesList()) {
-        inbound.word(from, word);
+      for (ByteString message : frame.getStoreMessagesList()) {
+        inbound.word(from, message);
       }
     }
 
-    private void greet(RaftFrame first) {
+    private void handshake(RaftFrame first) {
       Optional<String> mismatch = Handshake.mismatch(first, self, 0, others);
       if (mismatch.isPresent() || closed) {
         refuse(Status.FAILED_PRECONDITION, mismatch.orElse("store is stopping"));
@@ -145,14 +145,14 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
 
     /** Answers on the stream's thread: the check is a fast lookup, and every read waits for it. */
     private void confirm(CheckLeaderRequest checkLeaderRequest) {
-      CheckLeaderResponse.Builder answer =
+      CheckLeaderResponse.Builder response =
           CheckLeaderResponse.newBuilder().setRound(checkLeaderRequest.getRound());
       for (int i = 0; i < checkLeaderRequest.getGroupsCount(); i++) {
         if (inbound.refuses(checkLeaderRequest.getGroups(i))) {
-          answer.addRefused(i);
+          response.addRefused(i);
         }
       }
-      outboundBuffer.offerConfirmAnswer(answer.build());
+      outboundBuffer.offerConfirmResponse(response.build());
     }
 
     @Override
@@ -166,10 +166,10 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
       complete(null);
     }
 
-    void refuse(Status status, String why) {
-      log.info("stream rejected: store={} from_store={} cause={}", self.storeId(), from, why);
+    void refuse(Status status, String reason) {
+      LOG.info("stream rejected: store={} from_store={} cause={}", self.storeId(), from, reason);
       end();
-      complete(status.withDescription(why));
+      complete(status.withDescription(reason));
     }
 
     private void complete(@Nullable Status failure) {
@@ -180,7 +180,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
           responses.onError(failure.asRuntimeException());
         }
       } catch (IllegalStateException alreadyOver) {
-        log.debug("stream already closed: from_store={}", from);
+        LOG.debug("stream already closed: from_store={}", from);
       }
     }
 
@@ -206,31 +206,31 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     }
 
     @Override
-    public void answer(long callId, Message answer) {
+    public void answer(long callId, Message response) {
       send(RaftMessage.newBuilder()
           .setCallId(callId)
           .setAnswer(true)
-          .setType(MessageTypes.number(answer))
-          .setPayload(answer.toByteString())
+          .setType(MessageTypes.number(response))
+          .setPayload(response.toByteString())
           .build());
     }
 
     @Override
-    public void refuse(long callId, String why) {
+    public void refuse(long callId, String reason) {
       send(RaftMessage.newBuilder()
           .setCallId(callId)
           .setAnswer(true)
-          .setFailure(why)
+          .setFailure(reason)
           .build());
     }
 
     @Override
-    public void pulses(List<RaftHeartbeatResponse> answers) {
-      outboundBuffer.offerPulseAnswers(answers);
+    public void pulses(List<RaftHeartbeatResponse> responses) {
+      outboundBuffer.offerHeartbeatResponses(responses);
     }
 
-    private void send(RaftMessage answer) {
-      if (!ended && !outboundBuffer.offer(answer)) {
+    private void send(RaftMessage response) {
+      if (!ended && !outboundBuffer.offer(response)) {
         // The other store cannot continue without these responses. A new stream starts with an
         // empty queue.
         refuse(Status.RESOURCE_EXHAUSTED, "response queue is full for store " + from);

@@ -3,6 +3,7 @@ package io.quorate.raft.transport;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.Internal;
 import io.quorate.proto.RaftTransportGrpc;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotPiece;
@@ -13,7 +14,10 @@ import java.util.function.Consumer;
 /**
  * Downloads one snapshot on its own connection. Blocks the calling thread; any other thread may cancel it. For a single
  * use.
+ *
+ * @hidden
  */
+@Internal
 public final class SnapshotFetching {
   private final Context.CancellableContext context = Context.ROOT.withCancellation();
 

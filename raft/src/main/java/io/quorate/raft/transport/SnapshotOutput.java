@@ -1,8 +1,14 @@
 package io.quorate.raft.transport;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.SnapshotPiece;
 
-/** Sends the pieces of one snapshot. One thread of the host uses it and waits for a slow receiver. */
+/**
+ * Sends the pieces of one snapshot. One thread of the host uses it and waits for a slow receiver.
+ *
+ * @hidden
+ */
+@Internal
 public interface SnapshotOutput {
   /**
    * Sends a piece when the receiver is ready for it.
@@ -15,5 +21,5 @@ public interface SnapshotOutput {
   void end();
 
   /** Aborts the transfer with a reason. */
-  void refuse(String why);
+  void refuse(String reason);
 }

@@ -56,9 +56,9 @@ final class SnapshotResponse implements SnapshotOutput {
   }
 
   @Override
-  public void refuse(String why) {
+  public void refuse(String reason) {
     if (!response.isCancelled()) {
-      response.onError(Status.UNAVAILABLE.withDescription(why).asRuntimeException());
+      response.onError(Status.UNAVAILABLE.withDescription(reason).asRuntimeException());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.raft.transport;
 
+import io.quorate.api.Api;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ import java.time.Duration;
  * @param earlyVotePatience how long such an ask is kept; a candidate asks again after an election timeout
  * @param totalQueuedBytes messages waiting for all streams together; beyond it only a stream for which none waits takes one
  */
+@Api
 public record TransportConfig(
     int frameBytes,
     long queuedBytes,
@@ -68,7 +70,7 @@ public record TransportConfig(
       Duration lastReconnect,
       Duration silence,
       int earlyVotes,
-      Duration earlyVotePatience) {
+      Duration earlyVoteTimeout) {
     this(
         frameBytes,
         queuedBytes,
@@ -79,7 +81,7 @@ public record TransportConfig(
         lastReconnect,
         silence,
         earlyVotes,
-        earlyVotePatience,
+        earlyVoteTimeout,
         queuedBytes);
   }
 

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  */
 final class CounterCluster implements AutoCloseable {
   private static final long CLUSTER = 0xc0;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Path directory;
   private final UnaryOperator<RaftConfig> settings;
@@ -86,7 +86,7 @@ final class CounterCluster implements AutoCloseable {
    */
   void kill(long id) {
     dead.add(id);
-    store(id).cutOff();
+    store(id).isolate();
     channels.forEach((channel, from) -> {
       if (from == id) {
         channel.shutdownNow();
@@ -146,7 +146,7 @@ final class CounterCluster implements AutoCloseable {
   /** Waits for a leader that serves requests, and returns its store. */
   CounterStore leader(long group) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> leaderNow(group), Optional::isPresent)
         .get();
@@ -167,7 +167,7 @@ final class CounterCluster implements AutoCloseable {
    */
   long add(long group, String name, long amount) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .until(() -> tryAdd(group, name, amount), Optional::isPresent)
         .get();

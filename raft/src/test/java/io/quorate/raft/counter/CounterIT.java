@@ -27,13 +27,13 @@ class CounterIT {
     try (CounterCluster cluster = new CounterCluster(directory, 3, UnaryOperator.identity())) {
       GROUPS.forEach(group -> cluster.create(group, EVERYWHERE));
       for (long group : GROUPS) {
-        List<CompletableFuture<Long>> answers = new ArrayList<>();
+        List<CompletableFuture<Long>> responses = new ArrayList<>();
         var log = cluster.leader(group).log(group);
         for (int i = 0; i < 20; i++) {
-          answers.add(log.propose(Counters.add("n", 1), log.leadership().term()));
+          responses.add(log.propose(Counters.add("n", 1), log.leadership().term()));
         }
         for (int i = 0; i < 20; i++) {
-          assertThat(answers.get(i).join()).isEqualTo(i + 1);
+          assertThat(responses.get(i).join()).isEqualTo(i + 1);
         }
         assertThat(cluster.read(group, "n")).isEqualTo(20);
       }
@@ -48,7 +48,7 @@ class CounterIT {
   }
 
   @Test
-  void stoppedStoreIsReplacedAndComesBackWithItsCounters() {
+  void stoppedStoreIsReplacedAndRejoinsWithItsCounters() {
     try (CounterCluster cluster = new CounterCluster(directory, 3, UnaryOperator.identity())) {
       GROUPS.forEach(group -> cluster.create(group, EVERYWHERE));
       GROUPS.forEach(group -> cluster.add(group, "n", 1));

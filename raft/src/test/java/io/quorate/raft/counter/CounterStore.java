@@ -125,7 +125,7 @@ final class CounterStore implements AutoCloseable {
   }
 
   /** Closes all connections from other stores immediately, like a killed process. */
-  void cutOff() {
+  void isolate() {
     server.shutdownNow();
   }
 

@@ -71,7 +71,7 @@ final class Counters implements StateMachine<Long>, SnapshotHooks {
 
   @Override
   public List<Long> apply(List<LogEntry> entries) {
-    List<Long> answers = new ArrayList<>(entries.size());
+    List<Long> responses = new ArrayList<>(entries.size());
     for (LogEntry entry : entries) {
       if (entry.index() <= lastIndex) {
         throw new IllegalStateException("entry " + entry.index() + " again, after " + lastIndex);
@@ -81,9 +81,9 @@ final class Counters implements StateMachine<Long>, SnapshotHooks {
       if (words[0].equals("poison")) {
         throw new IllegalStateException("poisoned at " + entry.index());
       }
-      answers.add(values.merge(words[0], Long.parseLong(words[1]), Long::sum));
+      responses.add(values.merge(words[0], Long.parseLong(words[1]), Long::sum));
     }
-    return answers;
+    return responses;
   }
 
   @Override

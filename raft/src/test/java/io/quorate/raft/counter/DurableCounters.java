@@ -38,7 +38,7 @@ final class DurableCounters implements StateMachine<Long> {
 
   @Override
   public List<Long> apply(List<LogEntry> entries) {
-    List<Long> answers = new ArrayList<>();
+    List<Long> responses = new ArrayList<>();
     for (LogEntry entry : entries) {
       if (entry.index() <= applied.get()) {
         throw new IllegalStateException("entry " + entry.index() + " again, after " + applied);
@@ -53,9 +53,9 @@ final class DurableCounters implements StateMachine<Long> {
         throw new IllegalStateException(e);
       }
       applied.set(entry.index());
-      answers.add(sum);
+      responses.add(sum);
     }
-    return answers;
+    return responses;
   }
 
   private long read(String name) {

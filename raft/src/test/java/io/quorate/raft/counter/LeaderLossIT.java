@@ -34,9 +34,9 @@ class LeaderLossIT {
     try (CounterCluster cluster = start()) {
       leadAllOnFirst(cluster);
       // Store 3 misses an entry of each group. It is the first candidate in half of them.
-      cluster.partition().cutOff(3);
+      cluster.partition().isolate(3);
       GROUPS.forEach(group -> cluster.add(group, "n", 1));
-      cluster.partition().cutOff(1);
+      cluster.partition().isolate(1);
       cluster.partition().reconnect(3);
       cluster.kill(1);
       awaitLeaders(cluster);

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LogRefusalsIT {
   private static final List<Long> EVERYWHERE = List.of(1L, 2L, 3L);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
 
   @Test
-  void refusalsAreCertainAndSaySo() {
+  void refusalsAreReportedAsDefinite() {
     try (CounterCluster cluster = new CounterCluster(
         directory, 3, config -> config.withMaxEntryBytes(1 << 10).withPending(1, 1000))) {
       cluster.create(1, EVERYWHERE);
@@ -35,7 +35,7 @@ class LogRefusalsIT {
       ReplicatedLog<Long> log = leader.log(1);
       long term = log.leadership().term();
       ReplicatedLog<Long> other = cluster.store(1 + leader.id() % 3).log(1);
-      await().atMost(PATIENCE).until(() -> other.leadership().leader().isPresent());
+      await().atMost(TIMEOUT).until(() -> other.leadership().leader().isPresent());
 
       assertThat(kind(other.propose(Counters.add("n", 1), term))).isEqualTo(Kind.NOT_LEADER);
       assertThat(kind(log.propose(Counters.add("n", 1), term + 1))).isEqualTo(Kind.STALE_TERM);
@@ -64,7 +64,7 @@ class LogRefusalsIT {
     try (CounterCluster cluster = new CounterCluster(directory, 3, config -> config)) {
       cluster.create(1, EVERYWHERE);
       CounterStore leader = cluster.leader(1);
-      cluster.partition().cutOff(leader.id());
+      cluster.partition().isolate(leader.id());
       ReplicatedLog<Long> log = leader.log(1);
       assertThat(kind(log.propose(Counters.add("n", 1), log.leadership().term())))
           .isEqualTo(Kind.INDETERMINATE);
@@ -80,7 +80,7 @@ class LogRefusalsIT {
       assertThat(kind(log.propose(Counters.add("poison", 1), log.leadership().term())))
           .isEqualTo(Kind.INDETERMINATE);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.stores().stream()
                   .filter(store -> !store.counters(1).failures().isEmpty())
                   .count()
@@ -91,9 +91,9 @@ class LogRefusalsIT {
     }
   }
 
-  private static Kind kind(CompletableFuture<?> answer) {
+  private static Kind kind(CompletableFuture<?> response) {
     try {
-      Object done = answer.join();
+      Object done = response.join();
       throw new AssertionError("succeeded: " + done);
     } catch (CompletionException e) {
       if (e.getCause() instanceof LogException failure) {

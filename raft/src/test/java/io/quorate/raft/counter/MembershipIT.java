@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Moves a replica: adds a learner, promotes it, makes it the leader, and removes the old replica.
  */
 class MembershipIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
@@ -40,14 +40,14 @@ class MembershipIT {
       fourth.start(new GroupId(1), newcomer);
 
       assertThat(change(cluster, Kind.ADD_LEARNER, newcomer).learners()).containsExactly(newcomer);
-      await().atMost(PATIENCE).until(() -> fourth.counters(1).value("n") == 50);
+      await().atMost(TIMEOUT).until(() -> fourth.counters(1).value("n") == 50);
       assertThat(cluster.leader(1).log(1).progress())
           .filteredOn(other -> other.replica().equals(newcomer))
           .hasSize(1)
           .allMatch(other -> other.matched() > 50);
       assertThat(change(cluster, Kind.PROMOTE, newcomer).voters()).hasSize(4).contains(newcomer);
       cluster.leader(1).log(1).transferLeadership(newcomer).join();
-      await().atMost(PATIENCE).until(() -> fourth.log(1).leadership().leading());
+      await().atMost(TIMEOUT).until(() -> fourth.log(1).leadership().leading());
       assertThat(change(cluster, Kind.REMOVE, leaving).voters()).hasSize(3).doesNotContain(leaving);
       cluster.stop(1);
 
@@ -56,7 +56,7 @@ class MembershipIT {
       Membership expected = fourth.log(1).membership();
       for (long store : List.of(2L, 3L, 4L)) {
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .untilAsserted(() -> assertThat(cluster.store(store).counters(1).memberships())
                 .last()
                 .isEqualTo(expected));

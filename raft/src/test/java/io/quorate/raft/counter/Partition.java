@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Partition {
   private final Set<Long> cut = ConcurrentHashMap.newKeySet();
 
-  void cutOff(long store) {
+  void isolate(long store) {
     cut.add(store);
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class QuorumRecoveryIT {
   private static final long GROUP = 7;
   private static final List<Long> ALL = List.of(1L, 2L, 3L, 4L, 5L);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   private Path directory;
@@ -32,7 +32,7 @@ class QuorumRecoveryIT {
 
   private static void awaitNoLeader(CounterCluster cluster, List<Long> stores) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> stores.stream()
             .allMatch(id -> cluster.store(id).log(GROUP).leadership().leader().isEmpty()));
   }
@@ -64,7 +64,7 @@ class QuorumRecoveryIT {
       assertThat(cluster.leader(GROUP).log(GROUP).membership().voters()).hasSize(5);
 
       List<Long> left = loseTheMajority(cluster);
-      await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
+      await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
         recover(cluster.store(left.get(0)), replicas(left));
         return cluster.leaderNow(GROUP).isPresent();
       });
@@ -89,7 +89,7 @@ class QuorumRecoveryIT {
       cluster.stop(other);
       long before = end(cluster.store(best)).index();
       recover(cluster.store(best), replicas(left));
-      await().atMost(PATIENCE).until(() -> end(cluster.store(best)).index() > before);
+      await().atMost(TIMEOUT).until(() -> end(cluster.store(best)).index() > before);
       assertThat(cluster.leaderNow(GROUP)).as("a majority of two is two").isEmpty();
       cluster.stop(best);
 
@@ -97,7 +97,7 @@ class QuorumRecoveryIT {
 
       assertThat(cluster.add(GROUP, "a", 4)).isEqualTo(7);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(left).allSatisfy(id -> {
             assertThat(cluster.store(id).counters(GROUP).value("recovered")).isEqualTo(1);
             assertThat(cluster.store(id).log(GROUP).membership().voters())

@@ -24,7 +24,7 @@ class ReadIndexServiceIT {
   Path directory;
 
   @Test
-  void leaderThatIsCutOffConfirmsNothingWhileAnotherCommits() {
+  void partitionedLeaderConfirmsNothingWhileAnotherCommits() {
     try (CounterCluster cluster = new CounterCluster(directory, 3, UnaryOperator.identity())) {
       cluster.create(1, EVERYWHERE);
       cluster.add(1, "n", 1);
@@ -32,7 +32,7 @@ class ReadIndexServiceIT {
       ReplicatedLog<Long> oldLog = old.log(1);
       assertThat(oldLog.readIndex().join().index()).isGreaterThan(1);
 
-      cluster.partition().cutOff(old.id());
+      cluster.partition().isolate(old.id());
       List<CompletableFuture<ReadPoint>> reads = new ArrayList<>();
       await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(10)).until(() -> {
         reads.add(oldLog.readIndex());
@@ -76,7 +76,7 @@ class ReadIndexServiceIT {
     try (CounterCluster cluster = new CounterCluster(directory, 3, UnaryOperator.identity())) {
       cluster.create(1, EVERYWHERE);
       CounterStore leader = cluster.leader(1);
-      cluster.partition().cutOff(1 + leader.id() % 3);
+      cluster.partition().isolate(1 + leader.id() % 3);
       for (int i = 0; i < 100; i++) {
         assertThat(leader.log(1).readIndex())
             .succeedsWithin(Duration.ofSeconds(60))

@@ -18,41 +18,41 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the truncation of logs and the recovery of replicas that need truncated entries. */
 class SnapshotIT {
   private static final List<Long> EVERYWHERE = List.of(1L, 2L, 3L);
-  private static final long CUT_AFTER = 20_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final long TRUNCATE_AFTER = 20_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
 
   @Test
   void memberThatWasAwayTooLongGetsTheWholeState() {
-    try (CounterCluster cluster = new CounterCluster(directory, 3, SnapshotIT::cutEarly)) {
+    try (CounterCluster cluster = new CounterCluster(directory, 3, SnapshotIT::truncateEarly)) {
       cluster.create(1, EVERYWHERE);
       cluster.add(1, "before", 1);
       cluster.stop(3);
       for (int round = 0; round < 4; round++) {
         addMany(cluster, 600);
         for (long store : List.of(1L, 2L)) {
-          awaitCut(cluster.store(store));
+          awaitTruncation(cluster.store(store));
         }
       }
       CounterStore back = cluster.restart(3, List.of(1L));
-      await().atMost(PATIENCE).until(() -> back.counters(1).value("n") == 2400);
+      await().atMost(TIMEOUT).until(() -> back.counters(1).value("n") == 2400);
       assertThat(back.counters(1).value("before")).isEqualTo(1);
       assertThat(back.counters(1).loads()).isPositive();
       cluster.add(1, "after", 1);
-      await().atMost(PATIENCE).until(() -> back.counters(1).value("after") == 1);
+      await().atMost(TIMEOUT).until(() -> back.counters(1).value("after") == 1);
 
       cluster.stop(3);
       CounterStore again = cluster.restart(3, List.of(1L));
-      await().atMost(PATIENCE).until(() -> again.counters(1).value("after") == 1);
+      await().atMost(TIMEOUT).until(() -> again.counters(1).value("after") == 1);
       assertThat(again.counters(1).value("n")).isEqualTo(2400);
     }
   }
 
   @Test
   void replicaThatKeepsItsOwnStateIsWaitedForAndNeverAppliesTwice() {
-    try (CounterCluster cluster = new CounterCluster(directory, 3, SnapshotIT::cutEarly)) {
+    try (CounterCluster cluster = new CounterCluster(directory, 3, SnapshotIT::truncateEarly)) {
       DurableCounters[] machines = new DurableCounters[4];
       for (long store : EVERYWHERE) {
         cluster.store(store).seed(CounterCluster.seedOf(1, EVERYWHERE));
@@ -66,10 +66,10 @@ class SnapshotIT {
       }
       CounterStore third = cluster.open(3);
       machines[3] = startDurable(third);
-      await().atMost(PATIENCE).until(() -> machines[3].value("n") == 2000);
+      await().atMost(TIMEOUT).until(() -> machines[3].value("n") == 2000);
       for (long store : EVERYWHERE) {
         addMany(cluster, 200);
-        awaitCut(cluster.store(store));
+        awaitTruncation(cluster.store(store));
       }
       EVERYWHERE.forEach(cluster::stop);
       for (long store : EVERYWHERE) {
@@ -77,7 +77,7 @@ class SnapshotIT {
       }
       addMany(cluster, 100);
       for (long store : EVERYWHERE) {
-        await().atMost(PATIENCE).until(() -> machines[(int) store].value("n") == 2700);
+        await().atMost(TIMEOUT).until(() -> machines[(int) store].value("n") == 2700);
       }
     }
   }
@@ -89,24 +89,24 @@ class SnapshotIT {
     return machine;
   }
 
-  private static RaftConfig cutEarly(RaftConfig config) {
-    return config.withSnapshotLogBytes(CUT_AFTER, 1 << 20);
+  private static RaftConfig truncateEarly(RaftConfig config) {
+    return config.withSnapshotLogBytes(TRUNCATE_AFTER, 1 << 20);
   }
 
-  private static void awaitCut(CounterStore store) {
+  private static void awaitTruncation(CounterStore store) {
     await()
-        .atMost(PATIENCE)
-        .until(() -> store.host().logBytes(new GroupId(1)).orElseThrow() < CUT_AFTER);
+        .atMost(TIMEOUT)
+        .until(() -> store.host().logBytes(new GroupId(1)).orElseThrow() < TRUNCATE_AFTER);
   }
 
   /** Adds entries of about 50 bytes each. */
   private static void addMany(CounterCluster cluster, int times) {
     cluster.add(1, "warm", 1);
     ReplicatedLog<Long> log = cluster.leader(1).log(1);
-    List<CompletableFuture<Long>> answers = new ArrayList<>();
+    List<CompletableFuture<Long>> responses = new ArrayList<>();
     for (int i = 0; i < times; i++) {
-      answers.add(log.propose(Counters.add("n", 1), log.leadership().term()));
+      responses.add(log.propose(Counters.add("n", 1), log.leadership().term()));
     }
-    answers.forEach(CompletableFuture::join);
+    responses.forEach(CompletableFuture::join);
   }
 }

@@ -20,7 +20,7 @@ import org.rocksdb.RocksIterator;
 class UnreadableLogIT {
   private static final GroupId GROUP = new GroupId(1);
   private static final List<Long> EVERYWHERE = List.of(1L, 2L, 3L);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** More than the storage keeps in memory. */
   private static final int ENTRIES = 40;
@@ -40,10 +40,10 @@ class UnreadableLogIT {
       }
       ReplicatedLog<Long> log = leader.log(1);
       assertThat(log.leadership().leading()).isTrue();
-      damageAll(leader.database());
+      corruptAll(leader.database());
 
       // The next probe or heartbeat of the follower that is away reads its last entry.
-      await().atMost(PATIENCE).until(() -> !log.leadership().leading());
+      await().atMost(TIMEOUT).until(() -> !log.leadership().leading());
       leader.host().stop(GROUP);
       assertThat(leader.host().runs(GROUP)).isFalse();
       cluster.restart(leader.id() % 3 + 1, List.of(1L));
@@ -51,7 +51,7 @@ class UnreadableLogIT {
     }
   }
 
-  private static void damageAll(RaftDatabase database) throws Exception {
+  private static void corruptAll(RaftDatabase database) throws Exception {
     List<byte[]> keys = new ArrayList<>();
     try (RocksIterator entries = database.db().newIterator(database.family("log"))) {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {

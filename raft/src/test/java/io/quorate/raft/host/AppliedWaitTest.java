@@ -8,33 +8,33 @@ import org.junit.jupiter.api.Test;
 
 class AppliedWaitTest {
   private final AppliedWait applied = new AppliedWait();
-  private final List<String> told = new ArrayList<>();
+  private final List<String> reported = new ArrayList<>();
 
   @Test
-  void whoAsksForWhatIsAppliedIsToldAtOnce() {
+  void waitForAnAppliedIndexCompletesImmediately() {
     applied.advance(5);
-    applied.await(5, done -> told.add("5 " + done));
-    assertThat(told).containsExactly("5 true");
+    applied.await(5, done -> reported.add("5 " + done));
+    assertThat(reported).containsExactly("5 true");
   }
 
   @Test
-  void waitersAreToldInOrderOfTheirIndexes() {
-    applied.await(7, done -> told.add("7 " + done));
-    applied.await(6, done -> told.add("6 " + done));
-    applied.await(9, done -> told.add("9 " + done));
+  void waitersCompleteInIndexOrder() {
+    applied.await(7, done -> reported.add("7 " + done));
+    applied.await(6, done -> reported.add("6 " + done));
+    applied.await(9, done -> reported.add("9 " + done));
     applied.advance(8);
-    assertThat(told).containsExactly("6 true", "7 true");
+    assertThat(reported).containsExactly("6 true", "7 true");
     applied.advance(9);
-    assertThat(told).endsWith("9 true");
+    assertThat(reported).endsWith("9 true");
   }
 
   @Test
-  void theEndTellsThoseWhoWaitAndThoseWhoComeLater() {
+  void closeFailsCurrentAndLaterWaiters() {
     applied.advance(3);
-    applied.await(7, done -> told.add("7 " + done));
+    applied.await(7, done -> reported.add("7 " + done));
     applied.end();
-    applied.await(8, done -> told.add("8 " + done));
-    applied.await(3, done -> told.add("3 " + done));
-    assertThat(told).containsExactly("7 false", "8 false", "3 true");
+    applied.await(8, done -> reported.add("8 " + done));
+    applied.await(3, done -> reported.add("3 " + done));
+    assertThat(reported).containsExactly("7 false", "8 false", "3 true");
   }
 }

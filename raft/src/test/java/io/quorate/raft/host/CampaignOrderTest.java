@@ -16,7 +16,7 @@ class CampaignOrderTest {
   private static final List<ReplicaId> VOTERS = List.of(THREE, ONE, TWO);
 
   @Test
-  void survivorsTakeTurns() {
+  void survivorsAreUsedInRotation() {
     assertThat(delay(4, TWO)).isEqualTo(5);
     assertThat(delay(4, THREE)).isEqualTo(CampaignOrder.TURN_MILLIS + 5);
   }

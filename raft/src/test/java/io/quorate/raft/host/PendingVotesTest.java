@@ -15,62 +15,62 @@ import org.junit.jupiter.api.Test;
  * once.
  */
 class PendingVotesTest {
-  private static final long PATIENCE = 500;
+  private static final long TIMEOUT = 500;
 
-  private final PendingVotes votes = new PendingVotes(3, PATIENCE);
-  private final List<String> heard = new ArrayList<>();
+  private final PendingVotes votes = new PendingVotes(3, TIMEOUT);
+  private final List<String> received = new ArrayList<>();
 
-  private final Answers answers = new Answers() {
+  private final Answers responder = new Answers() {
     @Override
-    public void answer(long callId, Message answer) {
-      heard.add("answered " + callId);
+    public void answer(long callId, Message response) {
+      received.add("answered " + callId);
     }
 
     @Override
-    public void refuse(long callId, String why) {
-      heard.add("refused " + callId);
+    public void refuse(long callId, String reason) {
+      received.add("refused " + callId);
     }
 
     @Override
-    public void pulses(List<RaftHeartbeatResponse> answers) {
+    public void pulses(List<RaftHeartbeatResponse> responses) {
       throw new AssertionError("nobody pulses");
     }
   };
 
   private boolean keep(long group, long call, long now) {
     return votes.keep(
-        3, RaftMessage.newBuilder().setGroupId(group).setCallId(call).build(), answers, now);
+        3, RaftMessage.newBuilder().setGroupId(group).setCallId(call).build(), responder, now);
   }
 
   private void arrived(long group) {
     votes.arrived(
-        group, (from, message, to) -> heard.add("s" + from + " asks " + message.getCallId()));
+        group, (from, message, to) -> received.add("s" + from + " asks " + message.getCallId()));
   }
 
   @Test
-  void askIsPutToTheReplicaOnceItIsHereAndToNoOther() {
+  void requestIsPutToTheReplicaOnceItIsHereAndToNoOther() {
     assertThat(keep(10, 1, 0)).isTrue();
     assertThat(keep(11, 2, 0)).isTrue();
     assertThat(keep(10, 3, 0)).isTrue();
     arrived(10);
-    assertThat(heard).containsExactly("s3 asks 1", "s3 asks 3");
+    assertThat(received).containsExactly("s3 asks 1", "s3 asks 3");
     arrived(10);
-    votes.expire(PATIENCE + 1);
-    assertThat(heard).containsExactly("s3 asks 1", "s3 asks 3", "refused 2");
+    votes.expire(TIMEOUT + 1);
+    assertThat(received).containsExactly("s3 asks 1", "s3 asks 3", "refused 2");
   }
 
   @Test
-  void askWhoseReplicaDoesNotComeIsRefusedAfterAWhileAndNotBefore() {
+  void requestForAMissingReplicaIsRefusedOnlyAfterTheTimeout() {
     keep(10, 1, 0);
     keep(10, 2, 100);
-    votes.expire(PATIENCE);
-    assertThat(heard).isEmpty();
-    votes.expire(PATIENCE + 1);
-    assertThat(heard).containsExactly("refused 1");
-    votes.expire(PATIENCE + 101);
-    assertThat(heard).containsExactly("refused 1", "refused 2");
+    votes.expire(TIMEOUT);
+    assertThat(received).isEmpty();
+    votes.expire(TIMEOUT + 1);
+    assertThat(received).containsExactly("refused 1");
+    votes.expire(TIMEOUT + 101);
+    assertThat(received).containsExactly("refused 1", "refused 2");
     arrived(10);
-    assertThat(heard).hasSize(2);
+    assertThat(received).hasSize(2);
   }
 
   @Test
@@ -80,8 +80,8 @@ class PendingVotesTest {
       kept++;
     }
     assertThat(kept).isEqualTo(3);
-    votes.expire(PATIENCE + 1);
-    assertThat(heard).hasSize(kept);
+    votes.expire(TIMEOUT + 1);
+    assertThat(received).hasSize(kept);
     assertThat(keep(10, 1, 0)).isTrue();
   }
 }

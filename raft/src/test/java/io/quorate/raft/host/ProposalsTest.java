@@ -33,32 +33,32 @@ final class ProposalsTest {
   }
 
   @Test
-  void aStopAnswersWhatTheNodeStillOwes() {
+  void stopCompletesPendingRequests() {
     Proposal<String> owed = proposals.<String>begin(1).orElseThrow();
     proposals.end("stopped");
     assertIndeterminate(owed);
   }
 
   @Test
-  void aProposalThatMeetsTheStopIsAnsweredByItsProposer() {
+  void proposalRacingWithStopIsCompletedByItsProposer() {
     proposals.end("stopped");
     Proposal<String> late = proposals.<String>begin(1).orElseThrow();
-    assertThat(late.answer()).isNotDone();
+    assertThat(late.response()).isNotDone();
     proposals.handed(late, "stopped");
     assertIndeterminate(late);
   }
 
   @Test
-  void theFirstAnswerStands() {
+  void firstResultWins() {
     Proposal<String> done = proposals.<String>begin(1).orElseThrow();
     done.applied("yes");
     done.run(new Status(RaftError.ENODESHUTDOWN, "going"));
     proposals.end("stopped");
-    assertThat(done.answer()).isCompletedWithValue("yes");
+    assertThat(done.response()).isCompletedWithValue("yes");
   }
 
   @Test
-  void aPlaceIsGivenBackOnceHoweverManyAnswer() {
+  void slotIsReleasedOnceDespiteSeveralResponses() {
     Proposal<String> first = proposals.<String>begin(1).orElseThrow();
     assertThat(proposals.<String>begin(1)).isPresent();
     assertThat(proposals.begin(1)).isEmpty();
@@ -82,7 +82,7 @@ final class ProposalsTest {
   }
 
   private static void assertIndeterminate(Proposal<String> proposal) {
-    assertThatThrownBy(() -> proposal.answer().join())
+    assertThatThrownBy(() -> proposal.response().join())
         .cause()
         .isInstanceOfSatisfying(
             LogException.class,

@@ -38,14 +38,14 @@ class QuorumTest {
   }
 
   @Test
-  void onlyVoterIsAMajorityAndStrangersDoNotCount() {
+  void soleVoterIsAMajorityAndNonMembersDoNotCount() {
     Quorum quorum = new Quorum(List.of(replicas(1)));
     assertThat(quorum.reachedBy(set(2, 3))).isFalse();
     assertThat(quorum.reachedBy(set(1))).isTrue();
   }
 
   @Test
-  void nobodyIsNoMajority() {
+  void emptySetIsNoMajority() {
     Quorum quorum = new Quorum(List.of(List.of()));
     assertThat(quorum.reachedBy(set(1))).isFalse();
     assertThat(quorum.deniedBy(set())).isTrue();

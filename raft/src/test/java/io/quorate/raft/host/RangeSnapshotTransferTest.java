@@ -112,8 +112,8 @@ class RangeSnapshotTransferTest {
     }
 
     @Override
-    public void refuse(String why) {
-      end = why;
+    public void refuse(String reason) {
+      end = reason;
     }
   }
 
@@ -158,7 +158,7 @@ class RangeSnapshotTransferTest {
   }
 
   @Test
-  void oneThatIsStillFetchedKeepsItsPlaceAndANewMemberAsksAgain() {
+  void snapshotBeingFetchedKeepsItsSlotAndANewMemberRetries() {
     Machine machine = new Machine();
     List<String> meanwhile = new ArrayList<>();
     RangeSnapshotTransfer exchange =

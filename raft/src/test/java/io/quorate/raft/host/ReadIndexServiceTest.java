@@ -29,40 +29,40 @@ class ReadIndexServiceTest {
   private final SimGroup group = new SimGroup();
   private final LeadershipChecks checks = new LeadershipChecks();
   private final AppliedWait applied = new AppliedWait();
-  private final ReadIndexService barrier =
+  private final ReadIndexService readIndexService =
       new ReadIndexService(group, checks, applied, 4, TimeUnit.SECONDS.toNanos(1));
 
   @Test
   void oneOtherVoterOfThreeConfirms() {
     applied.advance(10);
-    CompletableFuture<ReadPoint> read = barrier.arrive();
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
     assertThat(read).isNotDone();
-    assertThat(group.questions).as("one answer completes the majority").containsOnlyKeys(TWO);
-    group.answer(TWO, true);
+    assertThat(group.queries).as("one answer completes the majority").containsOnlyKeys(TWO);
+    group.respond(TWO, true);
     assertThat(read).isCompletedWithValue(new ReadPoint(5, 10));
   }
 
   @Test
   void lateVoterIsReplacedInTheRoundAndAvoidedInTheNext() {
     applied.advance(10);
-    CompletableFuture<ReadPoint> read = barrier.arrive();
-    barrier.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
-    group.answer(THREE, true);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    readIndexService.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
+    group.respond(THREE, true);
     assertThat(read).isCompleted();
 
     group.late.add(TWO);
-    group.questions.clear();
-    CompletableFuture<ReadPoint> next = barrier.arrive();
-    assertThat(group.questions).containsOnlyKeys(THREE);
-    group.answer(THREE, true);
+    group.queries.clear();
+    CompletableFuture<ReadPoint> next = readIndexService.arrive();
+    assertThat(group.queries).containsOnlyKeys(THREE);
+    group.respond(THREE, true);
     assertThat(next).isCompleted();
   }
 
   @Test
-  void readWaitsUntilWhatWasCommittedIsApplied() {
+  void readWaitsUntilCommittedEntriesAreApplied() {
     applied.advance(9);
-    CompletableFuture<ReadPoint> read = barrier.arrive();
-    group.answer(TWO, true);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, true);
     assertThat(read).isNotDone();
     applied.advance(10);
     assertThat(read).isCompletedWithValue(new ReadPoint(5, 10));
@@ -71,45 +71,45 @@ class ReadIndexServiceTest {
   @Test
   void readThatArrivesDuringARoundWaitsForTheNext() {
     applied.advance(20);
-    CompletableFuture<ReadPoint> first = barrier.arrive();
-    Consumer<Boolean> old = group.question(TWO);
+    CompletableFuture<ReadPoint> first = readIndexService.arrive();
+    Consumer<Boolean> old = group.query(TWO);
     group.committed = 15;
-    CompletableFuture<ReadPoint> second = barrier.arrive();
-    barrier.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
-    group.answer(THREE, true);
+    CompletableFuture<ReadPoint> second = readIndexService.arrive();
+    readIndexService.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
+    group.respond(THREE, true);
     assertThat(first).isCompletedWithValue(new ReadPoint(5, 10));
     old.accept(true);
     assertThat(second).as("an answer to the round before proves nothing").isNotDone();
-    group.answer(TWO, true);
+    group.respond(TWO, true);
     assertThat(second).isCompletedWithValue(new ReadPoint(5, 15));
   }
 
   @Test
   void majorityThatRefusesFailsTheReads() {
-    CompletableFuture<ReadPoint> read = barrier.arrive();
-    group.answer(TWO, false);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, false);
     assertThat(read).isNotDone();
-    group.answer(THREE, false);
+    group.respond(THREE, false);
     assertThat(kind(read)).isEqualTo(LogException.Kind.NOT_LEADER);
   }
 
   @Test
   void leaderThatItselfPromisedALaterTermNeedsAllOthersAndSoLoses() {
-    group.promised = 6;
-    CompletableFuture<ReadPoint> read = barrier.arrive();
-    group.answer(TWO, false);
+    group.highestVoteTerm = 6;
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, false);
     assertThat(kind(read)).isEqualTo(LogException.Kind.NOT_LEADER);
   }
 
   @Test
   void silenceFailsTheRoundAndTheNextReadsStartAnother() {
     applied.advance(10);
-    CompletableFuture<ReadPoint> read = barrier.arrive();
-    CompletableFuture<ReadPoint> next = barrier.arrive();
-    barrier.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(2));
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    CompletableFuture<ReadPoint> next = readIndexService.arrive();
+    readIndexService.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(2));
     assertThat(kind(read)).isEqualTo(LogException.Kind.NOT_LEADER);
     assertThat(next).isNotDone();
-    group.answer(TWO, true);
+    group.respond(TWO, true);
     assertThat(next).isCompleted();
   }
 
@@ -118,12 +118,12 @@ class ReadIndexServiceTest {
     applied.advance(10);
     ReplicaId four = new ReplicaId(4, 14);
     group.quorum = new Quorum(List.of(List.of(ONE, TWO, THREE), List.of(ONE, TWO, THREE, four)));
-    CompletableFuture<ReadPoint> read = barrier.arrive();
-    group.answer(TWO, true);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, true);
     assertThat(read).isNotDone();
-    group.answer(THREE, false);
+    group.respond(THREE, false);
     assertThat(read).isNotDone();
-    group.answer(four, true);
+    group.respond(four, true);
     assertThat(read).isCompleted();
   }
 
@@ -131,21 +131,21 @@ class ReadIndexServiceTest {
   void onlyVoterIsConfirmedAtOnce() {
     applied.advance(10);
     group.quorum = new Quorum(List.of(List.of(ONE)));
-    assertThat(barrier.arrive()).isCompletedWithValue(new ReadPoint(5, 10));
+    assertThat(readIndexService.arrive()).isCompletedWithValue(new ReadPoint(5, 10));
   }
 
   @Test
   void replicaThatDoesNotLeadRefuses() {
     group.leading = Optional.empty();
-    assertThat(kind(barrier.arrive())).isEqualTo(LogException.Kind.NOT_LEADER);
+    assertThat(kind(readIndexService.arrive())).isEqualTo(LogException.Kind.NOT_LEADER);
   }
 
   @Test
   void leaderDeposedBetweenRoundsFailsTheReadsThatWaited() {
-    barrier.arrive().exceptionally(failed -> new ReadPoint(0, 0));
-    CompletableFuture<ReadPoint> second = barrier.arrive();
+    readIndexService.arrive().exceptionally(failed -> new ReadPoint(0, 0));
+    CompletableFuture<ReadPoint> second = readIndexService.arrive();
     group.leading = Optional.empty();
-    group.answer(TWO, true);
+    group.respond(TWO, true);
     assertThat(kind(second)).isEqualTo(LogException.Kind.NOT_LEADER);
   }
 
@@ -153,10 +153,10 @@ class ReadIndexServiceTest {
   void tooManyOpenReadsAreRefused() {
     List<CompletableFuture<ReadPoint>> reads = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      reads.add(barrier.arrive());
+      reads.add(readIndexService.arrive());
     }
-    assertThat(kind(barrier.arrive())).isEqualTo(LogException.Kind.BUSY);
-    barrier.end("stopped");
+    assertThat(kind(readIndexService.arrive())).isEqualTo(LogException.Kind.BUSY);
+    readIndexService.end("stopped");
     for (CompletableFuture<ReadPoint> read : reads) {
       assertThat(kind(read)).isEqualTo(LogException.Kind.REFUSED);
     }
@@ -176,28 +176,28 @@ class ReadIndexServiceTest {
 
   /** A leader in term 5 with three voters. The test answers its requests. */
   private static final class SimGroup implements ReadIndexService.Group {
-    private final Map<ReplicaId, Consumer<Boolean>> questions = new LinkedHashMap<>();
+    private final Map<ReplicaId, Consumer<Boolean>> queries = new LinkedHashMap<>();
     private Optional<Long> leading = Optional.of(5L);
     private Quorum quorum = new Quorum(List.of(List.of(ONE, TWO, THREE)));
     private long committed = 10;
-    private long promised = 5;
+    private long highestVoteTerm = 5;
     private final Set<ReplicaId> late = new HashSet<>();
 
-    void answer(ReplicaId voter, boolean yes) {
-      Consumer<Boolean> asked = questions.remove(voter);
-      assertThat(asked).as("a question to " + voter).isNotNull();
-      question(asked).accept(yes);
+    void respond(ReplicaId voter, boolean yes) {
+      Consumer<Boolean> requested = queries.remove(voter);
+      assertThat(requested).as("a question to " + voter).isNotNull();
+      query(requested).accept(yes);
     }
 
-    Consumer<Boolean> question(ReplicaId voter) {
-      return question(questions.get(voter));
+    Consumer<Boolean> query(ReplicaId voter) {
+      return query(queries.get(voter));
     }
 
-    private static Consumer<Boolean> question(@Nullable Consumer<Boolean> asked) {
-      if (asked == null) {
+    private static Consumer<Boolean> query(@Nullable Consumer<Boolean> requested) {
+      if (requested == null) {
         throw new AssertionError("not asked");
       }
-      return asked;
+      return requested;
     }
 
     @Override
@@ -216,8 +216,8 @@ class ReadIndexServiceTest {
     }
 
     @Override
-    public boolean promisedBeyond(long term) {
-      return promised > term;
+    public boolean knowsLaterTerm(long term) {
+      return highestVoteTerm > term;
     }
 
     @Override
@@ -231,8 +231,9 @@ class ReadIndexServiceTest {
     }
 
     @Override
-    public void ask(ReplicaId voter, GroupTerm question, Consumer<Boolean> answer) {
-      questions.put(voter, answer);
+    public void requestConfirmation(
+        ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
+      queries.put(voter, onResponse);
     }
 
     @Override
@@ -241,9 +242,9 @@ class ReadIndexServiceTest {
     }
 
     @Override
-    public void asked(List<ReplicaId> voters) {}
+    public void onRoundRequested(List<ReplicaId> voters) {}
 
     @Override
-    public void underWay(boolean any) {}
+    public void inProgress(boolean any) {}
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.raft.host;
 
-import static io.quorate.raft.host.Truncation.Step.CUT;
 import static io.quorate.raft.host.Truncation.Step.HELD_BACK;
 import static io.quorate.raft.host.Truncation.Step.NOTHING;
+import static io.quorate.raft.host.Truncation.Step.TRUNCATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -16,8 +16,8 @@ class TruncationTest {
   }
 
   @Test
-  void longLogIsCutOnceEveryReplicaHasTheLastCut() {
-    assertThat(decide(100, 10, 50, 10)).isEqualTo(CUT);
+  void longLogIsTruncatedOnceEveryReplicaPassedTheLastTruncation() {
+    assertThat(decide(100, 10, 50, 10)).isEqualTo(TRUNCATE);
     assertThat(decide(100, 10, 50, 9)).isEqualTo(HELD_BACK);
   }
 
@@ -28,22 +28,22 @@ class TruncationTest {
 
   @Test
   void replicasThatAreSentTheirStateHoldNothingBack() {
-    assertThat(decide(100, 10, 50, Long.MAX_VALUE)).isEqualTo(CUT);
+    assertThat(decide(100, 10, 50, Long.MAX_VALUE)).isEqualTo(TRUNCATE);
   }
 
   @Test
   void slowReplicaIsWaitedForUpToTheLimitAndNotBeyond() {
     assertThat(decide(999, 10, 50, 9)).isEqualTo(HELD_BACK);
-    assertThat(decide(1000, 10, 50, 9)).isEqualTo(CUT);
+    assertThat(decide(1000, 10, 50, 9)).isEqualTo(TRUNCATE);
   }
 
   @Test
-  void whatFollowsASnapshotOnItsWayIsKeptHoweverLong() {
+  void entriesAfterASnapshotInTransferAreKept() {
     assertThat(Truncation.decide(5000, LIMITS, 10, 50, 50, 10)).isEqualTo(HELD_BACK);
-    assertThat(Truncation.decide(5000, LIMITS, 10, 50, 50, 11)).isEqualTo(CUT);
+    assertThat(Truncation.decide(5000, LIMITS, 10, 50, 50, 11)).isEqualTo(TRUNCATE);
   }
 
-  private static Truncation.Step decide(long grown, long lastCut, long applied, long bound) {
-    return Truncation.decide(grown, LIMITS, lastCut, applied, bound, Long.MAX_VALUE);
+  private static Truncation.Step decide(long grown, long lastTruncation, long applied, long bound) {
+    return Truncation.decide(grown, LIMITS, lastTruncation, applied, bound, Long.MAX_VALUE);
   }
 }

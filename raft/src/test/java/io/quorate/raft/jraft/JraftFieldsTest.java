@@ -35,7 +35,7 @@ class JraftFieldsTest {
   }
 
   @Test
-  void whatJraftGivesToItsPoolsRunsOnOurs() throws Exception {
+  void tasksOfJraftsPoolsRunOnHostThreads() throws Exception {
     JraftPatches.apply();
     var name = new CompletableFuture<String>();
     var task = RpcUtils.runInThread(() -> name.complete(Thread.currentThread().getName()));

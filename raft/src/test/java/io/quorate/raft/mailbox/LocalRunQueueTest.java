@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LocalRunQueueTest {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private final MailboxPool first = new MailboxPool("first-", 2);
   private final MailboxPool second = new MailboxPool("second-", 2);
@@ -25,8 +25,8 @@ class LocalRunQueueTest {
 
   @AfterEach
   void threadsEnd() throws InterruptedException {
-    assertThat(first.close(Duration.ofSeconds(PATIENCE_SECONDS))).isTrue();
-    assertThat(second.close(Duration.ofSeconds(PATIENCE_SECONDS))).isTrue();
+    assertThat(first.close(Duration.ofSeconds(TIMEOUT_SECONDS))).isTrue();
+    assertThat(second.close(Duration.ofSeconds(TIMEOUT_SECONDS))).isTrue();
   }
 
   private static Mailbox<String> mailbox(MailboxPool pool, Consumer<String> handler) {
@@ -48,18 +48,18 @@ class LocalRunQueueTest {
   /** Returns a mailbox that may block. Its event ends the test. */
   private Mailbox<String> lastMailbox() {
     return mailbox(second, event -> {
-      note(event);
+      record(event);
       done.countDown();
     });
   }
 
-  private void note(String what) {
+  private void record(String what) {
     seen.add(what + " on " + Thread.currentThread().getName().replaceAll("-.*", ""));
   }
 
   private static boolean await(CountDownLatch latch) {
     try {
-      return latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
@@ -110,7 +110,7 @@ class LocalRunQueueTest {
 
   @Test
   void aBlockingEventMovesItsBatchToThePoolInOrder() {
-    Mailbox<String> region = nonBlocking(this::note);
+    Mailbox<String> region = nonBlocking(this::record);
     LocalRunQueue.handle(
         () -> {
           region.put("a");
@@ -124,13 +124,13 @@ class LocalRunQueueTest {
   }
 
   @Test
-  void whoIsWokenByThingsThatCameTogetherBeginsOnceAllAreIn() {
+  void mailboxWokenByABatchStartsAfterAllItsEvents() {
     List<Integer> waiting = new ArrayList<>();
     CountDownLatch all = new CountDownLatch(3);
     Mailbox<String> region = mailbox(
         second,
         event -> {
-          note(event);
+          record(event);
           all.countDown();
         },
         BlockingMode.NON_BLOCKING);
@@ -146,7 +146,7 @@ class LocalRunQueueTest {
   }
 
   @Test
-  void aLoopPassesOnWhatCameTogetherAndLeavesWhatMayWait() {
+  void loopRunsABatchInlineAndDefersBlockingTasks() {
     Thread loop = Thread.currentThread();
     Mailbox<String> slow = lastMailbox();
     Mailbox<String> region = mailbox(
@@ -176,7 +176,7 @@ class LocalRunQueueTest {
     CountDownLatch other = new CountDownLatch(1);
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
     Mailbox<String> next = mailbox(second, event -> {
-      note(event);
+      record(event);
       other.countDown();
     });
     List<Mailbox<String>> self = new ArrayList<>();
@@ -214,12 +214,12 @@ class LocalRunQueueTest {
   }
 
   @Test
-  void whoWaitsForAMailboxDoesNotWaitForItself() {
-    Mailbox<String> next = nonBlocking(this::note);
+  void threadAwaitingAMailboxDoesNotDeadlockOnItself() {
+    Mailbox<String> next = nonBlocking(this::record);
     nonBlocking(event -> {
           next.put("next");
           next.close();
-          note(event);
+          record(event);
           done.countDown();
         })
         .put("closed");
@@ -228,7 +228,7 @@ class LocalRunQueueTest {
   }
 
   @Test
-  void tasksFollowOnlyWhereTheirMailboxSaysSo() {
+  void tasksRunInlineOnlyIfTheirMailboxAllowsIt() {
     CompletableFuture<Boolean> notTaken = new CompletableFuture<>();
     mailbox(first, event -> notTaken.complete(LocalRunQueue.takesCallback(() -> {}, second)))
         .put("not");
@@ -240,10 +240,10 @@ class LocalRunQueueTest {
             first,
             event -> {
               Runnable task = () -> {
-                note("task");
+                record("task");
                 done.countDown();
               };
-              note(event + " " + LocalRunQueue.takesCallback(task, first));
+              record(event + " " + LocalRunQueue.takesCallback(task, first));
             },
             BlockingMode.NON_BLOCKING_WITH_TASKS)
         .put("taken");
@@ -270,10 +270,10 @@ class LocalRunQueueTest {
   }
 
   @Test
-  void aLoopGoesOnWithWhatIsBriskAndLeavesTheRest() {
+  void loopRunsNonBlockingTasksInlineAndDefersTheRest() {
     Thread loop = Thread.currentThread();
     Mailbox<String> slow = lastMailbox();
-    Mailbox<String> brisk = mailbox(
+    Mailbox<String> nonBlocking = mailbox(
         first,
         event -> {
           assertThat(Thread.currentThread()).isSameAs(loop);
@@ -283,7 +283,7 @@ class LocalRunQueueTest {
         BlockingMode.NON_BLOCKING);
     LocalRunQueue.handle(
         () -> {
-          brisk.put("brisk");
+          nonBlocking.put("brisk");
           seen.add("arrival");
         },
         () -> 0,

@@ -22,7 +22,7 @@ class MailboxTest {
   }
 
   @Test
-  void eventsComeInOrderAndTheLastOfABatchSaysSo() {
+  void eventsArriveInOrderAndTheLastOfABatchIsFlagged() {
     Mailbox<Integer> mailbox = mailbox(8);
     IntStream.of(10, 11, 12).forEach(mailbox::put);
     assertThat(executor.waiting()).as("one drain, however many events").isEqualTo(1);
@@ -75,7 +75,7 @@ class MailboxTest {
   }
 
   @Test
-  void roomComesBackOnlyWhenTheBatchIsWorkedOff() {
+  void capacityIsReleasedOnlyAfterTheBatchIsProcessed() {
     List<Integer> remaining = new ArrayList<>();
     List<Mailbox<Integer>> self = new ArrayList<>();
     Mailbox<Integer> mailbox = new Mailbox<>(
@@ -89,7 +89,7 @@ class MailboxTest {
   }
 
   @Test
-  void aHandlerThatThrowsIsReportedAndTheMailboxGoesOn() {
+  void handlerExceptionIsReportedAndTheMailboxContinues() {
     Mailbox<Integer> mailbox = new Mailbox<>(
         8,
         executor,
@@ -133,7 +133,7 @@ class MailboxTest {
   }
 
   @Test
-  void whatComesAfterTheCloseIsDropped() {
+  void eventsAfterCloseAreDropped() {
     Mailbox<Integer> mailbox = mailbox(8);
     mailbox.close();
     mailbox.put(1);

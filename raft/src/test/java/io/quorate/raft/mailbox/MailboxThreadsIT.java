@@ -69,7 +69,7 @@ class MailboxThreadsIT {
   }
 
   @Test
-  void closeWaitsForWhatIsAtHandAndNotForItself() throws Exception {
+  void closeWaitsForRunningTasksButNotForItself() throws Exception {
     CountDownLatch entered = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     AtomicInteger handled = new AtomicInteger();

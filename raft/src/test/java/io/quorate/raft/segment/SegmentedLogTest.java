@@ -25,7 +25,7 @@ class SegmentedLogTest {
   private final Random random = new Random(3);
   private long synced;
 
-  private interface Damage {
+  private interface Corruption {
     void to(RandomAccessFile file, long size) throws IOException;
   }
 
@@ -99,19 +99,19 @@ class SegmentedLogTest {
     }
   }
 
-  private static void damage(Path file, Damage damage) throws IOException {
+  private static void corrupt(Path file, Corruption corruption) throws IOException {
     try (RandomAccessFile opened = new RandomAccessFile(file.toFile(), "rw")) {
-      damage.to(opened, opened.length());
+      corruption.to(opened, opened.length());
     }
   }
 
   /** Damages all segments in turn. Returns how often the log was refused; otherwise it must be complete. */
-  private int refusals(long knownSynced, Damage damage) throws IOException {
+  private int refusals(long knownSynced, Corruption corruption) throws IOException {
     int refused = 0;
     for (int place = 0; place < PLACES; place++) {
       Path copy = copy();
       List<Path> files = segments(copy);
-      damage(files.get(place % files.size()), damage);
+      corrupt(files.get(place % files.size()), corruption);
       try (SegmentedLog log = open(copy, knownSynced)) {
         assertWhole(log);
       } catch (SegmentedLog.LossException e) {
@@ -130,7 +130,7 @@ class SegmentedLogTest {
   }
 
   @Test
-  void logIsCompleteAfterARestartAndGoesOn() throws IOException {
+  void logIsCompleteAndWritableAfterARestart() throws IOException {
     Path copy = copy();
     try (SegmentedLog log = open(copy, synced)) {
       assertWhole(log);
@@ -166,12 +166,12 @@ class SegmentedLogTest {
   }
 
   @Test
-  void corruptBlockBeforeTheLastIsNoticedWithoutTheNoteOfTheLastSync() throws IOException {
+  void corruptBlockBeforeTheLastIsDetectedWithoutTheSyncMarker() throws IOException {
     for (int place = 0; place < PLACES; place++) {
       Path copy = copy();
       // Not in the last segment, so other blocks follow.
       List<Path> files = segments(copy);
-      damage(files.get(random.nextInt(files.size() - 1)), (file, size) -> {
+      corrupt(files.get(random.nextInt(files.size() - 1)), (file, size) -> {
         file.seek(SegmentFormat.BLOCK_HEADER + random.nextInt(1 << 10));
         int old = file.read();
         file.seek(file.getFilePointer() - 1);
@@ -193,7 +193,7 @@ class SegmentedLogTest {
         append(log, log.use(GROUP), ENTRIES + 1, ENTRIES + 8);
       }
       // The end of the block never reached the disk.
-      damage(last, (file, size) -> file.setLength(end + length));
+      corrupt(last, (file, size) -> file.setLength(end + length));
       try (SegmentedLog log = open(copy, 0)) {
         assertWhole(log);
         append(log, log.use(GROUP), ENTRIES + 1, ENTRIES + 1);
@@ -216,7 +216,7 @@ class SegmentedLogTest {
             copy, new SegmentedLog.Config(8 << 10, 4, true), group -> 0, last - 1, position -> {})
         .close();
     // The reboot: the block is gone from the file that the failed sync belongs to.
-    damage(cached, (file, size) -> file.setLength(SegmentPosition.offset(last)));
+    corrupt(cached, (file, size) -> file.setLength(SegmentPosition.offset(last)));
 
     try (SegmentedLog log = open(copy, last)) {
       assertWhole(log);

@@ -130,8 +130,8 @@ final class SimGroupProperties {
     List<Bytes> data = committed.stream().map(LogEntry::data).toList();
     assertThat(data).doesNotHaveDuplicates().doesNotContainAnyElementsOf(world.refused);
     for (LogEntry entry : committed) {
-      Long told = world.acknowledged.remove(entry.data());
-      assertThat(told == null || told == entry.index()).isTrue();
+      Long reported = world.acknowledged.remove(entry.data());
+      assertThat(reported == null || reported == entry.index()).isTrue();
     }
     assertThat(world.acknowledged).isEmpty();
     assertThat(world.staleReads).isEmpty();

@@ -44,7 +44,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
   private boolean crashed;
   private boolean deaf;
   private long appendedAt;
-  private long toldOf;
+  private long reportedTo;
 
   private record Waiting(long index, long term, CompletableFuture<ReadPoint> future) {}
 
@@ -124,20 +124,20 @@ public final class SimLog<R> implements ReplicatedLog<R> {
       fail(future, "lost");
       return;
     }
-    boolean told = !scheduler.chance(group.faults().unknownOutcomes());
+    boolean reported = !scheduler.chance(group.faults().unknownOutcomes());
     long index = group.commit(entry);
-    if (told) {
+    if (reported) {
       proposed.put(index, future);
     } else {
       fail(future, "its answer was lost");
     }
   }
 
-  private void fail(CompletableFuture<R> future, String why) {
+  private void fail(CompletableFuture<R> future, String reason) {
     group.scheduler().after(group.delay(), () -> {
       if (!crashed) {
-        future.completeExceptionally(
-            new LogException(LogException.Kind.INDETERMINATE, "unknown whether applied: " + why));
+        future.completeExceptionally(new LogException(
+            LogException.Kind.INDETERMINATE, "unknown whether applied: " + reason));
       }
     });
   }
@@ -168,11 +168,11 @@ public final class SimLog<R> implements ReplicatedLog<R> {
           new LogException(LogException.Kind.NOT_LEADER, self + " could not be confirmed"));
     } else {
       waiting.add(new Waiting(index, inTerm, future));
-      answerWaiting();
+      respondToWaiting();
     }
   }
 
-  private void answerWaiting() {
+  private void respondToWaiting() {
     List<Waiting> ready = new ArrayList<>();
     waiting.removeIf(one -> one.index <= applied && ready.add(one));
     ready.forEach(one -> one.future.complete(new ReadPoint(one.term, one.index)));
@@ -210,7 +210,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
 
   void lead(long newTerm, long from) {
     loseLeadership();
-    hearAgain();
+    receiveAgain();
     term = newTerm;
     leader = self;
     leading = true;
@@ -226,10 +226,10 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     loseLeadership();
     term = newTerm;
     leader = newLeader;
-    hearAgain();
+    receiveAgain();
   }
 
-  private void hearAgain() {
+  private void receiveAgain() {
     deaf = false;
     committedUpTo(group.lastIndex());
   }
@@ -249,8 +249,8 @@ public final class SimLog<R> implements ReplicatedLog<R> {
   }
 
   private void reachLeading() {
-    if (leading && applied >= leadsFrom && toldOf != term) {
-      toldOf = term;
+    if (leading && applied >= leadsFrom && reportedTo != term) {
+      reportedTo = term;
       machine.onLeading(term);
     }
   }
@@ -273,20 +273,20 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     int most = 1 + group.scheduler().random().nextInt(MAX_BATCH);
     List<LogEntry> entries = group.entries(applied, known, most);
     long upTo = entries.size() < most ? known : entries.get(entries.size() - 1).index();
-    List<R> answers = entries.isEmpty() ? List.of() : machine.apply(entries);
-    if (answers.size() != entries.size()) {
+    List<R> responses = entries.isEmpty() ? List.of() : machine.apply(entries);
+    if (responses.size() != entries.size()) {
       throw new IllegalStateException(
-          entries.size() + " entries were answered by " + answers.size() + " answers");
+          entries.size() + " entries were answered by " + responses.size() + " answers");
     }
     applied = upTo;
     for (int i = 0; i < entries.size(); i++) {
       CompletableFuture<R> future = proposed.remove(entries.get(i).index());
       if (future != null) {
-        future.complete(answers.get(i));
+        future.complete(responses.get(i));
       }
     }
     reachLeading();
-    answerWaiting();
+    respondToWaiting();
     applying = applied < known && !crashed;
     if (applying) {
       group.scheduler().after(group.delay(), this::applyNext);

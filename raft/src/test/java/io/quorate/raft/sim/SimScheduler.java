@@ -15,11 +15,11 @@ public final class SimScheduler implements Executor {
   private long now;
   private long tickets;
 
-  private record Task(long at, int lot, long ticket, Runnable body) implements Comparable<Task> {
+  private record Task(long at, int draw, long ticket, Runnable body) implements Comparable<Task> {
     @Override
     public int compareTo(Task other) {
       int order = Long.compare(at, other.at);
-      order = order != 0 ? order : Integer.compare(lot, other.lot);
+      order = order != 0 ? order : Integer.compare(draw, other.draw);
       return order != 0 ? order : Long.compare(ticket, other.ticket);
     }
   }

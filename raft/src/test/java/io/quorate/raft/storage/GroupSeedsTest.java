@@ -84,7 +84,7 @@ class GroupSeedsTest {
   }
 
   @Test
-  void aSnapshotRecordRemembersAChangeUnderWay() {
+  void aSnapshotRecordRemembersAChangeInProgress() {
     SnapshotMetadataStore records = new SnapshotMetadataStore(database);
     SnapshotMetadata record = new SnapshotMetadata(
         77, 6, MEMBERS, Optional.of(Membership.ofVoters(List.of(new ReplicaId(4, 14)))));

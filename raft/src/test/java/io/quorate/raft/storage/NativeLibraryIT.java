@@ -53,9 +53,9 @@ class NativeLibraryIT {
   }
 
   private static void assertLoaded(Process process) throws Exception {
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    assertThat(said).endsWith("loaded\n");
+    String message = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(message).isZero();
+    assertThat(message).endsWith("loaded\n");
   }
 
   private static List<Path> files(Path under) throws IOException {
@@ -76,9 +76,9 @@ class NativeLibraryIT {
     }
     assertThat(files(kept)).hasSize(1);
     Path file = files(kept).get(0);
-    FileTime made = Files.getLastModifiedTime(file);
+    FileTime created = Files.getLastModifiedTime(file);
     assertLoaded(start(options));
-    assertThat(Files.getLastModifiedTime(file)).isEqualTo(made);
+    assertThat(Files.getLastModifiedTime(file)).isEqualTo(created);
     assertThat(files(temporary)).isEmpty();
     assertThat(files(database)).isEmpty();
 

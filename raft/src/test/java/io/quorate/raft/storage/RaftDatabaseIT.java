@@ -39,16 +39,16 @@ class RaftDatabaseIT {
   }
 
   @Test
-  void whatFailsToOpenLeavesTheDirectoryUnlocked(@TempDir Path other) throws Exception {
-    Path note = other.resolve(SyncedSequenceFile.FILE);
-    Files.createSymbolicLink(note, other.resolve("missing").resolve("target"));
+  void failedOpenLeavesTheDirectoryUnlocked(@TempDir Path other) throws Exception {
+    Path syncMarker = other.resolve(SyncedSequenceFile.FILE);
+    Files.createSymbolicLink(syncMarker, other.resolve("missing").resolve("target"));
     assertThatThrownBy(() -> LogFixture.open(other)).isInstanceOf(UncheckedIOException.class);
-    Files.delete(note);
+    Files.delete(syncMarker);
     LogFixture.open(other).close();
   }
 
   @Test
-  void whatWasAcknowledgedSurvivesAKillAndWhatWasWrittenBeforeItToo() throws Exception {
+  void acknowledgedAndEarlierWritesSurviveAKill() throws Exception {
     Path killed = directory.resolve("killed");
     Path copy = directory.resolve("copy");
     try (RaftDatabase database = RaftDatabase.open(
@@ -169,13 +169,13 @@ class RaftDatabaseIT {
   }
 
   @Test
-  void aFailedWriteIsFinalForEveryGroupAndTheOwnerIsToldOnce() throws Exception {
+  void failedWriteIsFinalForEveryGroupAndReportedOnce() throws Exception {
     try (RaftDatabase database = LogFixture.open(directory)) {
       ConcurrentLinkedQueue<String> reports = new ConcurrentLinkedQueue<>();
-      CountDownLatch told = new CountDownLatch(1);
+      CountDownLatch reported = new CountDownLatch(1);
       database.onFailure(reason -> {
         reports.add(reason);
-        told.countDown();
+        reported.countDown();
       });
       SharedLogStorage log = LogFixture.log(database, 1);
       SharedMetaStorage meta = new SharedMetaStorage(database, new GroupId(1), LogFixture.PEERS);
@@ -185,7 +185,7 @@ class RaftDatabaseIT {
               .append(new WriteBatchEncoder(0).put(NO_FAMILY, utf8("key"), utf8("value"))))
           .isInstanceOf(DiskFailedException.class)
           .hasMessageContaining("log write failed, the store stops");
-      assertThat(told.await(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(reported.await(60, TimeUnit.SECONDS)).isTrue();
 
       assertThat(log.appendEntries(List.of(LogFixture.data(2, 1))))
           .as("jraft stops the group on 0")
@@ -255,7 +255,7 @@ class RaftDatabaseIT {
   }
 
   @Test
-  void aFamilyThatNobodyAskedForIsRefused() {
+  void unexpectedColumnFamilyIsRefused() {
     RaftDatabase.open(directory, List.of(FamilySpec.plain("newer")), RaftDatabaseConfig.defaults())
         .close();
     assertThatThrownBy(() -> LogFixture.open(directory))

@@ -46,7 +46,7 @@ class SharedLogStorageTest {
   }
 
   @Test
-  void anEmptyLogBeginsAtOneAndEndsAtNothing() {
+  void emptyLogHasFirstIndexOneAndNoLastIndex() {
     SharedLogStorage log = LogFixture.log(database, 7);
     assertThat(log.getFirstLogIndex()).isEqualTo(1);
     assertThat(log.getLastLogIndex()).isZero();
@@ -54,7 +54,7 @@ class SharedLogStorageTest {
   }
 
   @Test
-  void aLogThatNeverHadAnEntryBeginsWhereTheFirstIsPut() {
+  void emptyLogStartsAtItsFirstAppendedIndex() {
     SharedLogStorage log = LogFixture.log(database, 7);
     assertThat(log.appendEntries(entries(100, 104, 3))).isEqualTo(5);
     assertThat(log.getFirstLogIndex()).isEqualTo(100);
@@ -111,7 +111,7 @@ class SharedLogStorageTest {
   }
 
   @Test
-  void theFrontMayBeCutBeyondTheEnd() {
+  void prefixMayBeTruncatedBeyondTheEnd() {
     SharedLogStorage log = LogFixture.log(database, 7);
     log.appendEntries(entries(1, 10, 1));
     assertThat(log.truncatePrefix(1000)).isTrue();
@@ -122,11 +122,11 @@ class SharedLogStorageTest {
   }
 
   @Test
-  void whoReadsAnEntryWhileItIsCutStillGetsIt() {
+  void entryIsReadableDuringItsTruncation() {
     SharedLogStorage log = LogFixture.log(database, 7);
     log.appendEntries(entries(1, 300, 1));
-    List<String> damage = new ArrayList<>();
-    log.onDamage(damage::add);
+    List<String> corruption = new ArrayList<>();
+    log.onDamage(corruption::add);
     assertThat(log.truncatePrefix(200)).isTrue();
     assertThat(log.getFirstLogIndex()).isEqualTo(200);
     assertThat(Objects.requireNonNull(log.getEntry(150)).getId().getIndex()).isEqualTo(150);
@@ -135,11 +135,11 @@ class SharedLogStorageTest {
     log.deleteCutRecords(Duration.ZERO);
     assertThat(log.getEntry(150)).isNull();
     assertThat(log.getEntry(200)).isNotNull();
-    assertThat(damage).isEmpty();
+    assertThat(corruption).isEmpty();
   }
 
   @Test
-  void recordsThatAProcessCutButDidNotDeleteAreDeletedByTheNext() {
+  void truncatedRecordsLeftByAProcessAreDeletedByTheNext() {
     SharedLogStorage log = LogFixture.log(database, 7);
     log.appendEntries(entries(1, 300, 1));
     log.truncatePrefix(200);
@@ -191,7 +191,7 @@ class SharedLogStorageTest {
   }
 
   @Test
-  void aDamagedRecordIsFoundOutAndReported() throws Exception {
+  void corruptRecordIsDetectedAndReported() throws Exception {
     SharedLogStorage log = LogFixture.log(database, 7);
     log.appendEntries(entries(1, 20, 1));
     byte[] key = RaftKeys.log(GROUP, 3);
@@ -303,9 +303,9 @@ class SharedLogStorageTest {
         while (segments.log().segments() <= SegmentStore.SEGMENTS_MAX) {
           log.appendEntries(List.of(LogFixture.data(index++, 1, new byte[60_000])));
         }
-        long begun = System.nanoTime();
+        long startedAt = System.nanoTime();
         log.appendEntries(List.of(LogFixture.data(index, 1, new byte[10])));
-        assertThat(Duration.ofNanos(System.nanoTime() - begun))
+        assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
             .isGreaterThanOrEqualTo(SegmentCleaner.DELAY);
       } finally {
         held.structure().unlock();

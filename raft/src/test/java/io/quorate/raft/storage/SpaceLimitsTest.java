@@ -38,7 +38,7 @@ class SpaceLimitsTest {
   }
 
   @Test
-  void theBallastComesBackOnlyWhereItDoesNotFillTheDisk() {
+  void ballastIsRestoredOnlyIfItDoesNotFillTheDisk() {
     SpaceLimits limits = SpaceLimits.of(100, true);
     assertThat(limits.needsBallast(24)).isTrue();
     assertThat(limits.needsBallast(25)).isFalse();

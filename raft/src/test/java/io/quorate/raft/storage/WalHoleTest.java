@@ -94,8 +94,8 @@ class WalHoleTest {
   @ValueSource(ints = {0, 1})
   void lossOfEitherSyncedLogIsRefused(int lost) throws Exception {
     writeTwoLogs();
-    try (SyncedSequenceFile note = SyncedSequenceFile.open(image, 0)) {
-      note.synced(written);
+    try (SyncedSequenceFile syncMarker = SyncedSequenceFile.open(image, 0)) {
+      syncMarker.synced(written);
     }
     Files.delete(logs().get(lost));
 

@@ -19,7 +19,7 @@ class WriteBatchEncoderTest {
    * changes it.
    */
   @Test
-  void recordsAreByteForByteWhatRocksDbMakesOfThem() throws Exception {
+  void recordsEqualRocksDbsEncoding() throws Exception {
     try (RaftDatabase database = RaftDatabase.open(
             directory, List.of(FamilySpec.plain("data")), RaftDatabaseConfig.defaults());
         WriteBatch expected = new WriteBatch()) {

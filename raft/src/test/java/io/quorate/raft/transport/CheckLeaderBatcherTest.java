@@ -13,73 +13,73 @@ import org.junit.jupiter.api.Test;
 
 class CheckLeaderBatcherTest {
   private final CheckLeaderBatcher lane = new CheckLeaderBatcher(new BatchCounter());
-  private final List<String> answers = new ArrayList<>();
+  private final List<String> responses = new ArrayList<>();
 
   @Test
-  void groupsThatAskTogetherShareOneMessage() {
-    ask(1, 5);
-    ask(2, 6);
-    CheckLeaderRequest checkLeaderRequest = board();
+  void concurrentGroupsShareOneMessage() {
+    request(1, 5);
+    request(2, 6);
+    CheckLeaderRequest checkLeaderRequest = contribute();
     assertThat(checkLeaderRequest.getGroupsList())
         .extracting(GroupTerm::getGroupId)
         .containsExactly(1L, 2L);
-    lane.answered(CheckLeaderResponse.newBuilder()
+    lane.onResponse(CheckLeaderResponse.newBuilder()
         .setRound(checkLeaderRequest.getRound())
         .addRefused(1)
         .build());
-    assertThat(answers).containsExactly("1/5 true", "2/6 false");
+    assertThat(responses).containsExactly("1/5 true", "2/6 false");
   }
 
   @Test
-  void oneMessageIsUnderWayAtATime() {
-    ask(1, 5);
-    CheckLeaderRequest first = board();
-    ask(1, 6);
-    assertThat(lane.board(RaftFrame.newBuilder())).isFalse();
-    assertThat(lane.answered(answer(first))).isTrue();
-    CheckLeaderRequest second = board();
+  void oneMessageIsInFlightAtATime() {
+    request(1, 5);
+    CheckLeaderRequest first = contribute();
+    request(1, 6);
+    assertThat(lane.contribute(RaftFrame.newBuilder())).isFalse();
+    assertThat(lane.onResponse(respond(first))).isTrue();
+    CheckLeaderRequest second = contribute();
     assertThat(second.getRound()).isNotEqualTo(first.getRound());
-    assertThat(lane.answered(answer(second))).isFalse();
-    assertThat(answers).containsExactly("1/5 true", "1/6 true");
+    assertThat(lane.onResponse(respond(second))).isFalse();
+    assertThat(responses).containsExactly("1/5 true", "1/6 true");
   }
 
   @Test
-  void answerToAnEarlierRoundIsVoid() {
-    ask(1, 5);
-    CheckLeaderRequest first = board();
+  void responseToAnEarlierRoundIsVoid() {
+    request(1, 5);
+    CheckLeaderRequest first = contribute();
     lane.lost();
-    assertThat(answers).containsExactly("1/5 false");
-    ask(1, 5);
-    CheckLeaderRequest second = board();
-    lane.answered(answer(first));
-    assertThat(answers).hasSize(1);
-    lane.answered(answer(second));
-    assertThat(answers).containsExactly("1/5 false", "1/5 true");
+    assertThat(responses).containsExactly("1/5 false");
+    request(1, 5);
+    CheckLeaderRequest second = contribute();
+    lane.onResponse(respond(first));
+    assertThat(responses).hasSize(1);
+    lane.onResponse(respond(second));
+    assertThat(responses).containsExactly("1/5 false", "1/5 true");
   }
 
   @Test
   void newerQuestionOfAGroupTakesThePlaceOfItsOlderOne() {
-    ask(1, 5);
-    CheckLeaderRequest first = board();
-    ask(1, 6);
-    ask(1, 7);
-    lane.answered(answer(first));
-    assertThat(board().getGroupsList()).extracting(GroupTerm::getTerm).containsExactly(7L);
+    request(1, 5);
+    CheckLeaderRequest first = contribute();
+    request(1, 6);
+    request(1, 7);
+    lane.onResponse(respond(first));
+    assertThat(contribute().getGroupsList()).extracting(GroupTerm::getTerm).containsExactly(7L);
   }
 
-  private void ask(long group, long term) {
-    lane.ask(
+  private void request(long group, long term) {
+    lane.requestConfirmation(
         GroupTerm.newBuilder().setGroupId(group).setTerm(term).build(),
-        yes -> answers.add(group + "/" + term + " " + yes));
+        yes -> responses.add(group + "/" + term + " " + yes));
   }
 
-  private CheckLeaderRequest board() {
+  private CheckLeaderRequest contribute() {
     RaftFrame.Builder frame = RaftFrame.newBuilder();
-    assertThat(lane.board(frame)).isTrue();
+    assertThat(lane.contribute(frame)).isTrue();
     return frame.getCheckLeader();
   }
 
-  private static CheckLeaderResponse answer(CheckLeaderRequest to) {
+  private static CheckLeaderResponse respond(CheckLeaderRequest to) {
     return CheckLeaderResponse.newBuilder().setRound(to.getRound()).build();
   }
 }

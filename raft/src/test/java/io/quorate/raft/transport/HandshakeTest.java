@@ -11,10 +11,10 @@ class HandshakeTest {
   private static final StoreIdentity ONE = new StoreIdentity(0xc, 1, 11);
   private static final StoreIdentity TWO = new StoreIdentity(0xc, 2, 22);
 
-  private static final PeerAddresses NOBODY = store -> Optional.empty();
+  private static final PeerAddresses UNKNOWN_PEER = store -> Optional.empty();
 
   /** The incarnations known from PD: 11 for store 1, and 22 for store 2. */
-  private static final PeerAddresses TOLD = new PeerAddresses() {
+  private static final PeerAddresses REPORTED = new PeerAddresses() {
     @Override
     public Optional<String> address(long storeId) {
       return Optional.empty();
@@ -27,50 +27,52 @@ class HandshakeTest {
   };
 
   @Test
-  void storesOfOneClusterMeet() {
-    assertThat(Handshake.mismatch(Handshake.to(2, 0, ONE), TWO, 0, NOBODY)).isEmpty();
-    assertThat(Handshake.mismatch(Handshake.to(1, 0, TWO), ONE, 2, NOBODY)).isEmpty();
+  void storesOfOneClusterConnect() {
+    assertThat(Handshake.mismatch(Handshake.to(2, 0, ONE), TWO, 0, UNKNOWN_PEER))
+        .isEmpty();
+    assertThat(Handshake.mismatch(Handshake.to(1, 0, TWO), ONE, 2, UNKNOWN_PEER))
+        .isEmpty();
   }
 
   @Test
   void anotherClusterIsRefusedByName() {
-    assertThat(
-            Handshake.mismatch(Handshake.to(2, 0, new StoreIdentity(0xd, 1, 11)), TWO, 0, NOBODY))
-        .hasValueSatisfying(why ->
-            assertThat(why).contains("cluster id is d on the other store and c on this store"));
+    assertThat(Handshake.mismatch(
+            Handshake.to(2, 0, new StoreIdentity(0xd, 1, 11)), TWO, 0, UNKNOWN_PEER))
+        .hasValueSatisfying(reason ->
+            assertThat(reason).contains("cluster id is d on the other store and c on this store"));
   }
 
   @Test
   void storeThatMovedIntoAnothersAddressIsRefused() {
-    assertThat(Handshake.mismatch(Handshake.to(3, 0, ONE), TWO, 0, NOBODY))
-        .hasValueSatisfying(why -> assertThat(why).contains("the request is for store 3"));
-    assertThat(
-            Handshake.mismatch(Handshake.to(1, 0, new StoreIdentity(0xc, 3, 33)), ONE, 2, NOBODY))
-        .hasValueSatisfying(why -> assertThat(why).contains("this is store 3, expected 2"));
+    assertThat(Handshake.mismatch(Handshake.to(3, 0, ONE), TWO, 0, UNKNOWN_PEER))
+        .hasValueSatisfying(reason -> assertThat(reason).contains("the request is for store 3"));
+    assertThat(Handshake.mismatch(
+            Handshake.to(1, 0, new StoreIdentity(0xc, 3, 33)), ONE, 2, UNKNOWN_PEER))
+        .hasValueSatisfying(reason -> assertThat(reason).contains("this is store 3, expected 2"));
   }
 
   @Test
   void anotherIncarnationOfAKnownStoreIsRefusedByBothEnds() {
     StoreIdentity old = new StoreIdentity(0xc, 1, 10);
-    assertThat(Handshake.mismatch(Handshake.to(2, 22, ONE), TWO, 0, TOLD)).isEmpty();
-    assertThat(Handshake.mismatch(Handshake.to(2, 22, old), TWO, 0, TOLD))
-        .hasValueSatisfying(
-            why -> assertThat(why).contains("store 1 is registered with another incarnation"));
-    assertThat(Handshake.mismatch(Handshake.to(2, 22, old), TWO, 0, NOBODY))
+    assertThat(Handshake.mismatch(Handshake.to(2, 22, ONE), TWO, 0, REPORTED)).isEmpty();
+    assertThat(Handshake.mismatch(Handshake.to(2, 22, old), TWO, 0, REPORTED))
+        .hasValueSatisfying(reason ->
+            assertThat(reason).contains("store 1 is registered with another incarnation"));
+    assertThat(Handshake.mismatch(Handshake.to(2, 22, old), TWO, 0, UNKNOWN_PEER))
         .as("nobody has told yet who store 1 is")
         .isEmpty();
-    assertThat(Handshake.mismatch(Handshake.to(1, 11, TWO), old, 2, NOBODY))
-        .hasValueSatisfying(
-            why -> assertThat(why).contains("the request is for another incarnation of store 1"));
+    assertThat(Handshake.mismatch(Handshake.to(1, 11, TWO), old, 2, UNKNOWN_PEER))
+        .hasValueSatisfying(reason ->
+            assertThat(reason).contains("the request is for another incarnation of store 1"));
   }
 
   @Test
   void newerProtocolAndMissingGreetingAreRefused() {
     RaftFrame.Builder newer = Handshake.to(2, 0, ONE).toBuilder();
     newer.getEnvelopeBuilder().setProtocolVersion(Protocol.VERSION + 1);
-    assertThat(Handshake.mismatch(newer.build(), TWO, 0, NOBODY))
-        .hasValueSatisfying(why -> assertThat(why).contains("newer"));
-    assertThat(Handshake.mismatch(RaftFrame.getDefaultInstance(), TWO, 0, NOBODY))
+    assertThat(Handshake.mismatch(newer.build(), TWO, 0, UNKNOWN_PEER))
+        .hasValueSatisfying(reason -> assertThat(reason).contains("newer"));
+    assertThat(Handshake.mismatch(RaftFrame.getDefaultInstance(), TWO, 0, UNKNOWN_PEER))
         .isPresent();
   }
 }

@@ -24,7 +24,7 @@ class OutboundBufferTest {
       new OutboundBuffer(config, all, tasks::add, frame -> false);
 
   @Test
-  void whatGathersBeforeTheStreamOpensLeavesInOneFrame() {
+  void messagesQueuedBeforeTheStreamOpensShareOneFrame() {
     outboundBuffer.offer(message(1, 100));
     outboundBuffer.offer(message(2, 100));
     run();
@@ -76,13 +76,13 @@ class OutboundBufferTest {
   void heartbeatsWaitForAMessageOrTheTick() {
     outboundBuffer.attach(stream, null);
     run();
-    outboundBuffer.offerPulse(RaftHeartbeat.newBuilder().setCallId(7).build());
+    outboundBuffer.offerHeartbeat(RaftHeartbeat.newBuilder().setCallId(7).build());
     run();
     assertThat(stream.frames).isEmpty();
     outboundBuffer.flushIdle();
     run();
     assertThat(stream.frames).hasSize(1);
-    outboundBuffer.offerPulse(RaftHeartbeat.newBuilder().setCallId(8).build());
+    outboundBuffer.offerHeartbeat(RaftHeartbeat.newBuilder().setCallId(8).build());
     outboundBuffer.offer(message(9, 10));
     run();
     assertThat(stream.frames).hasSize(2);
@@ -90,7 +90,7 @@ class OutboundBufferTest {
   }
 
   @Test
-  void streamThatAsksToWaitIsWaitedFor() {
+  void streamBackpressureIsRespected() {
     outboundBuffer.attach(stream, null);
     stream.ready = false;
     outboundBuffer.offer(message(1, 10));
@@ -103,7 +103,7 @@ class OutboundBufferTest {
   }
 
   @Test
-  void endedStreamTakesWhatWaitedWithIt() {
+  void endedStreamDropsItsQueuedMessages() {
     outboundBuffer.offer(message(1, 10));
     outboundBuffer.detach();
     outboundBuffer.attach(stream, null);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Connects two transports on the loopback interface. */
 class RaftTransportIT {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private final List<AutoCloseable> open = new ArrayList<>();
   private final SimInbound second = new SimInbound();
   private final SimInbound first = new SimInbound();
@@ -45,14 +45,14 @@ class RaftTransportIT {
   }
 
   @Test
-  void callsAreAnsweredInTheOrderTheyWereMade() throws IOException {
+  void callsCompleteInSubmissionOrder() throws IOException {
     RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
-    List<CompletableFuture<Message>> answers = new ArrayList<>();
+    List<CompletableFuture<Message>> responses = new ArrayList<>();
     for (long term = 1; term <= 1000; term++) {
-      answers.add(call(transport, term));
+      responses.add(call(transport, term));
     }
     for (long term = 1; term <= 1000; term++) {
-      assertThat(((TimeoutNowResponse) answers.get((int) term - 1).join()).getTerm())
+      assertThat(((TimeoutNowResponse) responses.get((int) term - 1).join()).getTerm())
           .isEqualTo(term);
     }
     assertThat(second.terms).isSorted().hasSize(1000);
@@ -63,17 +63,17 @@ class RaftTransportIT {
     RaftTransport transport = connect(0xc, 0xd, TransportConfig.defaults());
     assertThat(failure(call(transport, 1)))
         .contains("cluster id is c on the other store and d on this store");
-    await().atMost(PATIENCE).until(() -> first.unreachable.contains(2L));
+    await().atMost(TIMEOUT).until(() -> first.unreachable.contains(2L));
     assertThat(second.terms).isEmpty();
   }
 
   @Test
   void lostStreamFailsItsCallsAtOnce() throws IOException {
     RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
-    assertThat(call(transport, 1)).succeedsWithin(PATIENCE);
+    assertThat(call(transport, 1)).succeedsWithin(TIMEOUT);
     second.silent = true;
     CompletableFuture<Message> pending = call(transport, 2);
-    await().atMost(PATIENCE).until(() -> second.terms.contains(2L));
+    await().atMost(TIMEOUT).until(() -> second.terms.contains(2L));
     transportOfSecond().close();
     assertThat(failure(pending)).contains("store is stopping");
   }
@@ -82,9 +82,9 @@ class RaftTransportIT {
   void streamOutlivesTheRequestThatOpenedIt() throws Exception {
     RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
     try (Context.CancellableContext request = Context.current().withCancellation()) {
-      assertThat(request.call(() -> call(transport, 1))).succeedsWithin(PATIENCE);
+      assertThat(request.call(() -> call(transport, 1))).succeedsWithin(TIMEOUT);
     }
-    assertThat(call(transport, 2)).succeedsWithin(PATIENCE);
+    assertThat(call(transport, 2)).succeedsWithin(TIMEOUT);
     assertThat(first.unreachable).isEmpty();
   }
 
@@ -93,16 +93,16 @@ class RaftTransportIT {
     RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
     Context.CancellableContext request = Context.current().withCancellation();
     request.close();
-    assertThat(request.call(() -> call(transport, 1))).succeedsWithin(PATIENCE);
+    assertThat(request.call(() -> call(transport, 1))).succeedsWithin(TIMEOUT);
     assertThat(first.unreachable).isEmpty();
   }
 
   @Test
-  void callWithoutAnswerEndsByItsTimeout() throws IOException {
+  void callWithoutResponseTimesOut() throws IOException {
     RaftTransport transport = connect(0xc, 0xc, TransportConfig.defaults());
     second.silent = true;
     CompletableFuture<Message> pending = call(transport, 1);
-    await().atMost(PATIENCE).until(() -> {
+    await().atMost(TIMEOUT).until(() -> {
       transport.tick();
       return pending.isDone();
     });
@@ -165,7 +165,7 @@ class RaftTransportIT {
         .setPeerId("b")
         .setTerm(term)
         .build();
-    CompletableFuture<Message> answer = new CompletableFuture<>();
+    CompletableFuture<Message> response = new CompletableFuture<>();
     transport
         .link(2)
         .call(
@@ -174,18 +174,18 @@ class RaftTransportIT {
             request,
             (result, failure) -> {
               if (failure != null) {
-                answer.completeExceptionally(failure);
+                response.completeExceptionally(failure);
               } else {
-                answer.complete((Message) result);
+                response.complete((Message) result);
               }
             },
             2000);
-    return answer;
+    return response;
   }
 
-  private static String failure(CompletableFuture<Message> answer) {
+  private static String failure(CompletableFuture<Message> response) {
     try {
-      return "answered: " + answer.orTimeout(60, TimeUnit.SECONDS).join();
+      return "answered: " + response.orTimeout(60, TimeUnit.SECONDS).join();
     } catch (CompletionException e) {
       return String.valueOf(e.getCause());
     }
@@ -220,7 +220,7 @@ class RaftTransportIT {
     public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers to) {}
 
     @Override
-    public boolean refuses(GroupTerm asked) {
+    public boolean refuses(GroupTerm request) {
       return false;
     }
 

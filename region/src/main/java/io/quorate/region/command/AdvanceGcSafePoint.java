@@ -15,12 +15,12 @@ public record AdvanceGcSafePoint(long revision) implements RegionEntry {
    *
    * @param lowestCommit least commit revision of all write locks
    */
-  public long judge(long floor, long lastStamp, long lowestCommit) {
-    return Math.max(floor, Math.min(reach(revision, lastStamp), lowestCommit - 1));
+  public long judge(long gcSafePoint, long lastRevision, long lowestCommit) {
+    return Math.max(gcSafePoint, Math.min(reach(revision, lastRevision), lowestCommit - 1));
   }
 
   /** Returns how far the safe point of a region can follow the target; 0 if nothing was ever written. */
-  public static long reach(long target, long lastStamp) {
-    return lastStamp == 0 ? 0 : Math.min(target, lastStamp + 1);
+  public static long reach(long target, long lastRevision) {
+    return lastRevision == 0 ? 0 : Math.min(target, lastRevision + 1);
   }
 }

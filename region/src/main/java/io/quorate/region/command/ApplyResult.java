@@ -32,13 +32,13 @@ public record ApplyResult(
   }
 
   /** Returns the same result with the write's idempotency key on every mutation. */
-  ApplyResult named(IdempotencyKey name) {
+  ApplyResult named(IdempotencyKey idempotencyKey) {
     if (mutations.isEmpty()) {
       return this;
     }
     List<Mutation> named = new ArrayList<>(mutations.size());
     for (Mutation mutation : mutations) {
-      named.add(new Mutation(mutation.key(), mutation.version(), name));
+      named.add(new Mutation(mutation.key(), mutation.version(), idempotencyKey));
     }
     return new ApplyResult(named, leases, locks, outcome);
   }

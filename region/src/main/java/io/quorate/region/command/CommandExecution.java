@@ -32,8 +32,8 @@ public final class CommandExecution {
   private final VersionSource state;
   private final List<Mutation> mutations;
   private final List<LeaseChange> leases = new ArrayList<>(0);
-  private long answerBytes;
-  private long newestMet;
+  private long responseBytes;
+  private long newestSeen;
   private @Nullable Refusal refusal;
 
   private CommandExecution(RegionView before, ApplyPosition applyPosition, boolean many) {
@@ -87,7 +87,7 @@ public final class CommandExecution {
   private void write(Bytes key, Version newest, Version version) {
     if (newest.modRevision() > applyPosition.revision()
         || (newest.modRevision() == applyPosition.revision() && pending == null)) {
-      newestMet = Math.max(newestMet, newest.modRevision());
+      newestSeen = Math.max(newestSeen, newest.modRevision());
     }
     mutations.add(new Mutation(key, version));
     LeaseChange.addMoves(key, newest, version, leases);
@@ -129,7 +129,7 @@ public final class CommandExecution {
         state,
         query.withPageBytes(0),
         revision,
-        new MvccReader.Bounds(MAX_ANSWER_BYTES - answerBytes, false));
+        new MvccReader.Bounds(MAX_ANSWER_BYTES - responseBytes, false));
     if (result.isEmpty()) {
       count(MAX_ANSWER_BYTES + 1);
       return RangeResult.EMPTY;
@@ -141,8 +141,8 @@ public final class CommandExecution {
   }
 
   private void count(long bytes) {
-    answerBytes += bytes;
-    if (answerBytes > MAX_ANSWER_BYTES) {
+    responseBytes += bytes;
+    if (responseBytes > MAX_ANSWER_BYTES) {
       refusal = Refusal.invalid("quorate: the response would exceed " + MAX_ANSWER_BYTES
           + " bytes; use a limit or a smaller range");
     }
@@ -150,8 +150,8 @@ public final class CommandExecution {
 
   /** Returns the effects of the whole command. */
   ApplyResult finish(Result result) {
-    if (newestMet > 0) {
-      return new ApplyResult(List.of(), new Outcome.RevisionTooLow(newestMet));
+    if (newestSeen > 0) {
+      return new ApplyResult(List.of(), new Outcome.RevisionTooLow(newestSeen));
     }
     if (refusal != null) {
       return ApplyResult.refused(refusal);

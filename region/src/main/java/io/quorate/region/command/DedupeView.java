@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public interface DedupeView {
   /** Finds nothing. */
-  DedupeView NONE = (name, command) -> Optional.empty();
+  DedupeView NONE = (idempotencyKey, command) -> Optional.empty();
 
   /**
    * Finds the result of an earlier attempt. Exact for all attempts after {@link IdempotencyKey#after()}, provided that
@@ -21,7 +21,7 @@ public interface DedupeView {
    *
    * @param command the command with this key; its versions are searched in the ranges that it may write
    */
-  Optional<DedupeResult> find(IdempotencyKey name, Command command);
+  Optional<DedupeResult> find(IdempotencyKey idempotencyKey, Command command);
 
   /**
    * Returns whether a transaction with a blind write at its primary key was committed. Exact if its start revision is

@@ -35,10 +35,10 @@ public record DeleteRange(KeyRange range, boolean previous) implements Command {
 
   @Override
   public Result run(CommandExecution commandExecution) {
-    List<KeyVersion> doomed = commandExecution.collect(range, previous);
-    for (KeyVersion kv : doomed) {
+    List<KeyVersion> toDelete = commandExecution.collect(range, previous);
+    for (KeyVersion kv : toDelete) {
       commandExecution.delete(kv.key(), kv.version());
     }
-    return new Result.Deleted(doomed.size(), previous ? doomed : List.of());
+    return new Result.Deleted(toDelete.size(), previous ? toDelete : List.of());
   }
 }

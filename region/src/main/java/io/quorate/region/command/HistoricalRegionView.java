@@ -29,13 +29,27 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   }
 
   @Override
+  public long gcSafePoint() {
+    return now.gcSafePoint();
+  }
+
+  /** @deprecated use {@link #gcSafePoint} */
+  @Deprecated
+  @Override
   public long floor() {
-    return now.floor();
+    return gcSafePoint();
   }
 
   @Override
-  public long lastStamp() {
+  public long lastRevision() {
     return revision - 1;
+  }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
+  @Override
+  public long lastStamp() {
+    return lastRevision();
   }
 
   @Override

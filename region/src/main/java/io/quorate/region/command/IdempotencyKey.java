@@ -26,15 +26,21 @@ public record IdempotencyKey(long client, long sequence, long after, boolean rep
     }
   }
 
-  public boolean isNamed() {
+  public boolean isPresent() {
     return client != 0 && sequence != 0;
+  }
+
+  /** @deprecated use {@link #isPresent} */
+  @Deprecated
+  public boolean isNamed() {
+    return isPresent();
   }
 
   /**
    * Returns the oldest {@link #after} of a key that has not expired. Versions written exactly at the GC safe point
    * still exist, therefore the result may be one below it.
    */
-  public static long horizon(long floor, long lastStamp) {
-    return Math.max(floor - 1, lastStamp - WINDOW);
+  public static long horizon(long gcSafePoint, long lastRevision) {
+    return Math.max(gcSafePoint - 1, lastRevision - WINDOW);
   }
 }

@@ -28,10 +28,10 @@ public final class LockConflicts {
 
   /** Returns a refusal if locks block a command that belongs to no transaction. */
   public static Optional<Refusal> of(LockView locks, Operation operation) {
-    List<Lock> met = new ArrayList<>(0);
-    operation.addTouched(range -> addWrites(locks, range, null, met));
-    operation.addWritten(range -> addReads(locks, range, null, met));
-    return locked(met);
+    List<Lock> conflict = new ArrayList<>(0);
+    operation.addTouched(range -> addWrites(locks, range, null, conflict));
+    operation.addWritten(range -> addReads(locks, range, null, conflict));
+    return locked(conflict);
   }
 
   /**
@@ -41,15 +41,15 @@ public final class LockConflicts {
    */
   public static Optional<Refusal> ofRead(
       LockView locks, List<KeyRange> ranges, long revision, List<TxnId> past) {
-    List<Lock> met = new ArrayList<>(0);
+    List<Lock> conflict = new ArrayList<>(0);
     for (KeyRange range : ranges) {
       for (WriteLock lock : locks.holdingBack(range, revision, MAX_NAMED + past.size())) {
         if (!past.contains(lock.txn())) {
-          met.add(lock);
+          conflict.add(lock);
         }
       }
     }
-    return locked(met);
+    return locked(conflict);
   }
 
   /**
@@ -58,49 +58,49 @@ public final class LockConflicts {
    */
   public static Optional<Refusal> ofStrip(
       LockView locks, KeyRange region, long lease, List<Bytes> keys) {
-    List<Lock> met = new ArrayList<>(0);
+    List<Lock> conflict = new ArrayList<>(0);
     for (WriteLock lock : locks.writes(region, Integer.MAX_VALUE)) {
       if (!lock.intent().delete() && lock.intent().lease() == lease) {
-        met.add(lock);
+        conflict.add(lock);
       }
     }
     for (Bytes key : keys) {
-      addWrites(locks, KeyRange.single(key), null, met);
-      addReads(locks, KeyRange.single(key), null, met);
+      addWrites(locks, KeyRange.single(key), null, conflict);
+      addReads(locks, KeyRange.single(key), null, conflict);
     }
-    return locked(met);
+    return locked(conflict);
   }
 
   /** Returns whether a transaction other than the given one has a lock on the key. */
   public static boolean isLocked(LockView locks, Bytes key, @Nullable TxnId except) {
-    List<Lock> met = new ArrayList<>(0);
-    addWrites(locks, KeyRange.single(key), except, met);
-    addReads(locks, KeyRange.single(key), except, met);
-    return !met.isEmpty();
+    List<Lock> conflict = new ArrayList<>(0);
+    addWrites(locks, KeyRange.single(key), except, conflict);
+    addReads(locks, KeyRange.single(key), except, conflict);
+    return !conflict.isEmpty();
   }
 
-  private static Optional<Refusal> locked(List<Lock> met) {
-    return met.isEmpty()
+  private static Optional<Refusal> locked(List<Lock> conflict) {
+    return conflict.isEmpty()
         ? Optional.empty()
-        : Optional.of(Refusal.locked(met.stream().distinct().limit(MAX_NAMED).toList()));
+        : Optional.of(
+            Refusal.locked(conflict.stream().distinct().limit(MAX_NAMED).toList()));
   }
 
   private static void addWrites(
-      LockView locks, KeyRange range, @Nullable TxnId mine, List<Lock> to) {
+      LockView locks, KeyRange range, @Nullable TxnId own, List<Lock> to) {
     for (WriteLock lock : locks.writes(range, MAX_NAMED + 1)) {
-      if (mine == null || !lock.txn().equals(mine)) {
+      if (own == null || !lock.txn().equals(own)) {
         to.add(lock);
       }
     }
   }
 
-  private static void addReads(
-      LockView locks, KeyRange range, @Nullable TxnId mine, List<Lock> to) {
+  private static void addReads(LockView locks, KeyRange range, @Nullable TxnId own, List<Lock> to) {
     if (range.isEmpty()) {
       return;
     }
     for (ReadLock lock : locks.reads(range)) {
-      if (mine == null || !lock.txn().equals(mine)) {
+      if (own == null || !lock.txn().equals(own)) {
         to.add(lock);
       }
     }
@@ -111,27 +111,29 @@ public final class LockConflicts {
    * transactions, or writes after its start revision.
    */
   public static Optional<Refusal> ofPrewrite(
-      RegionView view, ReadWriteSet what, TxnId mine, long start) {
+      RegionView view, ReadWriteSet what, TxnId own, long start) {
     LockView locks = view.locks();
-    List<Lock> met = new ArrayList<>(0);
+    List<Lock> conflict = new ArrayList<>(0);
     if (!locks.isEmpty()) {
       for (ReadWriteSet.Write write : what.writes()) {
         KeyRange key = KeyRange.single(write.key());
-        addWrites(locks, key, mine, met);
-        addReads(locks, key, mine, met);
+        addWrites(locks, key, own, conflict);
+        addReads(locks, key, own, conflict);
       }
       for (KeyRange range : what.reads()) {
         // A range may contain many locks of the transaction itself, which are no conflicts. So the
         // search must not stop early.
         for (WriteLock lock : locks.writes(range, Integer.MAX_VALUE)) {
-          if (!lock.txn().equals(mine) && met.size() < MAX_NAMED) {
-            met.add(lock);
+          if (!lock.txn().equals(own) && conflict.size() < MAX_NAMED) {
+            conflict.add(lock);
           }
         }
       }
     }
     // Without a write since the start revision, no key needs to be checked.
-    return !met.isEmpty() || view.lastStamp() <= start ? locked(met) : conflict(view, what, start);
+    return !conflict.isEmpty() || view.lastRevision() <= start
+        ? locked(conflict)
+        : conflict(view, what, start);
   }
 
   private static Optional<Refusal> conflict(RegionView view, ReadWriteSet what, long start) {
@@ -141,7 +143,7 @@ public final class LockConflicts {
         return Optional.of(Refusal.conflict(write.key(), written));
       }
     }
-    int looked = 0;
+    int visited = 0;
     for (KeyRange range : what.reads()) {
       if (range.isSingle()) {
         Version newest = view.head(range.start());
@@ -158,7 +160,7 @@ public final class LockConflicts {
           }
           // Count only live keys. Garbage collection may have removed tombstones on some replicas,
           // and all must decide alike.
-          if (walk.isLive() && ++looked > MAX_LOOKED_AT) {
+          if (walk.isLive() && ++visited > MAX_LOOKED_AT) {
             return Optional.of(
                 Refusal.invalid("quorate: a distributed transaction may read at most "
                     + MAX_LOOKED_AT + " keys of a region"));

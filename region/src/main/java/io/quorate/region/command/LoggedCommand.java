@@ -9,11 +9,11 @@ import java.util.Optional;
  *
  * @param revision revision of the command; 0 if it takes none
  * @param epochVersion version of the region epoch for which it was proposed
- * @param name idempotency key
+ * @param idempotencyKey idempotency key
  * @param command the command
  */
 public record LoggedCommand(
-    long revision, long epochVersion, IdempotencyKey name, Command command) {
+    long revision, long epochVersion, IdempotencyKey idempotencyKey, Command command) {
   /**
    * Applies the command if its epoch, key range and revision are valid. Otherwise returns the reason. Deterministic:
    * every replica gets the same result.
@@ -24,21 +24,21 @@ public record LoggedCommand(
         || !command.within(view.descriptor().range())) {
       return new ApplyResult(List.of(), new Outcome.EpochMismatch(view.descriptor()));
     }
-    if (!needsStamp(command)) {
+    if (!needsRevision(command)) {
       return command.apply(view, new ApplyPosition(index, 0));
     }
-    long newest = Math.max(view.lastStamp(), view.floor() - 1);
+    long newest = Math.max(view.lastRevision(), view.gcSafePoint() - 1);
     if (revision <= newest) {
       return new ApplyResult(List.of(), new Outcome.RevisionTooLow(newest));
     }
-    if (!name.isNamed()) {
+    if (!idempotencyKey.isPresent()) {
       return unlessLocked(view, index);
     }
-    return known(view, index).orElseGet(() -> unlessLocked(view, index).named(name));
+    return dedupe(view, index).orElseGet(() -> unlessLocked(view, index).named(idempotencyKey));
   }
 
   private ApplyResult unlessLocked(RegionView view, long index) {
-    if (!view.locks().isEmpty() && !judgesLocks(command)) {
+    if (!view.locks().isEmpty() && !checksLocks(command)) {
       Optional<Refusal> locked = LockConflicts.of(view.locks(), command);
       if (locked.isPresent()) {
         return ApplyResult.refused(locked.get());
@@ -50,18 +50,20 @@ public record LoggedCommand(
   /**
    * Returns a result if the command must not be executed: it was already applied, or its idempotency key has expired.
    */
-  private Optional<ApplyResult> known(RegionView view, long index) {
+  private Optional<ApplyResult> dedupe(RegionView view, long index) {
     // The key names a revision that was not assigned when the write was sent. A later search would
     // start above the versions that the write creates.
-    boolean foretold = name.after() >= revision;
-    if (foretold || name.after() < IdempotencyKey.horizon(view.floor(), view.lastStamp())) {
-      return Optional.of(new ApplyResult(List.of(), new Outcome.Forgotten(view.lastStamp())));
+    boolean predicted = idempotencyKey.after() >= revision;
+    if (predicted
+        || idempotencyKey.after()
+            < IdempotencyKey.horizon(view.gcSafePoint(), view.lastRevision())) {
+      return Optional.of(new ApplyResult(List.of(), new Outcome.Forgotten(view.lastRevision())));
     }
-    return view.past().find(name, command).map(past -> again(view, index, past));
+    return view.past().find(idempotencyKey, command).map(past -> replayResponse(view, index, past));
   }
 
   /** Returns the response of the first execution, by applying the command to the state that the first execution saw. */
-  private ApplyResult again(RegionView view, long index, DedupeResult past) {
+  private ApplyResult replayResponse(RegionView view, long index, DedupeResult past) {
     if (past.refusal().isPresent()) {
       return ApplyResult.refused(past.refusal().get());
     }
@@ -71,15 +73,17 @@ public record LoggedCommand(
         before.outcome() instanceof Outcome.Done && before.mutations().isEmpty() != past.changed();
     // The outcome may differ: a read in the command may name a revision that was compacted since.
     return new ApplyResult(
-        List.of(), same ? before.outcome() : new Outcome.Forgotten(view.lastStamp()));
+        List.of(), same ? before.outcome() : new Outcome.Forgotten(view.lastRevision()));
   }
 
   /**
    * Returns whether a dedupe record must be written: the outcome is final although nothing was written, and an earlier
    * attempt may still arrive. A missing lease or a lock is not final, since both can change. A moved append continues in the next region.
    */
-  public boolean leavesMark(ApplyResult applyResult) {
-    if (!name.isNamed() || !name.repeated() || !applyResult.mutations().isEmpty()) {
+  public boolean needsDedupeRecord(ApplyResult applyResult) {
+    if (!idempotencyKey.isPresent()
+        || !idempotencyKey.repeated()
+        || !applyResult.mutations().isEmpty()) {
       return false;
     }
     return applyResult.outcome() instanceof Outcome.Done
@@ -89,13 +93,25 @@ public record LoggedCommand(
             && refused.refusal().code() != RefusalCode.LOCKED);
   }
 
+  /** @deprecated use {@link #needsDedupeRecord} */
+  @Deprecated
+  public boolean leavesMark(ApplyResult applyResult) {
+    return needsDedupeRecord(applyResult);
+  }
+
   /** Returns whether the command takes a new revision. */
-  public static boolean needsStamp(Command command) {
+  public static boolean needsRevision(Command command) {
     return !(command instanceof TransactionCommand transaction) || transaction.isStamped();
   }
 
+  /** @deprecated use {@link #needsRevision} */
+  @Deprecated
+  public static boolean needsStamp(Command command) {
+    return needsRevision(command);
+  }
+
   /** Returns whether the command checks locks itself. */
-  private static boolean judgesLocks(Command command) {
+  private static boolean checksLocks(Command command) {
     return command instanceof TransactionCommand
         || command instanceof LeaseCommand
         || command instanceof Append;

@@ -105,7 +105,7 @@ public sealed interface MergeStep extends RegionEntry {
     }
   }
 
-  private static Outcome refused(String why) {
-    return new Outcome.Refused(Refusal.invalid("quorate: " + why));
+  private static Outcome refused(String reason) {
+    return new Outcome.Refused(Refusal.invalid("quorate: " + reason));
   }
 }

@@ -28,7 +28,7 @@ public record Read(RangeQuery query) implements Operation {
   public Optional<Refusal> check(RegionView before, ApplyPosition applyPosition) {
     // All revisions below that of the command are assigned, and no write below it can still be
     // applied.
-    return check(query, applyPosition.revision() - 1, before.floor());
+    return check(query, applyPosition.revision() - 1, before.gcSafePoint());
   }
 
   /**

@@ -112,11 +112,17 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
         new TxnKeyError.Committed(revision));
   }
 
-  public static Refusal belowFloor(long start) {
+  public static Refusal belowGcSafePoint(long start) {
     return of(
         RefusalCode.BELOW_FLOOR,
         "quorate: the transaction is too old to check for write conflicts, start revision " + start
             + "; retry with a new transaction");
+  }
+
+  /** @deprecated use {@link #belowGcSafePoint} */
+  @Deprecated
+  public static Refusal belowFloor(long start) {
+    return belowGcSafePoint(start);
   }
 
   /** The request is invalid, or exceeds a limit that etcd does not have. */

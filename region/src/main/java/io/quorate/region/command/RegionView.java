@@ -15,6 +15,12 @@ public interface RegionView extends VersionSource {
    * Returns the GC safe point: history below it may be missing; 0 if all history is kept. Changes only through the log,
    * so it is the same on every replica.
    */
+  default long gcSafePoint() {
+    return floor();
+  }
+
+  /** @deprecated call {@link #gcSafePoint}; implementations still define this method */
+  @Deprecated
   long floor();
 
   /** Returns whether the region is frozen for a merge into its left neighbour. It executes no commands then. */
@@ -23,6 +29,12 @@ public interface RegionView extends VersionSource {
   }
 
   /** Returns the greatest revision that a command of this region has applied; 0 if there was none. */
+  default long lastRevision() {
+    return lastStamp();
+  }
+
+  /** @deprecated call {@link #lastRevision}; implementations still define this method */
+  @Deprecated
   long lastStamp();
 
   /** Returns the access to earlier attempts of writes. */

@@ -121,35 +121,35 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
   public Optional<Refusal> check(RegionView before, ApplyPosition applyPosition) {
     for (KeyVersion kv : kvs) {
       Version here = before.head(kv.key());
-      Version coming = kv.version();
+      Version incoming = kv.version();
       boolean known = newestWins
-          ? here.modRevision() >= coming.modRevision()
+          ? here.modRevision() >= incoming.modRevision()
           : here.isLive()
-              && here.modRevision() == coming.modRevision()
-              && here.createRevision() == coming.createRevision()
-              && here.version() == coming.version();
+              && here.modRevision() == incoming.modRevision()
+              && here.createRevision() == incoming.createRevision()
+              && here.version() == incoming.version();
       if (known) {
         continue;
       }
-      if (coming.modRevision() >= applyPosition.revision()
-          || coming.modRevision() <= before.floor()) {
-        return invalid("key " + kv.key() + " has revision " + coming.modRevision()
-            + ", which must be above the GC safe point (" + before.floor()
+      if (incoming.modRevision() >= applyPosition.revision()
+          || incoming.modRevision() <= before.gcSafePoint()) {
+        return invalid("key " + kv.key() + " has revision " + incoming.modRevision()
+            + ", which must be above the GC safe point (" + before.gcSafePoint()
             + ") and at most the newest revision (" + applyPosition.revision() + ")");
       }
-      if (!newestWins && (here.isLive() || here.modRevision() >= coming.modRevision())) {
+      if (!newestWins && (here.isLive() || here.modRevision() >= incoming.modRevision())) {
         return invalid("key " + kv.key() + " already exists in this cluster at revision "
             + here.modRevision() + ": restore into a new cluster");
       }
-      if (coming.lease() != 0 && !before.leases().admits(coming.lease(), kv.key())) {
+      if (incoming.lease() != 0 && !before.leases().admits(incoming.lease(), kv.key())) {
         return Optional.of(Refusal.LEASE_NOT_FOUND);
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<Refusal> invalid(String why) {
-    return Optional.of(Refusal.invalid("quorate: " + why));
+  private static Optional<Refusal> invalid(String reason) {
+    return Optional.of(Refusal.invalid("quorate: " + reason));
   }
 
   @Override

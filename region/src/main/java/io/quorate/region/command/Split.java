@@ -96,7 +96,7 @@ public record Split(RegionEpoch expected, List<NewRegion> newRegions) implements
     return peers;
   }
 
-  private static Outcome refused(String why) {
-    return new Outcome.Refused(Refusal.invalid("quorate: " + why));
+  private static Outcome refused(String reason) {
+    return new Outcome.Refused(Refusal.invalid("quorate: " + reason));
   }
 }

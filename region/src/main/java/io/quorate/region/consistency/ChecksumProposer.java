@@ -17,8 +17,8 @@ public final class ChecksumProposer {
 
   /** A comparison of all replicas, proposed by the leader in this term. */
   private record Comparison(long revision, long term, CompletableFuture<RegionChecksum.Sum> sum) {
-    boolean isUnderWay(long asked, long now) {
-      return revision == asked && term == now && !sum.isDone();
+    boolean isInProgress(long requested, long now) {
+      return revision == requested && term == now && !sum.isDone();
     }
   }
 
@@ -33,7 +33,7 @@ public final class ChecksumProposer {
    */
   public void check(long revision, long term, CompletableFuture<RegionChecksum.Sum> done) {
     Comparison now = comparing;
-    if (now == null || !now.isUnderWay(revision, term)) {
+    if (now == null || !now.isInProgress(revision, term)) {
       now = new Comparison(revision, term, compare(revision, term));
       comparing = now;
     }

@@ -1,5 +1,6 @@
 package io.quorate.region.consistency;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.raft.LogException;
 import io.quorate.region.command.VerifyChecksum;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * the store's reader threads. Reads are thread-safe.
  */
 public final class ConsistencyChecker {
-  private static final Logger log = LoggerFactory.getLogger(ConsistencyChecker.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ConsistencyChecker.class);
 
   /**
    * Result of a comparison.
@@ -45,19 +46,28 @@ public final class ConsistencyChecker {
 
   private final RegionStore store;
   private final Executor readers;
-  private final Consumer<String> onDamage;
+  private final Consumer<String> onCorruption;
 
   // Only the newest checksum is kept. A comparison that arrives after the next request is too late.
+  @GuardedBy("this")
   private long newest;
-  private CompletableFuture<RegionChecksum.Sum> sum = new CompletableFuture<>();
-  private @Nullable Verdict last;
-  private @Nullable Result reported;
-  private @Nullable String damage;
 
-  public ConsistencyChecker(RegionStore store, Executor readers, Consumer<String> onDamage) {
+  @GuardedBy("this")
+  private CompletableFuture<RegionChecksum.Sum> sum = new CompletableFuture<>();
+
+  @GuardedBy("this")
+  private @Nullable Verdict last;
+
+  @GuardedBy("this")
+  private @Nullable Result reported;
+
+  @GuardedBy("this")
+  private @Nullable String corruption;
+
+  public ConsistencyChecker(RegionStore store, Executor readers, Consumer<String> onCorruption) {
     this.store = store;
     this.readers = readers;
-    this.onDamage = onDamage;
+    this.onCorruption = onCorruption;
   }
 
   /**
@@ -65,8 +75,8 @@ public final class ConsistencyChecker {
    * is applied.
    */
   public synchronized void check() {
-    if (damage != null) {
-      throw new CorruptDataException(damage);
+    if (corruption != null) {
+      throw new CorruptDataException(corruption);
     }
   }
 
@@ -100,7 +110,7 @@ public final class ConsistencyChecker {
       result.complete(walk.run());
     } catch (RuntimeException e) {
       // Catch all exceptions: without a checksum there is no comparison.
-      log.error(
+      LOG.error(
           "consistency check failed: region={} index={}", store.descriptor().id(), index, e);
       report(new Result(index, "replica data cannot be read: " + e.getMessage()));
       result.completeExceptionally(new LogException(LogException.Kind.REFUSED, String.valueOf(e)));
@@ -124,26 +134,26 @@ public final class ConsistencyChecker {
    * computation started.
    */
   public void verify(VerifyChecksum expected) {
-    var unused = at(expected.index()).thenAccept(mine -> compare(mine, expected));
+    var unused = at(expected.index()).thenAccept(own -> compare(own, expected));
   }
 
-  private void compare(RegionChecksum.Sum mine, VerifyChecksum expected) {
-    boolean equal = mine.sum() == expected.sum() && mine.count() == expected.count();
-    String words = "checksums at log index " + mine.index() + " for revisions from "
-        + mine.revision() + ": local=" + Long.toHexString(mine.sum()) + " versions=" + mine.count()
+  private void compare(RegionChecksum.Sum own, VerifyChecksum expected) {
+    boolean equal = own.sum() == expected.sum() && own.count() == expected.count();
+    String words = "checksums at log index " + own.index() + " for revisions from "
+        + own.revision() + ": local=" + Long.toHexString(own.sum()) + " versions=" + own.count()
         + ", leader=" + Long.toHexString(expected.sum()) + " versions=" + expected.count();
     synchronized (this) {
-      last = new Verdict(mine, equal, System.currentTimeMillis());
+      last = new Verdict(own, equal, System.currentTimeMillis());
       if (!equal) {
-        damage = "replica data differs from the leader's: " + words;
+        corruption = "replica data differs from the leader's: " + words;
       }
     }
     report(
-        new Result(mine.index(), equal ? "" : "replica data differs from the leader's: " + words));
+        new Result(own.index(), equal ? "" : "replica data differs from the leader's: " + words));
     if (equal) {
-      log.debug("consistency check passed: region={} {}", store.descriptor().id(), words);
+      LOG.debug("consistency check passed: region={} {}", store.descriptor().id(), words);
     } else {
-      onDamage.accept("replica data differs from the leader's: " + words);
+      onCorruption.accept("replica data differs from the leader's: " + words);
     }
   }
 

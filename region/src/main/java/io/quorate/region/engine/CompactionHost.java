@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Compacts the files of regions after garbage collection, one region at a time, on a thread of its own. Thread-safe.
  */
 final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(CompactionHost.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CompactionHost.class);
   private static final int CLOSE_SECONDS = 60;
 
   private final RangeCompactor compactor;
@@ -47,7 +47,7 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
       compactor.compact(region);
     } catch (IllegalStateException e) {
       // The data is unchanged. A later compaction can free the space.
-      log.warn("file compaction failed: region={} cause={}", region, e.getMessage());
+      LOG.warn("file compaction failed: region={} cause={}", region, e.getMessage());
     } finally {
       busy.set(false);
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class EngineThreads {
-  private static final Logger log = LoggerFactory.getLogger(EngineThreads.class);
+  private static final Logger LOG = LoggerFactory.getLogger(EngineThreads.class);
   private static final long CLOSE_WAIT_SECONDS = 10;
   private static final long IDLE_SECONDS = 10;
 
@@ -116,7 +116,7 @@ final class EngineThreads {
     try {
       var unused = ticks.schedule(task, nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
-      log.debug("wake-up task rejected: store is stopping");
+      LOG.debug("wake-up task rejected: store is stopping");
     }
   }
 

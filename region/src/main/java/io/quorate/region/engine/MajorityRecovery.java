@@ -45,7 +45,7 @@ public final class MajorityRecovery {
             .recovery()
             .logEnd(new GroupId(region.value()))
             .map(log -> new Survivor(
-                host.descriptor(), host.selfReplica(), log, host.appliedStamp(), host.leading())));
+                host.descriptor(), host.selfReplica(), log, host.lastRevision(), host.leading())));
   }
 
   /**

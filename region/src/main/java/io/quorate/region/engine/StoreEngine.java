@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.memory.Spool;
 import io.quorate.model.RegionDescriptor;
@@ -53,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. {@link #createRegion}, {@link #start} and {@link #close} block on disk I/O.
  */
 public final class StoreEngine implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(StoreEngine.class);
+  private static final Logger LOG = LoggerFactory.getLogger(StoreEngine.class);
 
   private final StoreId self;
   private final RaftDatabase database;
@@ -62,9 +63,12 @@ public final class StoreEngine implements AutoCloseable {
   private final EngineThreads threads;
   private final StoreServices services;
   private final ReplicaLifecycle life;
+
+  @GuardedBy("this")
   private final Map<RegionId, RegionStore> found;
+
   private final ConcurrentSkipListMap<RegionId, RegionHost> hosts = new ConcurrentSkipListMap<>();
-  private final SplitRegionStarter births;
+  private final SplitRegionStarter splits;
   private final CompactionHost compactions;
   private final GcLoop history;
   private final MergeLoop merges;
@@ -97,7 +101,7 @@ public final class StoreEngine implements AutoCloseable {
     this.ticksToResolve = (int) Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     SplitElectionMetrics leaders =
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
-    this.births = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
+    this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
     this.merges = new MergeLoop(
         new StoreMerges(self, hosts, raft, database),
         config.merges(),
@@ -110,7 +114,7 @@ public final class StoreEngine implements AutoCloseable {
         raft,
         store,
         new RegionStateMachine.Parts(
-            parts.applyHook(), births, new MergeCallbacks(), threads.readers(), watchFactory),
+            parts.applyHook(), splits, new MergeCallbacks(), threads.readers(), watchFactory),
         new LifecycleCallbacks(),
         this);
     Oracle oracle = parts.oracle().apply(highest(found.values()));
@@ -163,7 +167,7 @@ public final class StoreEngine implements AutoCloseable {
       raft = parts.raft().apply(database);
       ReplicaRecovery.recover(store, database, raft);
       for (RegionDescriptor region : store.regions()) {
-        if (!isDamaged(store, region.id())) {
+        if (!isCorrupt(store, region.id())) {
           found.put(region.id(), store.open(region.id()));
         }
       }
@@ -177,7 +181,7 @@ public final class StoreEngine implements AutoCloseable {
     }
   }
 
-  private static boolean isDamaged(SharedStore store, RegionId region) {
+  private static boolean isCorrupt(SharedStore store, RegionId region) {
     return store
         .replica(region)
         .filter(record -> record.state() == ReplicaRecord.State.DAMAGED)
@@ -185,7 +189,7 @@ public final class StoreEngine implements AutoCloseable {
   }
 
   private static long highest(Collection<RegionStore> stores) {
-    return stores.stream().mapToLong(RegionStore::lastStamp).max().orElse(0);
+    return stores.stream().mapToLong(RegionStore::lastRevision).max().orElse(0);
   }
 
   /** Starts the regions found on disk. Must be called once. */
@@ -196,14 +200,14 @@ public final class StoreEngine implements AutoCloseable {
     started = true;
     found.forEach((id, region) -> life.start(region));
     life.startEmpty();
-    raft.setStoreMessageListener((from, word) -> {
-      if (!services.resolved().heard(from, word)) {
-        merges.heard(from, word);
+    raft.setStoreMessageListener((from, bytes) -> {
+      if (!services.resolved().onStoreMessage(from, bytes)) {
+        merges.heard(from, bytes);
       }
     });
     threads.everyTick(this::tick);
     history.start();
-    log.info("store engine started: store={} regions={}", self, hosts.size());
+    LOG.info("store engine started: store={} regions={}", self, hosts.size());
   }
 
   /** Called on the tick thread. */
@@ -250,8 +254,8 @@ public final class StoreEngine implements AutoCloseable {
     if (removed || life.has(region.id())) {
       return Optional.empty();
     }
-    life.claims().claim(region.id(), region.range()).ifPresent(why -> {
-      throw new IllegalArgumentException(region + " cannot be created on this store: " + why);
+    life.claims().claim(region.id(), region.range()).ifPresent(reason -> {
+      throw new IllegalArgumentException(region + " cannot be created on this store: " + reason);
     });
     try {
       return Optional.of(create(region, campaign));
@@ -266,7 +270,7 @@ public final class StoreEngine implements AutoCloseable {
     if (campaign) {
       host.campaign();
     }
-    log.info("region created: region={} epoch={}", region.id(), region.epoch());
+    LOG.info("region created: region={} epoch={}", region.id(), region.epoch());
     return host;
   }
 
@@ -392,16 +396,18 @@ public final class StoreEngine implements AutoCloseable {
   /** Returns the permanently stopped replicas on this store, with the reasons. */
   public Map<RegionId, String> failures() {
     Map<RegionId, String> failures = new TreeMap<>();
-    life.damaged().forEach((region, damage) -> failures.put(region, damage.why()));
-    hosts.forEach((region, host) -> host.failure().ifPresent(why -> failures.put(region, why)));
+    life.damaged().forEach((region, corruption) -> failures.put(region, corruption.why()));
+    hosts.forEach(
+        (region, host) -> host.failure().ifPresent(reason -> failures.put(region, reason)));
     return failures;
   }
 
   /** Returns the ids of corrupt replicas on this store by region. They wait to be replaced. */
   public Map<RegionId, Long> damaged() {
-    Map<RegionId, Long> damaged = new TreeMap<>();
-    life.damaged().forEach((region, damage) -> damaged.put(region, damage.replica()));
-    return damaged;
+    Map<RegionId, Long> corruptReplicas = new TreeMap<>();
+    life.damaged()
+        .forEach((region, corruption) -> corruptReplicas.put(region, corruption.replica()));
+    return corruptReplicas;
   }
 
   /** Returns the replicas that are leaders, as far as they know. */
@@ -440,7 +446,7 @@ public final class StoreEngine implements AutoCloseable {
     }
     history.close();
     compactions.close();
-    births.close();
+    splits.close();
     life.close();
     threads.stopTicks();
     raft.close();

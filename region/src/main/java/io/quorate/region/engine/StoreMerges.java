@@ -25,8 +25,8 @@ record StoreMerges(
   }
 
   @Override
-  public void say(StoreId store, byte[] word) {
-    raft.sendStoreMessage(store.value(), word);
+  public void say(StoreId store, byte[] bytes) {
+    raft.sendStoreMessage(store.value(), bytes);
   }
 
   @Override

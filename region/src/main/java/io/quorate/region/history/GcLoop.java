@@ -28,14 +28,14 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on a thread of its own; target and progress are thread-safe.
  */
 public final class GcLoop implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(GcLoop.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GcLoop.class);
   private static final int CLOSE_SECONDS = 30;
 
   /**
    * Factor by which the tick is longer while there is nothing to remove, so that an idle store needs almost no
    * processor time.
    */
-  private static final int REST = 5;
+  private static final int IDLE_TICK_FACTOR = 5;
 
   /** Compacts the files of regions on a thread of its own, one at a time. */
   public interface Compactor {
@@ -44,7 +44,7 @@ public final class GcLoop implements AutoCloseable {
   }
 
   /** State of a replica without removable versions. It is checked again when one of the values has changed. */
-  private record Seen(long floor, long epochVersion, long dataMark) {
+  private record Seen(long gcSafePoint, long epochVersion, long dataMark) {
     static Seen of(GcReplica region) {
       return new Seen(region.floor(), region.descriptor().epoch().version(), region.dataMark());
     }
@@ -54,11 +54,11 @@ public final class GcLoop implements AutoCloseable {
    * Removed versions that may still occupy space in a region's files.
    *
    * @param removed number of versions removed since the last compaction
-   * @param looked this number at the last check whether a compaction is worthwhile
+   * @param visited this number at the last check whether a compaction is worthwhile
    */
-  private record Litter(long removed, long looked) {
-    Litter and(Litter more) {
-      return new Litter(removed + more.removed, looked + more.looked);
+  private record Garbage(long removed, long visited) {
+    Garbage and(Garbage more) {
+      return new Garbage(removed + more.removed, visited + more.visited);
     }
   }
 
@@ -67,7 +67,7 @@ public final class GcLoop implements AutoCloseable {
   private final Compactor compactor;
   private final ScheduledThreadPoolExecutor thread;
   private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("garbage collection failed, retrying at the next tick", log::error);
+      new RepeatedFailureLog("garbage collection failed, retrying at the next tick", LOG::error);
   private final AtomicLong target = new AtomicLong();
   private volatile CleaningProgress progress = CleaningProgress.NONE;
   private volatile boolean closing;
@@ -75,12 +75,12 @@ public final class GcLoop implements AutoCloseable {
   // Used only on the thread.
   private final Map<RegionId, Seen> clean = new HashMap<>();
   private final Map<RegionId, GcPass> passes = new HashMap<>();
-  private final Map<RegionId, Litter> litter = new HashMap<>();
+  private final Map<RegionId, Garbage> garbage = new HashMap<>();
   private final Set<RegionId> toRewrite = new LinkedHashSet<>();
   private final Set<RegionId> served = new HashSet<>();
   private long removed;
   private double records;
-  private double floors;
+  private double safePointBudget;
 
   public GcLoop(
       CleaningLimits limits,
@@ -99,7 +99,7 @@ public final class GcLoop implements AutoCloseable {
 
   private void again(long nanos) {
     try {
-      var unused = thread.schedule(this::tickOrSay, nanos, TimeUnit.NANOSECONDS);
+      var unused = thread.schedule(this::tickOrLog, nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException closed) {
       // The loop was closed during the last tick.
     }
@@ -114,7 +114,7 @@ public final class GcLoop implements AutoCloseable {
     return progress;
   }
 
-  private void tickOrSay() {
+  private void tickOrLog() {
     try {
       tick();
     } catch (RuntimeException | LinkageError e) {
@@ -124,17 +124,18 @@ public final class GcLoop implements AutoCloseable {
       passes.clear();
     }
     boolean idle = toRewrite.isEmpty() && progress.settled() == target.get();
-    again(limits.tick().toNanos() * (idle ? REST : 1));
+    again(limits.tick().toNanos() * (idle ? IDLE_TICK_FACTOR : 1));
   }
 
   private void tick() {
     double seconds = limits.tick().toNanos() / 1e9;
     records = Math.min(records, 0) + limits.recordsPerSecond() * seconds;
-    floors = Math.min(floors + limits.floorsPerSecond() * seconds, limits.floorsPerSecond());
+    safePointBudget =
+        Math.min(safePointBudget + limits.floorsPerSecond() * seconds, limits.floorsPerSecond());
     long to = target.get();
     Collection<? extends GcReplica> all = regions.get();
     forgetAllBut(all);
-    proposeFloors(all, to);
+    proposeGcSafePoints(all, to);
     boolean worked = true;
     while (records > 0 && worked && !closing) {
       worked = false;
@@ -148,7 +149,7 @@ public final class GcLoop implements AutoCloseable {
       }
     }
     rewriteNext(all);
-    tell(all, to);
+    report(all, to);
   }
 
   private void forgetAllBut(Collection<? extends GcReplica> all) {
@@ -156,20 +157,20 @@ public final class GcLoop implements AutoCloseable {
     Set<RegionId> here = new HashSet<>(ids);
     clean.keySet().retainAll(here);
     passes.keySet().retainAll(here);
-    litter.keySet().retainAll(here);
+    garbage.keySet().retainAll(here);
     toRewrite.retainAll(here);
     if (served.containsAll(here)) {
       served.clear();
     }
   }
 
-  private void proposeFloors(Collection<? extends GcReplica> all, long to) {
+  private void proposeGcSafePoints(Collection<? extends GcReplica> all, long to) {
     for (GcReplica region : all) {
-      if (floors < 1) {
+      if (safePointBudget < 1) {
         return;
       }
       if (region.isBehind(to) && region.leading()) {
-        floors--;
+        safePointBudget--;
         region.advanceFloor(to);
       }
     }
@@ -184,21 +185,21 @@ public final class GcLoop implements AutoCloseable {
       if (now.equals(clean.get(id))) {
         return false;
       }
-      Optional<GcPass> begun = region.clean();
-      if (begun.isEmpty()) {
+      Optional<GcPass> started = region.clean();
+      if (started.isEmpty()) {
         clean.put(id, now);
         return false;
       }
-      pass = begun.get();
+      pass = started.get();
       passes.put(id, pass);
     }
-    long looked = pass.looked();
+    long visited = pass.looked();
     long gone = pass.removed();
     boolean over = pass.step(limits.recordsPerStep());
     // A step without results still costs a seek.
-    records -= Math.max(1, pass.looked() - looked);
+    records -= Math.max(1, pass.looked() - visited);
     removed += pass.removed() - gone;
-    Litter since = litter.merge(id, new Litter(pass.removed() - gone, 0), Litter::and);
+    Garbage since = garbage.merge(id, new Garbage(pass.removed() - gone, 0), Garbage::and);
     if (over) {
       passes.remove(id);
       weigh(region, since, pass);
@@ -207,12 +208,12 @@ public final class GcLoop implements AutoCloseable {
   }
 
   /** Checks from time to time whether a compaction of the region's files is worthwhile. */
-  private void weigh(GcReplica region, Litter since, GcPass pass) {
-    if (since.removed() - since.looked() < limits.compactAfter()) {
+  private void weigh(GcReplica region, Garbage since, GcPass pass) {
+    if (since.removed() - since.visited() < limits.compactAfter()) {
       return;
     }
     RegionId id = region.descriptor().id();
-    litter.put(id, new Litter(since.removed(), since.removed()));
+    garbage.put(id, new Garbage(since.removed(), since.removed()));
     long there = Math.min(since.removed(), pass.removedInFiles());
     if (limits.isWorthRewriting(there, region.approximateVersions())) {
       toRewrite.add(id);
@@ -229,11 +230,11 @@ public final class GcLoop implements AutoCloseable {
         .filter(compactor::begin)
         .ifPresent(begun -> {
           toRewrite.remove(begun.id());
-          litter.remove(begun.id());
+          garbage.remove(begun.id());
         });
   }
 
-  private void tell(Collection<? extends GcReplica> all, long to) {
+  private void report(Collection<? extends GcReplica> all, long to) {
     int behind = 0;
     int uncleaned = 0;
     long smallest = 0;

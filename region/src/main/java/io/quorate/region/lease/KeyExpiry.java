@@ -33,7 +33,7 @@ public record KeyExpiry(Bytes key, long modRevision, long ttlMillis, long restor
     ByteReader in = new ByteReader(record, "expiry record").checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     return new KeyExpiry(key, in.takeVarint(), in.takeVarint(), in.takeVarint());
   }

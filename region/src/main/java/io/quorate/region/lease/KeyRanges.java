@@ -37,7 +37,7 @@ public record KeyRanges(List<KeyRange> ranges) {
 
   /** Returns whether one of the ranges contains the whole given range. */
   public boolean contains(KeyRange range) {
-    return ranges.stream().anyMatch(mine -> mine.contains(range));
+    return ranges.stream().anyMatch(own -> own.contains(range));
   }
 
   /** Returns the set with the keys of the range added; this set if it already contains them. */

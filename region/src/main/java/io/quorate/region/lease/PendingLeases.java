@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingLeases implements LeaseView {
   private final LeaseView stored;
   private final List<LeaseChange> changes = new ArrayList<>();
-  private final Map<Long, LeaseChange.Home> homes = new HashMap<>();
+  private final Map<Long, LeaseChange.Home> ownedLeases = new HashMap<>();
   private final Map<Long, Registration> registrations = new HashMap<>();
   private final Map<Long, TreeMap<Bytes, Boolean>> keys = new HashMap<>();
   private long term;
@@ -30,8 +30,8 @@ public final class PendingLeases implements LeaseView {
 
   public void add(LeaseChange change) {
     changes.add(change);
-    if (change instanceof LeaseChange.Home home) {
-      homes.put(change.lease(), home);
+    if (change instanceof LeaseChange.Home ownerChange) {
+      ownedLeases.put(change.lease(), ownerChange);
     } else if (change instanceof LeaseChange.Registered registered) {
       registrations.put(change.lease(), registered.now());
     } else if (change instanceof LeaseChange.Key key) {
@@ -46,7 +46,7 @@ public final class PendingLeases implements LeaseView {
 
   @Override
   public @Nullable LeaseRecord home(long lease) {
-    LeaseChange.Home pending = homes.get(lease);
+    LeaseChange.Home pending = ownedLeases.get(lease);
     return pending == null ? stored.home(lease) : pending.now();
   }
 

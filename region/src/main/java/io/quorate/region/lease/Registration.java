@@ -25,8 +25,8 @@ public record Registration(long lease, long grantRevision, long revokedAt, KeyRa
    * Returns whether this is an end record that must still refuse late registrations, because the GC safe point has not
    * passed it.
    */
-  public boolean isMark(long floor) {
-    return revokedAt > floor;
+  public boolean isMark(long gcSafePoint) {
+    return revokedAt > gcSafePoint;
   }
 
   /**
@@ -71,7 +71,7 @@ public record Registration(long lease, long grantRevision, long revokedAt, KeyRa
     ByteReader in = new ByteReader(record, what).checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     return in;
   }

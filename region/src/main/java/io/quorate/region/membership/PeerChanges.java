@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe; never blocks.
  */
 public final class PeerChanges {
-  private static final Logger log = LoggerFactory.getLogger(PeerChanges.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PeerChanges.class);
 
   private final ReplicatedLog<EntryResult> raft;
   private final RegionStore store;
@@ -34,7 +34,7 @@ public final class PeerChanges {
   /** The last term with a membership change of unknown outcome. It may still take effect. */
   private volatile long unknownIn;
   /** The last term with an entry of unknown outcome that forbids membership changes. */
-  private volatile long barredIn;
+  private volatile long blockedInTerm;
 
   public PeerChanges(ReplicatedLog<EntryResult> raft, RegionStore store, MoveLimits limits) {
     this.raft = raft;
@@ -43,7 +43,7 @@ public final class PeerChanges {
   }
 
   public ReplicaHealth health() {
-    return ReplicaHealth.judge(raft.progress(), raft.appliedIndex(), limits);
+    return ReplicaHealth.evaluate(raft.progress(), raft.appliedIndex(), limits);
   }
 
   /**
@@ -69,7 +69,7 @@ public final class PeerChanges {
       }
       changing.set(false);
       if (failure == null) {
-        log.info(
+        LOG.info(
             "membership changed: region={} epoch={} change={} peer={}",
             now.id(),
             now.epoch(),
@@ -84,7 +84,7 @@ public final class PeerChanges {
     if (!raft.leadership().leading()) {
       return Optional.of("this replica is not the leader");
     }
-    if (store.mergeState().isUnderWay() || raft.leadership().term() == barredIn) {
+    if (store.mergeState().isUnderWay() || raft.leadership().term() == blockedInTerm) {
       return Optional.of("the region is being merged");
     }
     if (!now.epoch().equals(expected)) {
@@ -129,7 +129,7 @@ public final class PeerChanges {
     var unused = raft.propose(nothing, term).whenComplete((result, failure) -> {
       if (LogFailures.isUnknown(failure)) {
         // Forbid membership changes for the rest of this term.
-        barredIn = term;
+        blockedInTerm = term;
       }
       changing.set(false);
     });
@@ -148,7 +148,7 @@ public final class PeerChanges {
     return Optional.of(learner + " is not a replica of this region");
   }
 
-  private static <T> CompletableFuture<T> refused(LogException.Kind kind, String why) {
-    return CompletableFuture.failedFuture(new LogException(kind, why));
+  private static <T> CompletableFuture<T> refused(LogException.Kind kind, String reason) {
+    return CompletableFuture.failedFuture(new LogException(kind, reason));
   }
 }

@@ -23,7 +23,7 @@ public record ReplicaHealth(List<Long> down, List<Long> pending) {
    *
    * @param applied applied index of the leader
    */
-  static ReplicaHealth judge(List<ReplicaProgress> others, long applied, MoveLimits limits) {
+  static ReplicaHealth evaluate(List<ReplicaProgress> others, long applied, MoveLimits limits) {
     TreeSet<Long> down = new TreeSet<>();
     TreeSet<Long> pending = new TreeSet<>();
     for (ReplicaProgress other : others) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * at a time.
  */
 public final class MergeLoop {
-  private static final Logger log = LoggerFactory.getLogger(MergeLoop.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MergeLoop.class);
 
   /** Maximum number of queued messages. Further ones are dropped, since they are sent again. */
   private static final int MAX_WAITING = 1024;
@@ -44,7 +44,7 @@ public final class MergeLoop {
     Optional<? extends MergingRegion> region(RegionId id);
 
     /** Sends a message to another store. It may be lost. */
-    void say(StoreId store, byte[] word);
+    void say(StoreId store, byte[] bytes);
 
     /** Makes everything written so far durable. Blocks on disk I/O. */
     void sync();
@@ -57,8 +57,8 @@ public final class MergeLoop {
   private final AtomicInteger waiting = new AtomicInteger();
 
   // Used only on the executor.
-  private final Map<RegionId, MergeProgress> courses = new HashMap<>();
-  private final Map<RegionId, Long> askedAt = new HashMap<>();
+  private final Map<RegionId, MergeProgress> merges = new HashMap<>();
+  private final Map<RegionId, Long> requestedAt = new HashMap<>();
   /** Regions with a pending proposal of this loop. */
   private final Set<RegionId> proposing = new HashSet<>();
 
@@ -90,12 +90,12 @@ public final class MergeLoop {
   }
 
   /** Receives a message from another store. Thread-safe. */
-  public void heard(long from, byte[] word) {
+  public void heard(long from, byte[] bytes) {
     later(() -> {
       try {
-        heard(new StoreId(from), MergeMessage.decode(word));
+        heard(new StoreId(from), MergeMessage.decode(bytes));
       } catch (CorruptDataException e) {
-        log.warn("merge message cannot be decoded: from_store={} cause={}", from, e.getMessage());
+        LOG.warn("merge message cannot be decoded: from_store={} cause={}", from, e.getMessage());
       }
     });
   }
@@ -106,17 +106,17 @@ public final class MergeLoop {
    */
   public void frozen(RegionId right, MergeState.Frozen by) {
     later(() -> storeContext.region(right).ifPresent(host -> {
-      MergeMessage word = word(MergeMessage.Kind.FROZEN, host, by);
-      if (isFrozen(word)) {
-        toAll(host.descriptor(), word);
+      MergeMessage message = newMessage(MergeMessage.Kind.FROZEN, host, by);
+      if (isFrozen(message)) {
+        toAll(host.descriptor(), message);
       }
     }));
   }
 
   /** Continues pending merges. Called periodically. Thread-safe. */
   public void wake() {
-    if (storeContext.regions().stream().anyMatch(MergeLoop::isUnderWay)) {
-      later(this::look);
+    if (storeContext.regions().stream().anyMatch(MergeLoop::isInProgress)) {
+      later(this::check);
     }
   }
 
@@ -124,7 +124,7 @@ public final class MergeLoop {
     return host.failure().isEmpty();
   }
 
-  private static boolean isUnderWay(MergingRegion host) {
+  private static boolean isInProgress(MergingRegion host) {
     return host.mergeState().isUnderWay();
   }
 
@@ -143,13 +143,13 @@ public final class MergeLoop {
     try {
       executor.execute(task);
     } catch (RejectedExecutionException e) {
-      log.debug("merge task rejected: store is stopping");
+      LOG.debug("merge task rejected: store is stopping");
     }
   }
 
   // ------------------------------------------------------------------ on the executor
 
-  private void look() {
+  private void check() {
     Set<RegionId> pending = new HashSet<>();
     for (MergingRegion host : storeContext.regions()) {
       MergeState state = host.mergeState();
@@ -159,23 +159,23 @@ public final class MergeLoop {
         follow(host, state.pending().get());
       }
       if (host.leading() && state.frozen().isPresent() && isDue(id)) {
-        MergeMessage word =
-            word(MergeMessage.Kind.HOW_DID_IT_END, host, state.frozen().get());
-        toAll(host.descriptor(), word);
+        MergeMessage message =
+            newMessage(MergeMessage.Kind.HOW_DID_IT_END, host, state.frozen().get());
+        toAll(host.descriptor(), message);
       }
     }
-    courses.keySet().retainAll(pending);
+    merges.keySet().retainAll(pending);
     // A proposal to a replica that no longer exists never completes.
     proposing.removeIf(id -> storeContext.region(id).isEmpty());
-    askedAt
+    requestedAt
         .keySet()
         .retainAll(storeContext.regions().stream()
-            .filter(MergeLoop::isUnderWay)
+            .filter(MergeLoop::isInProgress)
             .map(host -> host.descriptor().id())
             .toList());
   }
 
-  private static MergeMessage word(
+  private static MergeMessage newMessage(
       MergeMessage.Kind kind, MergingRegion right, MergeState.Frozen by) {
     RegionDescriptor now = right.descriptor();
     return new MergeMessage(kind, by.left(), by.generation(), now.id(), now.epoch());
@@ -183,17 +183,17 @@ public final class MergeLoop {
 
   private void follow(MergingRegion left, MergeState.Pending merge) {
     RegionId id = left.descriptor().id();
-    MergeProgress course = courses.get(id);
-    if (course == null || course.merge().generation() != merge.generation()) {
-      course = MergeProgress.begin(merge, clock.getAsLong());
-      courses.put(id, course);
-      askedAt.remove(id);
+    MergeProgress progress = merges.get(id);
+    if (progress == null || progress.merge().generation() != merge.generation()) {
+      progress = MergeProgress.begin(merge, clock.getAsLong());
+      merges.put(id, progress);
+      requestedAt.remove(id);
     }
-    MergeProgress.Move move = course.next(clock.getAsLong(), limits.patience().toNanos());
+    MergeProgress.Move move = progress.next(clock.getAsLong(), limits.patience().toNanos());
     switch (move) {
       case GATHER, FREEZE -> {
         if (isDue(id)) {
-          ask(id, course, move);
+          request(id, progress, move);
         }
       }
       case COMMIT -> propose(left, new MergeStep.Commit(merge.generation()));
@@ -202,26 +202,26 @@ public final class MergeLoop {
   }
 
   private boolean isDue(RegionId id) {
-    Long last = askedAt.get(id);
+    Long last = requestedAt.get(id);
     long now = clock.getAsLong();
     if (last != null && now - last < limits.askEvery().toNanos()) {
       return false;
     }
-    askedAt.put(id, now);
+    requestedAt.put(id, now);
     return true;
   }
 
-  private void ask(RegionId left, MergeProgress course, MergeProgress.Move move) {
-    RegionDescriptor right = course.merge().right();
-    MergeMessage word = new MergeMessage(
+  private void request(RegionId left, MergeProgress progress, MergeProgress.Move move) {
+    RegionDescriptor right = progress.merge().right();
+    MergeMessage message = new MergeMessage(
         move == MergeProgress.Move.FREEZE
             ? MergeMessage.Kind.FREEZE
             : MergeMessage.Kind.ARE_YOU_READY,
         left,
-        course.merge().generation(),
+        progress.merge().generation(),
         right.id(),
         right.epoch());
-    course.missing(move).forEach(store -> to(store, word));
+    progress.missing(move).forEach(store -> to(store, message));
   }
 
   private void propose(MergingRegion region, MergeStep step) {
@@ -233,7 +233,7 @@ public final class MergeLoop {
           .whenComplete((done, failure) -> execute(() -> {
             proposing.remove(id);
             if (failure != null) {
-              log.info(
+              LOG.info(
                   "merge step failed: region={} step={} cause={}", id, step, failure.getMessage());
             } else if (step instanceof MergeStep.Abort || step instanceof MergeStep.Commit) {
               decided(region, done.state());
@@ -244,15 +244,15 @@ public final class MergeLoop {
 
   /** Reports an abort to the right region's leader, so that it need not request it. */
   private void decided(MergingRegion left, MergeState state) {
-    MergeProgress course = courses.remove(left.descriptor().id());
-    if (course != null && isAborted(state, course.merge().generation())) {
-      RegionDescriptor right = course.merge().right();
+    MergeProgress progress = merges.remove(left.descriptor().id());
+    if (progress != null && isAborted(state, progress.merge().generation())) {
+      RegionDescriptor right = progress.merge().right();
       toAll(
           right,
           new MergeMessage(
               MergeMessage.Kind.ABORTED,
               left.descriptor().id(),
-              course.merge().generation(),
+              progress.merge().generation(),
               right.id(),
               right.epoch()));
     }
@@ -262,40 +262,41 @@ public final class MergeLoop {
     return state.decision(generation).filter(decision -> !decision.committed()).isPresent();
   }
 
-  private void toAll(RegionDescriptor region, MergeMessage word) {
-    region.peers().stream().map(Peer::store).forEach(store -> to(store, word));
+  private void toAll(RegionDescriptor region, MergeMessage message) {
+    region.peers().stream().map(Peer::store).forEach(store -> to(store, message));
   }
 
-  private void to(StoreId store, MergeMessage word) {
+  private void to(StoreId store, MergeMessage message) {
     if (store.equals(storeContext.self())) {
-      later(() -> heard(store, word));
+      later(() -> heard(store, message));
     } else {
-      storeContext.say(store, word.encode());
+      storeContext.say(store, message.encode());
     }
   }
 
-  private void heard(StoreId from, MergeMessage word) {
-    switch (word.kind()) {
+  private void heard(StoreId from, MergeMessage message) {
+    switch (message.kind()) {
       case ARE_YOU_READY -> {
-        if (isBegun(word)
-            && storeContext.region(word.right()).filter(MergeLoop::isWell).isPresent()) {
-          to(from, word.as(MergeMessage.Kind.READY));
+        if (isBegun(message)
+            && storeContext.region(message.right()).filter(MergeLoop::isWell).isPresent()) {
+          to(from, message.as(MergeMessage.Kind.READY));
         }
       }
-      case READY -> note(word, course -> course.readyAt(from));
-      case FREEZE -> freeze(from, word);
-      case FROZEN -> note(word, course -> course.confirmedBy(from));
+      case READY -> record(message, progress -> progress.readyAt(from));
+      case FREEZE -> freeze(from, message);
+      case FROZEN -> record(message, progress -> progress.confirmedBy(from));
       case HOW_DID_IT_END -> {
-        if (isAborted(word)) {
-          to(from, word.as(MergeMessage.Kind.ABORTED));
+        if (isAborted(message)) {
+          to(from, message.as(MergeMessage.Kind.ABORTED));
         }
       }
       case ABORTED ->
         storeContext
-            .region(word.right())
+            .region(message.right())
             .filter(MergingRegion::leading)
-            .filter(right -> right.mergeState().isFrozenFor(word.left(), word.generation()))
-            .ifPresent(right -> propose(right, new MergeStep.Thaw(word.left(), word.generation())));
+            .filter(right -> right.mergeState().isFrozenFor(message.left(), message.generation()))
+            .ifPresent(
+                right -> propose(right, new MergeStep.Thaw(message.left(), message.generation())));
     }
   }
 
@@ -303,49 +304,51 @@ public final class MergeLoop {
    * Returns whether the left region has aborted the merge. If it was merged itself since then, its successor knows
    * this.
    */
-  private boolean isAborted(MergeMessage word) {
+  private boolean isAborted(MergeMessage message) {
     return storeContext
-        .region(word.left())
-        .map(left -> isAborted(left.mergeState(), word.generation()))
+        .region(message.left())
+        .map(left -> isAborted(left.mergeState(), message.generation()))
         .orElseGet(() -> storeContext.regions().stream()
-            .anyMatch(heir -> heir.mergeState().hasEndedWithout(word.left(), word.right())));
+            .anyMatch(successor ->
+                successor.mergeState().hasEndedWithout(message.left(), message.right())));
   }
 
-  private void note(MergeMessage word, UnaryOperator<MergeProgress> answer) {
-    MergeProgress course = courses.get(word.left());
-    if (course == null || course.merge().generation() != word.generation()) {
+  private void record(MergeMessage message, UnaryOperator<MergeProgress> response) {
+    MergeProgress progress = merges.get(message.left());
+    if (progress == null || progress.merge().generation() != message.generation()) {
       return;
     }
-    MergeProgress next = answer.apply(course);
-    courses.put(word.left(), next);
+    MergeProgress next = response.apply(progress);
+    merges.put(message.left(), next);
     long now = clock.getAsLong();
-    long patience = limits.patience().toNanos();
-    if (next.next(now, patience) != course.next(now, patience)) {
-      askedAt.remove(word.left());
+    long timeout = limits.patience().toNanos();
+    if (next.next(now, timeout) != progress.next(now, timeout)) {
+      requestedAt.remove(message.left());
     }
     storeContext
-        .region(word.left())
+        .region(message.left())
         .filter(MergingRegion::leading)
         .ifPresent(left -> left.mergeState().pending().ifPresent(merge -> follow(left, merge)));
   }
 
-  private boolean isBegun(MergeMessage word) {
+  private boolean isBegun(MergeMessage message) {
     return storeContext
-        .region(word.left())
-        .filter(left -> left.mergeState().isPending(word.generation()))
+        .region(message.left())
+        .filter(left -> left.mergeState().isPending(message.generation()))
         .isPresent();
   }
 
-  private void freeze(StoreId from, MergeMessage word) {
-    if (isFrozen(word)) {
-      to(from, word.as(MergeMessage.Kind.FROZEN));
+  private void freeze(StoreId from, MergeMessage message) {
+    if (isFrozen(message)) {
+      to(from, message.as(MergeMessage.Kind.FROZEN));
       return;
     }
-    boolean begun = isBegun(word);
+    boolean started = isBegun(message);
     Optional<? extends MergingRegion> right =
-        storeContext.region(word.right()).filter(MergingRegion::leading);
-    if (begun && right.isPresent() && !right.get().mergeState().isUnderWay()) {
-      propose(right.get(), new MergeStep.Freeze(word.epoch(), word.left(), word.generation()));
+        storeContext.region(message.right()).filter(MergingRegion::leading);
+    if (started && right.isPresent() && !right.get().mergeState().isUnderWay()) {
+      propose(
+          right.get(), new MergeStep.Freeze(message.epoch(), message.left(), message.generation()));
     }
   }
 
@@ -353,17 +356,17 @@ public final class MergeLoop {
    * Returns whether the local left replica has applied the {@code Prepare} and the local right one the {@code Freeze}.
    * If so, makes both durable.
    */
-  private boolean isFrozen(MergeMessage word) {
-    boolean begun = isBegun(word);
+  private boolean isFrozen(MergeMessage message) {
+    boolean started = isBegun(message);
     boolean frozen = storeContext
-        .region(word.right())
+        .region(message.right())
         .filter(MergeLoop::isWell)
-        .filter(right -> right.mergeState().isFrozenFor(word.left(), word.generation())
-            && right.descriptor().epoch().equals(word.epoch()))
+        .filter(right -> right.mergeState().isFrozenFor(message.left(), message.generation())
+            && right.descriptor().epoch().equals(message.epoch()))
         .isPresent();
-    if (begun && frozen) {
+    if (started && frozen) {
       storeContext.sync();
     }
-    return begun && frozen;
+    return started && frozen;
   }
 }

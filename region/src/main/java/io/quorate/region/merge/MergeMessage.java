@@ -62,12 +62,12 @@ record MergeMessage(Kind kind, RegionId left, long generation, RegionId right, R
    *
    * @throws IllegalStateException if it is corrupt, or has a format that this build does not support
    */
-  static MergeMessage decode(byte[] word) {
-    ByteReader in = new ByteReader(word, "merge message").checkWhole();
+  static MergeMessage decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes, "merge message").checkWhole();
     int format = in.takeByte();
     int kind = in.takeByte();
     if (format != FORMAT || kind >= KINDS.size()) {
-      throw in.damaged("format " + format + ", kind " + kind
+      throw in.corrupt("format " + format + ", kind " + kind
           + " is not supported by this version; run a newer one");
     }
     return new MergeMessage(

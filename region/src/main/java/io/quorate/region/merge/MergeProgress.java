@@ -59,11 +59,11 @@ record MergeProgress(
     return more;
   }
 
-  Move next(long nowNanos, long patienceNanos) {
+  Move next(long nowNanos, long timeoutNanos) {
     if (confirmed.containsAll(wanted())) {
       return Move.COMMIT;
     }
-    if (nowNanos - sinceNanos >= patienceNanos) {
+    if (nowNanos - sinceNanos >= timeoutNanos) {
       return Move.ABORT;
     }
     // A store has already frozen its replica, so an earlier leader had found all stores ready.

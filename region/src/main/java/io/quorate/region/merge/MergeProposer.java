@@ -33,24 +33,24 @@ public final class MergeProposer {
       return;
     }
     // Check before the proposal, so that an impossible step costs no log entry.
-    if (!tell(step.judge(0, store.descriptor(), store.mergeState()), done, false)) {
+    if (!reportOutcome(step.judge(0, store.descriptor(), store.mergeState()), done, false)) {
       return;
     }
     byte[] entry = ControlCodec.encode(step);
-    boolean bars = step instanceof MergeStep.Prepare || step instanceof MergeStep.Freeze;
+    boolean blocks = step instanceof MergeStep.Prepare || step instanceof MergeStep.Freeze;
     CompletableFuture<EntryResult> proposed =
-        bars ? changes.propose(entry, term) : raft.propose(entry, term);
+        blocks ? changes.propose(entry, term) : raft.propose(entry, term);
     var unused = proposed.whenComplete((result, failure) -> {
       if (result == null) {
         done.completeExceptionally(LogFailures.unwrap(failure));
       } else {
-        tell(result.outcomes().get(0), done, true);
+        reportOutcome(result.outcomes().get(0), done, true);
       }
     });
   }
 
   /** Returns whether the step was, or would be, successful. Otherwise fails the future with the reason. */
-  private static boolean tell(
+  private static boolean reportOutcome(
       Outcome outcome, CompletableFuture<Outcome.Merge> done, boolean isFinal) {
     if (outcome instanceof Outcome.Merge merge) {
       if (isFinal) {
@@ -58,10 +58,10 @@ public final class MergeProposer {
       }
       return true;
     }
-    String why = outcome instanceof Outcome.EpochMismatch mismatch
+    String reason = outcome instanceof Outcome.EpochMismatch mismatch
         ? "the region is at epoch " + mismatch.current().epoch()
         : outcome instanceof Outcome.Refused refused ? refused.refusal().message() : "" + outcome;
-    done.completeExceptionally(new LogException(LogException.Kind.REFUSED, why));
+    done.completeExceptionally(new LogException(LogException.Kind.REFUSED, reason));
     return false;
   }
 }

@@ -31,13 +31,19 @@ public final class ByteReader {
     this.end = buffer.length;
   }
 
+  public IllegalStateException corrupt(String reason) {
+    return new CorruptDataException("corrupt " + what.get() + ": " + reason);
+  }
+
+  /** @deprecated use {@link #corrupt} */
+  @Deprecated
   public IllegalStateException damaged(String why) {
-    return new CorruptDataException("corrupt " + what.get() + ": " + why);
+    return corrupt(why);
   }
 
   private void need(int bytes) {
     if (bytes < 0 || end - at < bytes) {
-      throw damaged("needs " + bytes + " bytes at " + at + " of " + end);
+      throw corrupt("needs " + bytes + " bytes at " + at + " of " + end);
     }
   }
 
@@ -49,7 +55,7 @@ public final class ByteReader {
     end -= 4;
     int expected = BigEndian.getInt(buffer, end);
     if (ByteWriter.checksum(buffer, 0, end) != expected) {
-      throw damaged("checksum mismatch");
+      throw corrupt("checksum mismatch");
     }
     return this;
   }
@@ -58,7 +64,7 @@ public final class ByteReader {
   public void checkFrom(int from) {
     int here = at;
     if (takeInt() != ByteWriter.checksum(buffer, from, here)) {
-      throw damaged("checksum mismatch");
+      throw corrupt("checksum mismatch");
     }
   }
 
@@ -89,7 +95,7 @@ public final class ByteReader {
         return value;
       }
     }
-    throw damaged("varint too long at " + at);
+    throw corrupt("varint too long at " + at);
   }
 
   /**
@@ -98,7 +104,7 @@ public final class ByteReader {
   public int takeCount() {
     long count = takeVarint();
     if (count < 0 || count > end - at) {
-      throw damaged(count + " elements in " + (end - at) + " bytes");
+      throw corrupt(count + " elements in " + (end - at) + " bytes");
     }
     return (int) count;
   }

@@ -15,27 +15,27 @@ public final class ByteWriter {
     buffer = new byte[Math.max(capacity, 16)];
   }
 
-  private void room(int bytes) {
+  private void ensureCapacity(int bytes) {
     if (buffer.length - length < bytes) {
       buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + bytes));
     }
   }
 
   public ByteWriter putByte(int value) {
-    room(1);
+    ensureCapacity(1);
     buffer[length++] = (byte) value;
     return this;
   }
 
   public ByteWriter putInt(int value) {
-    room(4);
+    ensureCapacity(4);
     BigEndian.putInt(buffer, length, value);
     length += 4;
     return this;
   }
 
   public ByteWriter putLong(long value) {
-    room(8);
+    ensureCapacity(8);
     BigEndian.putLong(buffer, length, value);
     length += 8;
     return this;
@@ -45,7 +45,7 @@ public final class ByteWriter {
    * Appends a variable-length number: seven bits per byte, least significant first. A negative number takes ten bytes.
    */
   public ByteWriter putVarint(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
       buffer[length++] = (byte) (rest | 0x80);
@@ -57,7 +57,7 @@ public final class ByteWriter {
 
   /** Appends the bytes without their length. */
   public ByteWriter putRaw(Bytes bytes) {
-    room(bytes.length());
+    ensureCapacity(bytes.length());
     System.arraycopy(bytes.unsafeArray(), 0, buffer, length, bytes.length());
     length += bytes.length();
     return this;

@@ -71,10 +71,10 @@ public record RangeQuery(
         maxCreate, pageBytes, skipCount);
   }
 
-  public RangeQuery sortedBy(Target by, Order way) {
+  public RangeQuery sortedBy(Target by, Order direction) {
     return new RangeQuery(
-        range, revision, limit, by, way, keysOnly, countOnly, minMod, maxMod, minCreate, maxCreate,
-        pageBytes, skipCount);
+        range, revision, limit, by, direction, keysOnly, countOnly, minMod, maxMod, minCreate,
+        maxCreate, pageBytes, skipCount);
   }
 
   public RangeQuery withPageBytes(long bytes) {

@@ -69,7 +69,7 @@ public final class VersionKey {
     return prefix(keyspace, key);
   }
 
-  private static byte[] encode(Keyspace keyspace, Bytes key, int room) {
+  private static byte[] encode(Keyspace keyspace, Bytes key, int capacity) {
     byte[] source = key.unsafeArray();
     int zeros = 0;
     for (byte b : source) {
@@ -78,7 +78,7 @@ public final class VersionKey {
       }
     }
     int length = Math.max(1 + source.length + zeros + 2, PREFIX_BYTES);
-    byte[] encoded = new byte[length + room];
+    byte[] encoded = new byte[length + capacity];
     encoded[0] = keyspace.prefix();
     int at = 1;
     if (zeros == 0) {

@@ -68,7 +68,7 @@ public final class VersionRecord {
     ByteReader in = new ByteReader(record, () -> "version record of key " + VersionKey.key(key));
     int format = in.takeByte();
     if (format != FORMAT && format != FORMAT_WITH_TTL) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     int written = in.takeByte();
     int kind = written > TOMBSTONE ? written - NAMED : written;
@@ -79,7 +79,7 @@ public final class VersionRecord {
     long revision = VersionKey.revision(key);
     int sub = VersionKey.sub(key);
     if (kind != (VersionKey.isTombstone(key) ? TOMBSTONE : PUT)) {
-      throw in.damaged("kind " + written + " does not match its key");
+      throw in.corrupt("kind " + written + " does not match its key");
     }
     if (kind == TOMBSTONE) {
       in.checkFrom(0);
@@ -104,9 +104,15 @@ public final class VersionRecord {
    * Returns whether the write that created the record had this idempotency key. Accepts truncated records. Verifies no
    * checksum, so the result for a corrupt record is undefined.
    */
-  public static boolean isNamed(byte[] record, long client, long sequence) {
+  public static boolean hasIdempotencyKey(byte[] record, long client, long sequence) {
     ByteReader in = new ByteReader(record, "version record");
     in.takeByte();
     return in.takeByte() > TOMBSTONE && in.takeLong() == client && in.takeVarint() == sequence;
+  }
+
+  /** @deprecated use {@link #hasIdempotencyKey} */
+  @Deprecated
+  public static boolean isNamed(byte[] record, long client, long sequence) {
+    return hasIdempotencyKey(record, client, sequence);
   }
 }

@@ -22,40 +22,40 @@ public final class OracleMemory {
   /**
    * Accepts or rejects the response to a {@code current()} request.
    *
-   * @param seenAtAsk {@code newest().revision()} when the request was sent; the response must not be below it
+   * @param seenAtRequest {@code newest().revision()} when the request was sent; the response must not be below it
    * @return reason why the response is outdated and must be dropped; empty if it was accepted
    */
-  public synchronized Optional<String> acceptCurrent(OracleState answer, long seenAtAsk) {
-    return accept(answer, answer.revision() < seenAtAsk, seenAtAsk);
+  public synchronized Optional<String> acceptCurrent(OracleState response, long seenAtRequest) {
+    return accept(response, response.revision() < seenAtRequest, seenAtRequest);
   }
 
   /**
    * Accepts or rejects the response to a {@code next(n)} request.
    *
-   * @param seenAtAsk {@code newest().revision()} when the request was sent; all assigned revisions must be above it
+   * @param seenAtRequest {@code newest().revision()} when the request was sent; all assigned revisions must be above it
    * @return reason why the response is outdated and must be dropped; empty if it was accepted
    */
-  public synchronized Optional<String> acceptNext(RevisionBatch answer, long seenAtAsk) {
-    return accept(answer.state(), answer.first() <= seenAtAsk, seenAtAsk);
+  public synchronized Optional<String> acceptNext(RevisionBatch response, long seenAtRequest) {
+    return accept(response.state(), response.first() <= seenAtRequest, seenAtRequest);
   }
 
-  private Optional<String> accept(OracleState answer, boolean belowSeen, long seenAtAsk) {
-    if (answer.term() < newest.term()) {
+  private Optional<String> accept(OracleState response, boolean belowSeen, long seenAtRequest) {
+    if (response.term() < newest.term()) {
       return Optional.of(
-          "oracle response of term " + answer.term() + " is older than term " + newest.term());
+          "oracle response of term " + response.term() + " is older than term " + newest.term());
     }
     if (belowSeen) {
       return Optional.of(
-          "oracle response " + answer.revision() + " is not above " + seenAtAsk
+          "oracle response " + response.revision() + " is not above " + seenAtRequest
               + ", a revision seen before the request; check that this is the right placement driver and that it has its data");
     }
     // Responses of one term may arrive out of order, so each field keeps its maximum.
     newest = new OracleState(
-        Math.max(answer.revision(), newest.revision()),
-        Math.max(answer.compacted(), newest.compacted()),
-        Math.max(answer.authRevision(), newest.authRevision()),
-        Math.max(answer.featureLevel(), newest.featureLevel()),
-        answer.term());
+        Math.max(response.revision(), newest.revision()),
+        Math.max(response.compacted(), newest.compacted()),
+        Math.max(response.authRevision(), newest.authRevision()),
+        Math.max(response.featureLevel(), newest.featureLevel()),
+        response.term());
     return Optional.empty();
   }
 }

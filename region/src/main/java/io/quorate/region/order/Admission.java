@@ -22,7 +22,7 @@ public enum Admission {
    * @param range key range of the region
    * @param leading whether the replica is the leader
    * @param needsLeader whether only the leader may serve the request
-   * @param askedVersion version in the request's epoch
+   * @param requestedVersion version in the request's epoch
    * @param keys keys and ranges of the request
    */
   public static Admission decide(
@@ -30,14 +30,14 @@ public enum Admission {
       KeyRange range,
       boolean leading,
       boolean needsLeader,
-      long askedVersion,
+      long requestedVersion,
       Footprint keys) {
-    if (askedVersion != epochVersion) {
+    if (requestedVersion != epochVersion) {
       return WRONG_EPOCH;
     }
     if (needsLeader && !leading) {
       return NOT_LEADER;
     }
-    return keys.liesIn(range) ? ADMITTED : OUT_OF_RANGE;
+    return keys.isContainedIn(range) ? ADMITTED : OUT_OF_RANGE;
   }
 }

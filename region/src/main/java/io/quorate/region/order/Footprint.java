@@ -113,7 +113,7 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
   }
 
   /** Returns whether the region contains the whole footprint. An empty range is in every region. */
-  public boolean liesIn(KeyRange region) {
+  public boolean isContainedIn(KeyRange region) {
     for (int i = 0; i < keys.size(); i++) {
       if (!region.contains(keys.get(i))) {
         return false;
@@ -125,5 +125,11 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
       }
     }
     return true;
+  }
+
+  /** @deprecated use {@link #isContainedIn} */
+  @Deprecated
+  public boolean liesIn(KeyRange region) {
+    return isContainedIn(region);
   }
 }

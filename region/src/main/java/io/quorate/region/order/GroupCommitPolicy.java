@@ -22,7 +22,7 @@ public final class GroupCommitPolicy {
   static final int MANY = 16;
 
   /** Maximum number of entries without a delay after useless delays. The number starts at 1 and doubles each time. */
-  static final int LONGEST_REST = 128;
+  static final int MAX_BACKOFF = 128;
 
   private final long longest;
   /** Queued writes at which the delay ends early; 0 disables the delay. */
@@ -30,8 +30,8 @@ public final class GroupCommitPolicy {
 
   private long until;
   private boolean waited;
-  private int rest;
-  private int nextRest = 1;
+  private int backoff;
+  private int nextBackoff = 1;
 
   /**
    * Creates a policy that delays no write before the first entry has completed.
@@ -51,12 +51,12 @@ public final class GroupCommitPolicy {
    *     then
    * @param now time on the clock that {@link #waits} uses
    */
-  public void answered(int carried, int waiting, long took, long now) {
+  public void onCompleted(int carried, int waiting, long took, long now) {
     if (waited) {
-      judge(carried, waiting);
+      evaluateDelay(carried, waiting);
     }
-    if (rest > 0) {
-      rest--;
+    if (backoff > 0) {
+      backoff--;
       enough = 0;
     } else {
       int all = carried + waiting;
@@ -66,13 +66,19 @@ public final class GroupCommitPolicy {
     }
   }
 
-  private void judge(int carried, int waiting) {
+  /** @deprecated use {@link #onCompleted} */
+  @Deprecated
+  public void answered(int carried, int waiting, long took, long now) {
+    onCompleted(carried, waiting, took, now);
+  }
+
+  private void evaluateDelay(int carried, int waiting) {
     waited = false;
     if (waiting > carried / 2) {
-      rest = nextRest;
-      nextRest = Math.min(2 * nextRest, LONGEST_REST);
+      backoff = nextBackoff;
+      nextBackoff = Math.min(2 * nextBackoff, MAX_BACKOFF);
     } else {
-      nextRest = 1;
+      nextBackoff = 1;
     }
   }
 

@@ -25,27 +25,46 @@ public final class InFlightBatch {
    * @param term term in which the batch is proposed; it is never proposed in another one
    * @param newestKnown greatest revision that this store has seen
    */
-  public static InFlightBatch asking(long term, long newestKnown, List<Footprint> writes) {
+  public static InFlightBatch awaitingRevisions(
+      long term, long newestKnown, List<Footprint> writes) {
     return new InFlightBatch(term, newestKnown + 1, writes);
+  }
+
+  /** @deprecated use {@link #awaitingRevisions} */
+  @Deprecated
+  public static InFlightBatch asking(long term, long newestKnown, List<Footprint> writes) {
+    return awaitingRevisions(term, newestKnown, writes);
   }
 
   /**
    * Creates a batch of commands that take no new revision. Such a batch never blocks reads itself: the locks that it
    * changes do.
    */
-  public static InFlightBatch unstamped(long term) {
+  public static InFlightBatch withoutRevisions(long term) {
     InFlightBatch inFlightBatch = new InFlightBatch(term, Long.MAX_VALUE, List.of());
     inFlightBatch.highest = 0;
     return inFlightBatch;
   }
 
+  /** @deprecated use {@link #withoutRevisions} */
+  @Deprecated
+  public static InFlightBatch unstamped(long term) {
+    return withoutRevisions(term);
+  }
+
   /** Records the assigned revisions {@code [first, last]}. */
-  public void stamped(long first, long last) {
+  public void onRevisionsAssigned(long first, long last) {
     if (first < lowest) {
       throw new IllegalStateException("requested revisions from " + lowest + ", received " + first);
     }
     lowest = first;
     highest = last;
+  }
+
+  /** @deprecated use {@link #onRevisionsAssigned} */
+  @Deprecated
+  public void stamped(long first, long last) {
+    onRevisionsAssigned(first, last);
   }
 
   public long term() {
@@ -67,13 +86,19 @@ public final class InFlightBatch {
    * @param readTerm term in which the leadership was confirmed for the read; batches of earlier terms cannot commit any
    *     more
    * @param revision revision of the read
-   * @param appliedStamp last revision that the region has applied; apply rejects every revision that is not above it
+   * @param lastRevision last revision that the region has applied; apply rejects every revision that is not above it
    * @param reader keys and ranges of the read
    */
-  public boolean holdsBack(long readTerm, long revision, long appliedStamp, Footprint reader) {
+  public boolean blocks(long readTerm, long revision, long lastRevision, Footprint reader) {
     return term >= readTerm
         && lowest <= revision
-        && appliedStamp < highest
+        && lastRevision < highest
         && touched.intersects(reader);
+  }
+
+  /** @deprecated use {@link #blocks} */
+  @Deprecated
+  public boolean holdsBack(long readTerm, long revision, long appliedRevision, Footprint reader) {
+    return blocks(readTerm, revision, appliedRevision, reader);
   }
 }

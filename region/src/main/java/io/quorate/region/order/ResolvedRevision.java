@@ -8,10 +8,10 @@ package io.quorate.region.order;
  * @param epochVersion version in the region's epoch
  * @param revision resolved revision; 0 resolves nothing
  * @param appliedIndex log index up to which a replica must have applied, so that it has all commits up to the revision
- * @param lastStamp greatest revision that the leader had applied when it determined the resolved revision
+ * @param lastRevision greatest revision that the leader had applied when it determined the resolved revision
  */
 public record ResolvedRevision(
-    long epochVersion, long revision, long appliedIndex, long lastStamp) {
+    long epochVersion, long revision, long appliedIndex, long lastRevision) {
   public static final ResolvedRevision NOTHING = new ResolvedRevision(0, 0, 0, 0);
 
   /**

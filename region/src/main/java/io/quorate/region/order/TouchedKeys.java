@@ -50,8 +50,8 @@ public final class TouchedKeys {
   }
 
   private boolean overlapsRanges(KeyRange range) {
-    for (KeyRange mine : ranges) {
-      if (mine.overlaps(range)) {
+    for (KeyRange own : ranges) {
+      if (own.overlaps(range)) {
         return true;
       }
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * data. Changed under the engine's lock; reads are thread-safe.
  */
 public final class DamagedReplicas {
-  private static final Logger log = LoggerFactory.getLogger(DamagedReplicas.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DamagedReplicas.class);
   private static final String FOUND_AT_START =
       "a consistency check before the last start found data that differs from the leader's";
 
@@ -39,7 +39,7 @@ public final class DamagedReplicas {
     store.replicas().forEach((region, record) -> {
       if (record.state() == ReplicaRecord.State.DAMAGED) {
         known.put(region, new Damage(record.replica(), FOUND_AT_START));
-        log.warn("replica is corrupt, not started: region={} replica={}", region, record.replica());
+        LOG.warn("replica is corrupt, not started: region={} replica={}", region, record.replica());
       }
     });
   }
@@ -50,16 +50,16 @@ public final class DamagedReplicas {
   }
 
   /** Records a corrupt replica. Durable when the method returns. */
-  void remember(RegionId region, long replica, String why) {
+  void remember(RegionId region, long replica, String reason) {
     store.note(region, replica, ReplicaRecord.State.DAMAGED);
     database.sync();
-    known.put(region, new Damage(replica, why));
+    known.put(region, new Damage(replica, reason));
   }
 
   /** Returns whether this store has a corrupt replica of the region with this id or a smaller one. */
   boolean isHere(RegionId region, long replica) {
-    Damage damage = known.get(region);
-    return damage != null && damage.replica() <= replica;
+    Damage corruption = known.get(region);
+    return corruption != null && corruption.replica() <= replica;
   }
 
   /** Called after the replica was destroyed like any other. */
@@ -74,8 +74,8 @@ public final class DamagedReplicas {
    * @return whether the store no longer has this replica
    */
   boolean destroyIfRemoved(RegionId region, long replica, long membership, RangeClaims claims) {
-    Damage damage = known.get(region);
-    if (damage == null) {
+    Damage corruption = known.get(region);
+    if (corruption == null) {
       return true;
     }
     boolean contradicts = descriptor(region)
@@ -83,12 +83,12 @@ public final class DamagedReplicas {
             || (held.epoch().membership() == membership
                 && held.peers().stream().anyMatch(peer -> peer.replica() == replica)))
         .isPresent();
-    if (damage.replica() != replica || contradicts) {
-      log.info(
+    if (corruption.replica() != replica || contradicts) {
+      LOG.info(
           "replica not destroyed, another replica exists here: region={} replica={} existing={}",
           region,
           replica,
-          damage.replica());
+          corruption.replica());
       return false;
     }
     destroy(region, claims);
@@ -97,8 +97,8 @@ public final class DamagedReplicas {
 
   /** Destroys a corrupt replica whose region no longer exists. */
   void destroyOf(RegionId region, long replica, RangeClaims claims) {
-    Damage damage = known.get(region);
-    if (damage != null && damage.replica() == replica) {
+    Damage corruption = known.get(region);
+    if (corruption != null && corruption.replica() == replica) {
       destroy(region, claims);
     }
   }
@@ -108,8 +108,8 @@ public final class DamagedReplicas {
    * see {@link RangeClaims}.
    */
   void destroy(RegionId region, RangeClaims claims) {
-    Damage damage = known.get(region);
-    if (damage == null) {
+    Damage corruption = known.get(region);
+    if (corruption == null) {
       return;
     }
     Optional<RegionDescriptor> held = descriptor(region);
@@ -117,12 +117,12 @@ public final class DamagedReplicas {
         region,
         held.map(RegionDescriptor::range),
         new Tombstone(
-            damage.replica(), held.map(had -> had.epoch().membership()).orElse(0L)));
+            corruption.replica(), held.map(had -> had.epoch().membership()).orElse(0L)));
     database.sync();
     held.map(RegionDescriptor::range).ifPresent(store::forget);
     claims.release(region);
     known.remove(region);
-    log.info("corrupt replica destroyed: region={} replica={}", region, damage.replica());
+    LOG.info("corrupt replica destroyed: region={} replica={}", region, corruption.replica());
   }
 
   private Optional<RegionDescriptor> descriptor(RegionId region) {

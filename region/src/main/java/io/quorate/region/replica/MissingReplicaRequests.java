@@ -1,5 +1,6 @@
 package io.quorate.region.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.RegionId;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,50 +12,52 @@ import java.util.Map;
  */
 final class MissingReplicaRequests {
   /** A request ends after a pause of this many delays. The next one starts a new measurement. */
-  private static final int SILENCE_PATIENCES = 10;
+  private static final int SILENT_DELAYS = 10;
 
-  private record Ask(long firstNanos, long lastNanos) {}
+  private record PendingRequest(long firstNanos, long lastNanos) {}
 
   private final int most;
-  private final long patienceNanos;
-  private final Map<RegionId, Ask> asks = new HashMap<>();
+  private final long timeoutNanos;
+
+  @GuardedBy("this")
+  private final Map<RegionId, PendingRequest> requests = new HashMap<>();
 
   /**
    * @param most maximum number of tracked regions; requests for others are postponed
-   * @param patienceNanos how long a replica must be requested, in nanoseconds
+   * @param timeoutNanos how long a replica must be requested, in nanoseconds
    */
-  MissingReplicaRequests(int most, long patienceNanos) {
+  MissingReplicaRequests(int most, long timeoutNanos) {
     this.most = most;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
   }
 
   /** Returns whether the replica was requested for long enough to be created. If so, the measurement starts again. */
   synchronized boolean isDue(RegionId region, long nowNanos) {
-    Ask known = asks.get(region);
+    PendingRequest known = requests.get(region);
     if (known != null && !hasEnded(known, nowNanos)) {
-      if (nowNanos - known.firstNanos() >= patienceNanos) {
-        asks.remove(region);
+      if (nowNanos - known.firstNanos() >= timeoutNanos) {
+        requests.remove(region);
         return true;
       }
-      asks.put(region, new Ask(known.firstNanos(), nowNanos));
+      requests.put(region, new PendingRequest(known.firstNanos(), nowNanos));
       return false;
     }
-    if (known == null && asks.size() >= most) {
+    if (known == null && requests.size() >= most) {
       // Ended requests must not block others forever.
-      asks.values().removeIf(ask -> hasEnded(ask, nowNanos));
+      requests.values().removeIf(request -> hasEnded(request, nowNanos));
     }
-    if (known != null || asks.size() < most) {
-      asks.put(region, new Ask(nowNanos, nowNanos));
+    if (known != null || requests.size() < most) {
+      requests.put(region, new PendingRequest(nowNanos, nowNanos));
     }
     return false;
   }
 
-  private boolean hasEnded(Ask ask, long nowNanos) {
-    return nowNanos - ask.lastNanos() > SILENCE_PATIENCES * patienceNanos;
+  private boolean hasEnded(PendingRequest request, long nowNanos) {
+    return nowNanos - request.lastNanos() > SILENT_DELAYS * timeoutNanos;
   }
 
   /** Called when a replica of the region exists on this store. */
-  synchronized void came(RegionId region) {
-    asks.remove(region);
+  synchronized void onReplicaCreated(RegionId region) {
+    requests.remove(region);
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.region.replica;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -16,7 +17,9 @@ import java.util.Optional;
  */
 public final class RangeClaims {
   private final SharedStore store;
-  private final Map<RegionId, List<KeyRange>> coming = new HashMap<>();
+
+  @GuardedBy("this")
+  private final Map<RegionId, List<KeyRange>> incoming = new HashMap<>();
 
   RangeClaims(SharedStore store) {
     this.store = store;
@@ -52,17 +55,18 @@ public final class RangeClaims {
     }
     Optional<String> taken = taken(region, ranges);
     if (taken.isEmpty()) {
-      coming.put(region, ranges);
+      incoming.put(region, ranges);
     }
     return taken;
   }
 
   public synchronized void release(RegionId region) {
-    coming.remove(region);
+    incoming.remove(region);
   }
 
+  @GuardedBy("this")
   private Optional<String> taken(RegionId region, List<KeyRange> ranges) {
-    Map<RegionId, List<KeyRange>> others = new HashMap<>(coming);
+    Map<RegionId, List<KeyRange>> others = new HashMap<>(incoming);
     store.replicas().forEach((other, record) -> {
       if (!record.ranges().isEmpty()) {
         others.put(other, record.ranges());

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaLifecycle
     implements ReplicaStateMachine.LifecycleListener, AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(ReplicaLifecycle.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLifecycle.class);
 
   private static final int CLOSE_SECONDS = 10;
 
@@ -66,8 +66,8 @@ public final class ReplicaLifecycle
   private final Object lock;
   private final RunningReplicas running;
   private final ReplicaRemover remover;
-  private final Set<RegionId> asked = ConcurrentHashMap.newKeySet();
-  private final DamagedReplicas damaged;
+  private final Set<RegionId> requested = ConcurrentHashMap.newKeySet();
+  private final DamagedReplicas corruptReplicas;
   /** Snapshot installation retries per region. Guarded by the lock. */
   private final Map<RegionId, Integer> refills = new HashMap<>();
 
@@ -93,10 +93,10 @@ public final class ReplicaLifecycle
     this.raft = raft;
     this.store = store;
     ReplicaDeletion deletion = new ReplicaDeletion(store, database, raft);
-    this.damaged = new DamagedReplicas(store, database, deletion);
+    this.corruptReplicas = new DamagedReplicas(store, database, deletion);
     this.claims = new RangeClaims(store);
     this.running = new RunningReplicas(raft, claims, engine::drop);
-    this.remover = new ReplicaRemover(running, damaged, deletion, claims, store, database);
+    this.remover = new ReplicaRemover(running, corruptReplicas, deletion, claims, store, database);
     this.install = new SnapshotInstaller(store, database);
     this.shared = new ReplicaStateMachine.Shared(store, claims, install, parts, this);
     this.engine = engine;
@@ -149,7 +149,7 @@ public final class ReplicaLifecycle
         raft.start(new GroupId(region.value()), id, machine, Snapshots.ranges(machine));
     RunningReplicas.Running started = new RunningReplicas.Running(machine, replicated);
     running.add(started);
-    missingReplicaRequests.came(region);
+    missingReplicaRequests.onReplicaCreated(region);
     return started;
   }
 
@@ -163,31 +163,33 @@ public final class ReplicaLifecycle
     Map<RegionId, Long> held = new TreeMap<>();
     running.forEach(
         (region, replica) -> held.put(region, replica.machine().self().replica()));
-    damaged.all().forEach((region, damage) -> held.putIfAbsent(region, damage.replica()));
+    corruptReplicas
+        .all()
+        .forEach((region, corruption) -> held.putIfAbsent(region, corruption.replica()));
     return held;
   }
 
   /** Returns the corrupt replicas, which wait to be destroyed. */
   public Map<RegionId, DamagedReplicas.Damage> damaged() {
-    return damaged.all();
+    return corruptReplicas.all();
   }
 
   /** Returns whether this store has a replica of the region, including an empty one. */
   public boolean has(RegionId region) {
-    return running.has(region) || damaged.all().containsKey(region);
+    return running.has(region) || corruptReplicas.all().containsKey(region);
   }
 
   /** Called when a leader has sent a message to a replica that does not exist here. Thread-safe. */
   private void wanted(GroupId group, ReplicaId replica) {
     RegionId region = new RegionId(group.value());
-    if (asked.size() < limits.asksRemembered()
+    if (requested.size() < limits.asksRemembered()
         && missingReplicaRequests.isDue(region, System.nanoTime())
-        && asked.add(region)) {
+        && requested.add(region)) {
       later(() -> {
         try {
           make(region, replica.replica());
         } finally {
-          asked.remove(region);
+          requested.remove(region);
         }
       });
     }
@@ -200,7 +202,7 @@ public final class ReplicaLifecycle
       }
       Optional<Tombstone> tombstone = store.tombstone(region);
       if (tombstone.isPresent() && tombstone.get().replica() >= replica) {
-        log.debug(
+        LOG.debug(
             "replica creation ignored, it was removed before: region={} replica={}",
             region,
             replica);
@@ -214,10 +216,10 @@ public final class ReplicaLifecycle
         // A store has at most one replica of a region. The leader knows a later one, so this one
         // was removed.
         remover.destroy(older, older.membership());
-      } else if (damaged.isHere(region, replica - 1)) {
+      } else if (corruptReplicas.isHere(region, replica - 1)) {
         // The leader requests a later replica, so the corrupt one was removed.
-        damaged.destroy(region, claims);
-      } else if (damaged.all().containsKey(region)) {
+        corruptReplicas.destroy(region, claims);
+      } else if (corruptReplicas.all().containsKey(region)) {
         return;
       }
       // Exclude a split that may create the region meanwhile.
@@ -230,7 +232,7 @@ public final class ReplicaLifecycle
       }
       database.sync();
       begin(region, replica, Optional.empty());
-      log.info(
+      LOG.info(
           "empty replica created, waiting for a snapshot: region={} replica={}", region, replica);
     }
   }
@@ -239,7 +241,7 @@ public final class ReplicaLifecycle
   public void filled(ReplicaStateMachine machine) {
     whileHere(machine, filled -> {
       engine.serve(machine.inner().orElseThrow(), filled.log());
-      log.info(
+      LOG.info(
           "replica installed from a snapshot: region={} epoch={} replica={}",
           machine.region(),
           machine.inner().orElseThrow().descriptor().epoch(),
@@ -250,7 +252,7 @@ public final class ReplicaLifecycle
   @Override
   public void damaged(ReplicaStateMachine machine, String reason) {
     whileHere(machine, bad -> {
-      damaged.remember(machine.region(), machine.self().replica(), reason);
+      corruptReplicas.remember(machine.region(), machine.self().replica(), reason);
       // Its log is intact, but this replica must not be leader, neither now nor after a restart.
       raft.stop(new GroupId(machine.region().value()));
     });
@@ -281,16 +283,16 @@ public final class ReplicaLifecycle
       Optional<ReplicaRecord> half = store
           .replica(machine.region())
           .filter(record -> record.state() == ReplicaRecord.State.INSTALLING);
-      if ((half.isPresent() || machine.installFailed()) && mayBeginAnew(machine)) {
-        beginAnew(failed, half);
+      if ((half.isPresent() || machine.installFailed()) && mayRestart(machine)) {
+        restart(failed, half);
       }
     });
   }
 
-  private boolean mayBeginAnew(ReplicaStateMachine machine) {
+  private boolean mayRestart(ReplicaStateMachine machine) {
     boolean may = refills.merge(machine.region(), 1, Integer::sum) <= limits.installRetries();
     if (!may) {
-      log.error(
+      LOG.error(
           "snapshot installation failed too often, replica stays stopped until the store restarts: region={} replica={} attempts={}",
           machine.region(),
           machine.self(),
@@ -305,7 +307,7 @@ public final class ReplicaLifecycle
    * @param half record of an incomplete installation; empty if the installation failed before it changed anything, so
    *     that the replica is intact
    */
-  private void beginAnew(RunningReplicas.Running failed, Optional<ReplicaRecord> half) {
+  private void restart(RunningReplicas.Running failed, Optional<ReplicaRecord> half) {
     RegionId region = failed.machine().region();
     long replica = failed.machine().self().replica();
     running.stop(region);
@@ -363,11 +365,11 @@ public final class ReplicaLifecycle
           task.run();
         } catch (RuntimeException e) {
           // Catch all exceptions: the failure of one replica must not affect others.
-          log.error("replica creation or deletion failed", e);
+          LOG.error("replica creation or deletion failed", e);
         }
       });
     } catch (RejectedExecutionException e) {
-      log.debug("replica task rejected: store is stopping");
+      LOG.debug("replica task rejected: store is stopping");
     }
   }
 
@@ -377,7 +379,7 @@ public final class ReplicaLifecycle
     thread.shutdown();
     try {
       if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        log.warn("replica task is still running: store={}", self);
+        LOG.warn("replica task is still running: store={}", self);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

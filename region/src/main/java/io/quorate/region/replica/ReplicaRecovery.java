@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Stateless.
  */
 public final class ReplicaRecovery {
-  private static final Logger log = LoggerFactory.getLogger(ReplicaRecovery.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
 
   private ReplicaRecovery() {}
 
@@ -44,10 +44,10 @@ public final class ReplicaRecovery {
             held.map(descriptor -> descriptor.epoch().membership()).orElse(0L);
         end.destroy(
             region, held.map(RegionDescriptor::range), new Tombstone(record.replica(), membership));
-        log.info("removed replica destroyed: region={} replica={}", region, record.replica());
+        LOG.info("removed replica destroyed: region={} replica={}", region, record.replica());
       } else if (record.state() == ReplicaRecord.State.MERGED) {
         end.deleteLog(region);
-        log.info("raft log of merged region deleted: region={}", region);
+        LOG.info("raft log of merged region deleted: region={}", region);
       }
     });
     database.sync();
@@ -62,6 +62,6 @@ public final class ReplicaRecovery {
       ReplicaRecord half) {
     install.wipe(batch, region, half);
     raft.empty(batch, new GroupId(region.value()));
-    log.warn("incomplete snapshot deleted, it will be fetched again: region={}", region);
+    LOG.warn("incomplete snapshot deleted, it will be fetched again: region={}", region);
   }
 }

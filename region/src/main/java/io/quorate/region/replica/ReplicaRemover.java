@@ -14,10 +14,10 @@ import org.slf4j.LoggerFactory;
 
 /** Stops replicas that are no longer members of their region, and deletes their data. Runs under the engine's lock. */
 final class ReplicaRemover {
-  private static final Logger log = LoggerFactory.getLogger(ReplicaRemover.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaRemover.class);
 
   private final RunningReplicas running;
-  private final DamagedReplicas damaged;
+  private final DamagedReplicas corruptReplicas;
   private final ReplicaDeletion deletion;
   private final RangeClaims claims;
   private final SharedStore store;
@@ -25,13 +25,13 @@ final class ReplicaRemover {
 
   ReplicaRemover(
       RunningReplicas running,
-      DamagedReplicas damaged,
+      DamagedReplicas corruptReplicas,
       ReplicaDeletion deletion,
       RangeClaims claims,
       SharedStore store,
       RaftDatabase database) {
     this.running = running;
-    this.damaged = damaged;
+    this.corruptReplicas = corruptReplicas;
     this.deletion = deletion;
     this.claims = claims;
     this.store = store;
@@ -47,7 +47,7 @@ final class ReplicaRemover {
     }
     running.stop(region);
     deletion.deleteLog(region);
-    log.info("log of merged region deleted: region={}", region);
+    LOG.info("log of merged region deleted: region={}", region);
   }
 
   /**
@@ -58,26 +58,26 @@ final class ReplicaRemover {
    * @return whether the replica is gone now
    */
   boolean destroy(RegionId region, long replica, long membership) {
-    RunningReplicas.Running condemned = running.get(region);
-    if (condemned == null) {
-      return damaged.destroyIfRemoved(region, replica, membership, claims);
+    RunningReplicas.Running toRemove = running.get(region);
+    if (toRemove == null) {
+      return corruptReplicas.destroyIfRemoved(region, replica, membership, claims);
     }
     Optional<RegionDescriptor> known =
-        condemned.machine().inner().map(RegionStateMachine::descriptor);
+        toRemove.machine().inner().map(RegionStateMachine::descriptor);
     boolean contradicts = known.isPresent()
         && (known.get().epoch().membership() > membership
             || (known.get().epoch().membership() == membership
                 && known.get().peers().stream().anyMatch(peer -> peer.replica() == replica)));
-    if (condemned.machine().self().replica() != replica || contradicts) {
-      log.info(
+    if (toRemove.machine().self().replica() != replica || contradicts) {
+      LOG.info(
           "replica not destroyed, another replica exists here: region={} replica={} existing={} descriptor={}",
           region,
           replica,
-          condemned.machine().self(),
+          toRemove.machine().self(),
           known);
       return false;
     }
-    destroy(condemned, membership);
+    destroy(toRemove, membership);
     return true;
   }
 
@@ -90,8 +90,8 @@ final class ReplicaRemover {
   boolean destroyMerged(RegionId region, long replica) {
     RunningReplicas.Running over = running.get(region);
     if (over == null) {
-      damaged.destroyOf(region, replica, claims);
-      return !damaged.isHere(region, replica);
+      corruptReplicas.destroyOf(region, replica, claims);
+      return !corruptReplicas.isHere(region, replica);
     }
     boolean awaited = over.machine()
         .inner()
@@ -106,8 +106,8 @@ final class ReplicaRemover {
   }
 
   /** Stops the replica, then deletes all its data in one write. */
-  void destroy(RunningReplicas.Running condemned, long membership) {
-    ReplicaStateMachine machine = condemned.machine();
+  void destroy(RunningReplicas.Running toRemove, long membership) {
+    ReplicaStateMachine machine = toRemove.machine();
     RegionId region = machine.region();
     running.stop(region);
     Optional<RegionStore> held = machine.inner().map(RegionStateMachine::store);
@@ -123,7 +123,7 @@ final class ReplicaRemover {
     }
     database.sync();
     range.ifPresent(store::forget);
-    damaged.forget(region);
-    log.info("replica destroyed: region={} replica={}", region, machine.self().replica());
+    corruptReplicas.forget(region);
+    LOG.info("replica destroyed: region={} replica={}", region, machine.self().replica());
   }
 }

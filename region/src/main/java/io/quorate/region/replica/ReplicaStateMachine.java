@@ -75,10 +75,10 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
   }
 
   private RegionStateMachine machine(RegionStore store) {
-    RegionStateMachine made = new RegionStateMachine(store, shared.parts());
-    made.onDamage(reason -> shared.lifecycleListener().damaged(this, reason));
-    made.onBroken(() -> shared.lifecycleListener().broken(this));
-    return made;
+    RegionStateMachine created = new RegionStateMachine(store, shared.parts());
+    created.onDamage(reason -> shared.lifecycleListener().damaged(this, reason));
+    created.onBroken(() -> shared.lifecycleListener().broken(this));
+    return created;
   }
 
   /** Returns whether the last received snapshot could not be installed. */
@@ -230,14 +230,14 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
    */
   @Override
   public Optional<String> refusal(byte[] description) {
-    RegionDescriptor coming = SnapshotInstaller.descriptor(description);
-    if (!coming.id().equals(region)) {
-      return Optional.of("region " + region + " received a snapshot of " + coming);
+    RegionDescriptor incoming = SnapshotInstaller.descriptor(description);
+    if (!incoming.id().equals(region)) {
+      return Optional.of("region " + region + " received a snapshot of " + incoming);
     }
-    if (!isIn(coming)) {
-      return Optional.of("r" + self.replica() + " is not yet a member in " + coming + "; retry");
+    if (!isIn(incoming)) {
+      return Optional.of("r" + self.replica() + " is not yet a member in " + incoming + "; retry");
     }
-    return shared.claims().claim(region, coming.range(), SnapshotInstaller.merges(description));
+    return shared.claims().claim(region, incoming.range(), SnapshotInstaller.merges(description));
   }
 
   @Override

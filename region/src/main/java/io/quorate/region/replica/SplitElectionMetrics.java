@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class SplitElectionMetrics implements RegionListener {
-  private static final Logger log = LoggerFactory.getLogger(SplitElectionMetrics.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SplitElectionMetrics.class);
 
   private final RegionListener next;
   private final LongSupplier clock;
@@ -53,13 +53,13 @@ public final class SplitElectionMetrics implements RegionListener {
       if ((region.leading() || other) && waiting.remove(id, since)) {
         long nanos = clock.getAsLong() - since;
         if (other) {
-          log.info(
+          LOG.info(
               "region created by split has its leader on another store: region={} elapsed_ms={}",
               id,
               nanos / 1_000_000);
         } else {
           timer.record(nanos, TimeUnit.NANOSECONDS);
-          log.info(
+          LOG.info(
               "region created by split has a leader: region={} elapsed_ms={}",
               id,
               nanos / 1_000_000);

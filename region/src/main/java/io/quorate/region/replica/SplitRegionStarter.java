@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Starts the new regions of splits. Uses a thread of its own, because starting a log blocks on disk I/O. Thread-safe.
  */
 public final class SplitRegionStarter implements SplitListener, SplitGroupSeeder, AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(SplitRegionStarter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SplitRegionStarter.class);
   private static final int IDLE_SECONDS = 10;
 
   /** Starts a region. May block. */
@@ -69,7 +69,7 @@ public final class SplitRegionStarter implements SplitListener, SplitGroupSeeder
         thread.execute(() -> start(child, campaign));
       } catch (RejectedExecutionException e) {
         // The store is stopping. The next start finds the region on disk.
-        log.debug(
+        LOG.debug(
             "region not started, store is stopping: region={}",
             child.descriptor().id());
       }
@@ -82,7 +82,7 @@ public final class SplitRegionStarter implements SplitListener, SplitGroupSeeder
       starter.start(child, campaign);
     } catch (IllegalStateException | IllegalArgumentException e) {
       leaders.givenUp(id);
-      log.error("region created by split failed to start: region={}", id, e);
+      LOG.error("region created by split failed to start: region={}", id, e);
     }
   }
 

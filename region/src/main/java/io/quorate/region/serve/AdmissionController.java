@@ -213,19 +213,19 @@ final class AdmissionController {
       call.refuse(Refusal.NO_SPACE);
       return;
     }
-    Optional<Refusal> turn = othersTurn(call, command);
+    Optional<Refusal> conflict = reservationConflict(call, command);
     if (isFull(command)) {
       call.fail(context.errors().busy("the region holds too many transaction locks"));
-    } else if (turn.isPresent()) {
-      call.refuse(turn.get());
+    } else if (conflict.isPresent()) {
+      call.refuse(conflict.get());
     } else if (LeaseRegistrar.namesLeases(command)) {
       paths.registrar().admit(call);
-    } else if (call.name().repeated()) {
+    } else if (call.idempotencyKey().repeated()) {
       // The current state does not show whether an earlier attempt was applied. Only the log does.
       paths.writes().add(call);
     } else if (command instanceof Txn txn && txn.isReadOnly()) {
       paths.reads().addSnapshot(call, 0);
-    } else if (isWorthALook(command, call)
+    } else if (mayBeReadOnly(command, call)
         && paths.writes().touchesNothing(call.footprint())
         && store.tryReadOnly(command, Long.MAX_VALUE - 1).isPresent()) {
       // In the current state the command writes nothing. If this still holds at the revision of the
@@ -241,30 +241,30 @@ final class AdmissionController {
    * may have been applied, and only the log shows it.
    */
   private boolean isWithoutSpace(Call call, Command command) {
-    return !call.name().repeated()
+    return !call.idempotencyKey().repeated()
         && SpaceDemand.of(command)
-        && space.refuses(store.shape().descriptor());
+        && space.refuses(store.epochState().descriptor());
   }
 
   /**
    * Returns a refusal if another transaction has its turn to lock the keys. A retried request is never refused: an
    * earlier attempt may have been applied.
    */
-  private Optional<Refusal> othersTurn(Call call, Command command) {
-    if (call.name().repeated()) {
+  private Optional<Refusal> reservationConflict(Call call, Command command) {
+    if (call.idempotencyKey().repeated()) {
       return Optional.empty();
     }
-    LockWaitLoop turns = paths.lockWaits();
+    LockWaitLoop lockWaits = paths.lockWaits();
     if (command instanceof Prewrite prewrite) {
-      return turns.check(prewrite.lockHolder().txn(), prewrite.what(), /* atOnce= */ false);
+      return lockWaits.check(prewrite.lockHolder().txn(), prewrite.what(), /* atOnce= */ false);
     }
     return command instanceof OnePhaseCommit write
-        ? turns.check(write.txn(), write.what(), /* atOnce= */ true)
+        ? lockWaits.check(write.txn(), write.what(), /* atOnce= */ true)
         : Optional.empty();
   }
 
   /** Returns whether the command may write nothing, and point reads suffice to find out. */
-  private static boolean isWorthALook(Command command, Call call) {
+  private static boolean mayBeReadOnly(Command command, Call call) {
     if (command instanceof Put put) {
       return put.ignoreValue() || put.ignoreLease();
     }
@@ -283,10 +283,10 @@ final class AdmissionController {
       call.fail(context.errors().notLeader());
       return false;
     }
-    RegionStore.Shape shape = store.shape();
-    RegionDescriptor region = shape.descriptor();
+    RegionStore.Shape epochState = store.epochState();
+    RegionDescriptor region = epochState.descriptor();
     KeyRange range = region.range();
-    if (shape.frozen()) {
+    if (epochState.frozen()) {
       call.fail(context.errors().epochMismatch());
       return false;
     }
@@ -302,15 +302,15 @@ final class AdmissionController {
       case WRONG_EPOCH -> call.fail(context.errors().epochMismatch());
       case OUT_OF_RANGE -> call.fail(context.errors().outOfRange());
       case ADMITTED -> {
-        noteLoad(call);
+        recordLoad(call);
         Optional<Refusal> refusal = permissions.check(call.request());
         refusal.ifPresent(call::refuse);
       }
     }
-    return !call.answered();
+    return !call.hasResponded();
   }
 
-  private void noteLoad(Call call) {
+  private void recordLoad(Call call) {
     int place = load.note(call.bytes());
     if (place >= 0) {
       Footprint named = call.footprint();

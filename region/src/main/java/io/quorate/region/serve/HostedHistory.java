@@ -23,12 +23,12 @@ record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
 
   @Override
   public long floor() {
-    return store.floor();
+    return store.gcSafePoint();
   }
 
   @Override
   public long lastStamp() {
-    return Math.min(store.lastStamp(), store.locks().lowestCommit() - 1);
+    return Math.min(store.lastRevision(), store.locks().lowestCommit() - 1);
   }
 
   @Override
@@ -46,7 +46,7 @@ record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
 
   @Override
   public void advanceFloor(long to) {
-    host.advanceFloor(to);
+    host.advanceGcSafePoint(to);
   }
 
   @Override

@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; does not block, except for {@link #measure}.
  */
 public final class RegionHost implements MergingRegion, WatchedRegion {
-  private static final Logger log = LoggerFactory.getLogger(RegionHost.class);
+  private static final Logger LOG = LoggerFactory.getLogger(RegionHost.class);
 
   private static final String STALLED = "the disk of this store is stalled";
 
@@ -74,7 +74,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   private final ChecksumProposer checksums;
   private final SafePointProposer safePoints;
   private final LoadSample load;
-  private final PendingAnswers pending = new PendingAnswers(this::post);
+  private final PendingResponses pending = new PendingResponses(this::post);
 
   private RegionHost(
       StoreServices services, RegionStateMachine machine, ReplicatedLog<EntryResult> raft) {
@@ -91,7 +91,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         BlockingMode.NON_BLOCKING);
     this.context = new RegionContext(
         store,
-        new RegionErrorFactory(store::shape, this::leader),
+        new RegionErrorFactory(store::epochState, this::leader),
         services.clock(),
         this::post,
         mailbox::put,
@@ -115,7 +115,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     this.changes = new PeerChanges(raft, store, services.moves());
     this.splits = new SplitProposer(raft, store);
     this.merges = new MergeProposer(raft, store, changes);
-    this.checksums = new ChecksumProposer(raft, machine.sums());
+    this.checksums = new ChecksumProposer(raft, machine.consistencyChecker());
     this.safePoints = new SafePointProposer(raft);
   }
 
@@ -137,14 +137,16 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
       Call.reject(request, sink, new RegionError.Unavailable(STALLED));
       return;
     }
-    Consumer<Response> answer = pending.sink(request.message(), sink);
-    Runnable admit = () -> admission.admit(request, answer);
+    Consumer<Response> onResponse = pending.sink(request.message(), sink);
+    Runnable admit = () -> admission.admit(request, onResponse);
     boolean queued = AdmissionController.mayReadDisk(request.message())
         ? mailbox.offerBlocking(admit)
         : mailbox.offer(admit);
     if (!queued) {
       Call.reject(
-          request, answer, context.errors().busy("the region's request queue is full or closed"));
+          request,
+          onResponse,
+          context.errors().busy("the region's request queue is full or closed"));
     }
   }
 
@@ -178,8 +180,14 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   /**
    * Returns the regions that recent splits created from this one, with their descriptors at the split, newest first.
    */
+  public List<RegionDescriptor> splitChildren() {
+    return context.errors().splitChildren();
+  }
+
+  /** @deprecated use {@link #splitChildren} */
+  @Deprecated
   public List<RegionDescriptor> cutOff() {
-    return context.errors().cutOff();
+    return splitChildren();
   }
 
   /** Returns whether this replica is the leader and in service, as far as it knows. */
@@ -214,7 +222,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
    */
   public CompletableFuture<Void> transferLeadership(Peer to) {
     return pending.run(
-        told -> paths.handover().begin(new ReplicaId(to.store().value(), to.replica()), told));
+        done -> paths.handover().begin(new ReplicaId(to.store().value(), to.replica()), done));
   }
 
   /**
@@ -262,7 +270,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /** Proposes the GC safe point, if this replica leads. */
-  void advanceFloor(long to) {
+  void advanceGcSafePoint(long to) {
     post(() -> safePoints.advance(to, context.term()));
   }
 
@@ -273,12 +281,12 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Returns the last checksum of this replica, and whether it matched the leader's. */
   public Optional<ConsistencyChecker.Verdict> lastCheck() {
-    return machine.sums().last();
+    return machine.consistencyChecker().last();
   }
 
   /** Returns this replica's result of the last consistency check, also if it could not compute a checksum. */
   public Optional<ConsistencyChecker.Result> checkResult() {
-    return machine.sums().result();
+    return machine.consistencyChecker().result();
   }
 
   /** Measures the data by a scan without values. Blocks on disk I/O. */
@@ -326,8 +334,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     if (raft.isSuspended()) {
       // The apply stage would report a lost leadership, but it may be waiting for the disk.
       pending.endAll(STALLED);
-      var unused =
-          mailbox.offerBlocking(() -> watches().onLeadershipLost(/* servesNobody= */ true));
+      var unused = mailbox.offerBlocking(() -> watches().onLeadershipLost(/* stopped= */ true));
     }
     watches().tick();
     if (paths.isDue(context.now())) {
@@ -338,7 +345,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   /** Rejects new requests and ends pending ones. The log must have been stopped before, so that all proposals end. */
   public void close() {
     post(this::loseLeadership);
-    post(() -> watches().onLeadershipLost(/* servesNobody= */ true));
+    post(() -> watches().onLeadershipLost(/* stopped= */ true));
     post(paths::abandon);
     mailbox.close();
     pending.close();
@@ -351,13 +358,13 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   /** Called on the apply thread before the split takes effect. */
-  void beforeSplit(Outcome.Split coming) {
-    context.errors().cutOff(coming.children());
+  void beforeSplit(Outcome.Split incoming) {
+    context.errors().splitChildren(incoming.children());
   }
 
   /** Called on the apply thread after a split took effect. */
   void onSplit() {
-    log.info(
+    LOG.info(
         "region was split: region={} epoch={} range={}",
         descriptor().id(),
         descriptor().epoch(),
@@ -374,12 +381,12 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Called on the apply thread after a merge step changed the range, or froze or thawed the region. */
   void onMergeStep(MergeStep step, Outcome.Merge done) {
-    log.info(
+    LOG.info(
         "merge step applied: region={} epoch={} step={}",
         done.region().id(),
         done.region().epoch(),
         step);
-    context.errors().joined(done.region().range());
+    context.errors().onMerged(done.region().range());
     post(paths::onRangeChanged);
     services.listener().onChanged(this);
   }
@@ -404,7 +411,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     post(() -> {
       if (newTerm > context.term()) {
         context.setTerm(newTerm);
-        log.info("became leader: region={} term={}", descriptor().id(), newTerm);
+        LOG.info("became leader: region={} term={}", descriptor().id(), newTerm);
         paths.onLeading(newTerm);
       }
     });
@@ -422,7 +429,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   private void loseLeadership() {
     if (context.term() != 0) {
-      log.info("lost leadership: region={} term={}", descriptor().id(), context.term());
+      LOG.info("lost leadership: region={} term={}", descriptor().id(), context.term());
       context.setTerm(0);
       paths.onLeadershipLost();
     }
@@ -435,7 +442,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   }
 
   private void onFailed(String reason, @Nullable Throwable cause) {
-    log.error(
+    LOG.error(
         "replica stopped after a failure: region={} epoch={} cause={}",
         descriptor().id(),
         descriptor().epoch(),
@@ -469,8 +476,14 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return paths.txns();
   }
 
+  public long lastRevision() {
+    return machine.lastRevision();
+  }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
   public long appliedStamp() {
-    return machine.lastStamp();
+    return lastRevision();
   }
 
   /** Estimates the bytes that the replica holds on disk and in memory, from table properties only. */

@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
@@ -46,14 +47,21 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   private final ApplyHook hook;
   private final SplitListener splitListener;
   private final MergeListener mergeListener;
-  private final ConsistencyChecker sums;
+  private final ConsistencyChecker consistencyChecker;
   private final SizeEstimate size;
-  private volatile Consumer<String> onDamage = reason -> {};
+  private volatile Consumer<String> onCorruption = reason -> {};
   private volatile Runnable onBroken = () -> {};
   private final WatchHub watchers;
+
+  @GuardedBy("this")
   private @Nullable RegionHost host;
+
+  @GuardedBy("this")
   private long ledTerm;
+
+  @GuardedBy("this")
   private @Nullable String failure;
+
   private final LongAdder writtenKeys = new LongAdder();
   private final LongAdder writtenBytes = new LongAdder();
 
@@ -98,13 +106,13 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     this.splitListener = parts.splitListener();
     this.mergeListener = parts.mergeListener();
     this.size = new SizeEstimate(store);
-    this.sums = new ConsistencyChecker(store, parts.readers(), this::damaged);
+    this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::damaged);
     this.watchers = parts.watchFactory().hub(store, reason -> onFailure(reason));
   }
 
   /** Sets the listener for corrupt data, such as a checksum that differs from the leader's. */
   public void onDamage(Consumer<String> listener) {
-    onDamage = listener;
+    onCorruption = listener;
   }
 
   /** Sets the action that stops the log of a failed replica. */
@@ -123,7 +131,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   /** Stops the replica because its data or log is corrupt, and reports it so that it is replaced. */
   public void damaged(String reason) {
     onFailure(reason);
-    onDamage.accept(reason);
+    onCorruption.accept(reason);
   }
 
   /** Attaches the host. It receives the current term and an earlier failure at once, and all later notifications. */
@@ -153,13 +161,13 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   /** Called after a snapshot replaced the applied data. */
   public void replaced() {
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
-      told = host;
+      attached = host;
     }
     watchers.replaced(new RegionError.Unavailable("replica was replaced by a snapshot"));
-    if (told != null) {
-      told.onDescriptorChanged();
+    if (attached != null) {
+      attached.onDescriptorChanged();
     }
   }
 
@@ -167,8 +175,8 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     return store.descriptor();
   }
 
-  long lastStamp() {
-    return store.lastStamp();
+  long lastRevision() {
+    return store.lastRevision();
   }
 
   long writtenKeys() {
@@ -186,7 +194,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   @Override
   public List<EntryResult> apply(List<LogEntry> entries) {
-    sums.check();
+    consistencyChecker.check();
     List<EntryResult> results = new ArrayList<>(entries.size());
     int from = 0;
     for (int i = 0; i < entries.size(); i++) {
@@ -207,7 +215,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     try (ApplySession session = store.begin()) {
       results.addAll(evaluate(session, entries));
       session.commit(() -> publish(session, entries));
-      tell(session);
+      notifyHost(session);
     }
   }
 
@@ -218,12 +226,12 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
         return Optional.empty();
       }
     }
-    sums.check();
+    consistencyChecker.check();
     try (ApplySession session = store.begin()) {
       List<EntryResult> results = evaluate(session, entries);
       return Optional.of(new Prepared<>(session.prepareCommit(), () -> {
         session.finishCommit(() -> publish(session, entries));
-        tell(session);
+        notifyHost(session);
         return results;
       }));
     }
@@ -247,11 +255,11 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       return List.of(merge(entry, step));
     }
     if (read instanceof ComputeChecksum compute) {
-      sums.compute(entry.index(), compute.revision());
-    } else if (read instanceof AdvanceGcSafePoint floor) {
-      store.changes().advanceFloor(entry.index(), entry.term(), floor);
+      consistencyChecker.compute(entry.index(), compute.revision());
+    } else if (read instanceof AdvanceGcSafePoint gcSafePoint) {
+      store.changes().advanceGcSafePoint(entry.index(), entry.term(), gcSafePoint);
     } else if (read instanceof VerifyChecksum verify) {
-      sums.verify(verify);
+      consistencyChecker.verify(verify);
     } else if (read instanceof RaiseEpoch raise) {
       raiseEpoch(entry, raise);
     }
@@ -270,36 +278,36 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   /** Called after the epoch was raised. */
   private void recovered() {
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
-      told = host;
+      attached = host;
     }
     // The epoch has a new version. Watchers of the old one must start again.
     watchers.replaced(
         new RegionError.Unavailable("the region was recovered from its surviving replicas"));
-    if (told != null) {
-      told.onDescriptorChanged();
+    if (attached != null) {
+      attached.onDescriptorChanged();
     }
   }
 
   private Outcome split(LogEntry entry, Split split) {
-    RegionHost told;
+    RegionHost attached;
     boolean leads;
     synchronized (this) {
-      told = host;
+      attached = host;
       leads = ledTerm != 0;
     }
-    if (told != null && store.changes().judge(split) instanceof Outcome.Split coming) {
+    if (attached != null && store.changes().judge(split) instanceof Outcome.Split incoming) {
       // Remember the new regions before the first request is rejected, so that clients are
       // redirected to them.
-      told.beforeSplit(coming);
+      attached.beforeSplit(incoming);
     }
     RegionChanges.SplitResult splitResult =
         store.changes().split(entry.index(), entry.term(), split, splitListener.seeds());
     if (splitResult.outcome() instanceof Outcome.Split done) {
       size.forget();
-      if (told != null) {
-        told.onSplit();
+      if (attached != null) {
+        attached.onSplit();
       }
       splitListener.born(done, splitResult.born(), leads);
     }
@@ -312,9 +320,9 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     if (!(outcome instanceof Outcome.Merge done)) {
       return outcome;
     }
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
-      told = host;
+      attached = host;
     }
     if (step instanceof MergeStep.Freeze) {
       done.state().frozen().ifPresent(by -> mergeListener.frozen(done.region().id(), by));
@@ -328,12 +336,12 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       size.forget();
       // The last revision may now come from the right region. Without this call, later resolved
       // revisions would take effect only after the next write.
-      watchers.applied(entry.index(), store.lastStamp(), List.of());
+      watchers.applied(entry.index(), store.lastRevision(), List.of());
       hook.merged(done.region(), right);
       mergeListener.ended(right.id(), done.region());
     }
-    if (told != null) {
-      told.onMergeStep(step, done);
+    if (attached != null) {
+      attached.onMergeStep(step, done);
     }
     return outcome;
   }
@@ -342,33 +350,33 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     return size;
   }
 
-  ConsistencyChecker sums() {
-    return sums;
+  ConsistencyChecker consistencyChecker() {
+    return consistencyChecker;
   }
 
-  private void tell(ApplySession session) {
+  private void notifyHost(ApplySession session) {
     if (session.changesLocks()) {
       watchers.unlocked();
     }
-    RegionHost told;
+    RegionHost attached;
     boolean leads;
     synchronized (this) {
-      told = host;
+      attached = host;
       leads = ledTerm != 0;
     }
-    if (told == null) {
+    if (attached == null) {
       return;
     }
-    told.resolver().onApplied();
-    if (!session.homes().isEmpty()) {
-      told.onLeases(session.homes());
+    attached.resolver().onApplied();
+    if (!session.ownedLeases().isEmpty()) {
+      attached.onLeases(session.ownedLeases());
     }
     List<LeaseChange.Expiry> expiries = leads ? session.expiries() : List.of();
     if (!expiries.isEmpty()) {
-      told.onExpiries(expiries);
+      attached.onExpiries(expiries);
     }
     if (session.changesLocks()) {
-      told.txns().turns().onApplied(session.lockChanges());
+      attached.txns().turns().onApplied(session.lockChanges());
     }
   }
 
@@ -377,31 +385,31 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     List<Mutation> mutations = session.mutations();
     List<Mutation> events = session.events();
     long bytes = 0;
-    long born = 0;
+    long createdKeys = 0;
     for (Mutation mutation : mutations) {
       Version version = mutation.version();
       if (!version.isLive()) {
-        born--;
+        createdKeys--;
       } else if (version.createRevision() == version.modRevision() && version.version() == 1) {
-        born++;
+        createdKeys++;
       }
       bytes += mutation.key().length() + mutation.version().value().length();
     }
-    size.changed(born);
+    size.changed(createdKeys);
     writtenKeys.add(mutations.size());
     writtenBytes.add(bytes);
-    watchers.applied(index, store.lastStamp(), events);
+    watchers.applied(index, store.lastRevision(), events);
     hook.applied(store.descriptor(), index, events);
   }
 
   @Override
   public void onMembership(long index, long term, Membership membership) {
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
-      told = host;
+      attached = host;
     }
-    if (store.changes().follow(index, term, membership) && told != null) {
-      told.onDescriptorChanged();
+    if (store.changes().follow(index, term, membership) && attached != null) {
+      attached.onDescriptorChanged();
     }
   }
 
@@ -415,39 +423,39 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
 
   @Override
   public void onLeading(long term) {
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
       ledTerm = term;
-      told = host;
+      attached = host;
     }
-    if (told != null) {
-      told.onLeading(term);
+    if (attached != null) {
+      attached.onLeading(term);
     }
   }
 
   @Override
   public void onLeadershipLost(long term) {
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
       if (term >= ledTerm) {
         ledTerm = 0;
       }
-      told = host;
+      attached = host;
     }
-    if (told != null) {
-      told.onLeadershipLost(term);
+    if (attached != null) {
+      attached.onLeadershipLost(term);
     }
   }
 
   @Override
   public void onFailure(String reason) {
-    RegionHost told;
+    RegionHost attached;
     synchronized (this) {
       failure = reason;
-      told = host;
+      attached = host;
     }
-    if (told != null) {
-      told.fail(reason, null);
+    if (attached != null) {
+      attached.fail(reason, null);
     }
   }
 }

@@ -15,7 +15,7 @@ final class SizeEstimate {
   private static final long UNKNOWN = -1;
 
   private final RegionStore store;
-  private final LongAdder born = new LongAdder();
+  private final LongAdder createdKeys = new LongAdder();
   private volatile long base = UNKNOWN;
 
   SizeEstimate(RegionStore store) {
@@ -24,7 +24,7 @@ final class SizeEstimate {
 
   /** Adds the number of created keys, minus the number of deleted ones. */
   void changed(long keys) {
-    born.add(keys);
+    createdKeys.add(keys);
   }
 
   /** Discards the estimate after the range has changed. The next call of {@link #keys} takes a new sample. */
@@ -36,7 +36,7 @@ final class SizeEstimate {
     if (base == UNKNOWN) {
       learn(store.measure(SAMPLE), store.approximateBytes());
     }
-    return Math.max(0, base + born.sum());
+    return Math.max(0, base + createdKeys.sum());
   }
 
   /** Sets the base from a scan. */
@@ -47,6 +47,6 @@ final class SizeEstimate {
             seen.keys(), (long) ((double) seen.keys() * approximateBytes / seen.storedBytes()));
     // Writes applied during the scan may be counted twice or not at all. An estimate tolerates
     // this.
-    base = keys - born.sum();
+    base = keys - createdKeys.sum();
   }
 }

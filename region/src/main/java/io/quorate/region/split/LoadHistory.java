@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Decides from the recent load whether a hot region is split, and at which key. Not thread-safe. */
 public final class LoadHistory {
   /** Number of consecutive checks that must find the region hot. */
-  static final int LOOKS = 10;
+  static final int HOT_CHECKS = 10;
   /** A part is split again only if it carries so much more than its share of the load before the last split. */
   private static final double MIN_GAIN = 1.25;
 
@@ -43,7 +43,7 @@ public final class LoadHistory {
    * Adds the load since the last check.
    *
    * @param elapsed seconds since the last check
-   * @return split key, if the region was hot in {@link #LOOKS} consecutive checks and a key divides the load
+   * @return split key, if the region was hot in {@link #HOT_CHECKS} consecutive checks and a key divides the load
    */
   public Optional<Bytes> look(
       KeyRange region, LoadSample.Window window, double elapsed, SplitLimits limits) {
@@ -70,7 +70,7 @@ public final class LoadHistory {
       return Optional.empty();
     }
     samples.addAll(window.samples());
-    if (++hot < LOOKS) {
+    if (++hot < HOT_CHECKS) {
       return Optional.empty();
     }
     Optional<Bytes> key = isWithoutGain() ? Optional.empty() : LoadSplit.choose(region, samples);

@@ -13,10 +13,10 @@ public final class LoadSample {
   private long bytes;
   private final List<KeyRange> samples = new ArrayList<>(SAMPLES);
   /** State of the random numbers. They must be cheap, not good. */
-  private long lot;
+  private long randomState;
 
   public LoadSample(long seed) {
-    this.lot = seed;
+    this.randomState = seed;
   }
 
   /**
@@ -48,17 +48,17 @@ public final class LoadSample {
   }
 
   /** Stores the range of the request that was counted last. */
-  public void keep(int place, KeyRange asked) {
+  public void keep(int place, KeyRange requestedRange) {
     if (place < samples.size()) {
-      samples.set(place, asked);
+      samples.set(place, requestedRange);
     } else {
-      samples.add(asked);
+      samples.add(requestedRange);
     }
   }
 
   private long draw() {
-    lot = lot * 6364136223846793005L + 1442695040888963407L;
-    return lot >>> 17;
+    randomState = randomState * 6364136223846793005L + 1442695040888963407L;
+    return randomState >>> 17;
   }
 
   /** Returns the load since the last call, and resets it. */

@@ -45,10 +45,10 @@ public final class LoadSplit {
     int left = 0;
     int right = 0;
     int crossed = 0;
-    for (KeyRange asked : samples) {
-      if (asked.start().compareTo(key) >= 0) {
+    for (KeyRange requestedRange : samples) {
+      if (requestedRange.start().compareTo(key) >= 0) {
         right++;
-      } else if (!asked.end().isEmpty() && asked.end().compareTo(key) <= 0) {
+      } else if (!requestedRange.end().isEmpty() && requestedRange.end().compareTo(key) <= 0) {
         left++;
       } else {
         crossed++;

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Chooses the split keys of a region that is too large. Pure. */
 public final class SplitKeys {
   /** Maximum number of new regions per split. */
-  private static final int MAX_CUTS = 16;
+  private static final int MAX_SPLIT_KEYS = 16;
 
   private SplitKeys() {}
 
@@ -37,16 +37,16 @@ public final class SplitKeys {
     if (parts < 2) {
       return List.of();
     }
-    long cuts = Math.min(MAX_CUTS, parts - 1);
+    long splitCount = Math.min(MAX_SPLIT_KEYS, parts - 1);
     boolean byBytes = parts(size.bytes(), limits.bytes()) >= parts(size.keys(), limits.keys());
     List<Bytes> keys = new ArrayList<>();
     long cut = 1;
     for (KeySizeHistogram.Mark mark : size.marks()) {
       long at = byBytes ? mark.bytes() : mark.keys();
       long whole = byBytes ? size.bytes() : size.keys();
-      if (cut <= cuts && at >= ceilDiv(whole * cut, cuts + 1)) {
+      if (cut <= splitCount && at >= ceilDiv(whole * cut, splitCount + 1)) {
         keys.add(mark.key());
-        while (cut <= cuts && at >= ceilDiv(whole * cut, cuts + 1)) {
+        while (cut <= splitCount && at >= ceilDiv(whole * cut, splitCount + 1)) {
           cut++;
         }
       }

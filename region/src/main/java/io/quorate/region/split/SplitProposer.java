@@ -62,10 +62,10 @@ public final class SplitProposer {
     if (outcome instanceof Outcome.Split split) {
       return split.regions();
     }
-    String why = outcome instanceof Outcome.EpochMismatch mismatch
+    String reason = outcome instanceof Outcome.EpochMismatch mismatch
         ? "the region is at epoch " + mismatch.current().epoch()
         : outcome instanceof Outcome.Refused refused ? refused.refusal().message() : "" + outcome;
-    done.completeExceptionally(new LogException(LogException.Kind.REFUSED, why));
+    done.completeExceptionally(new LogException(LogException.Kind.REFUSED, reason));
     return null;
   }
 

@@ -55,12 +55,12 @@ public final class ApplySession implements RegionView, AutoCloseable {
   private final List<Mutation> events = new ArrayList<>();
 
   private final PendingLeases leases;
-  private final PendingDedupeEntries names;
+  private final PendingDedupeEntries dedupeEntries;
   private final PendingLocks locks;
   private @Nullable PointLookup lookup;
   private long index;
   private long term;
-  private long lastStamp;
+  private long lastRevision;
   private long bytes;
   private boolean committed;
 
@@ -71,13 +71,14 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.before = before;
     this.pending = new PendingVersions(new Stored());
     this.leases = new PendingLeases(new StoredLeases(store, before.descriptor().id()));
-    DedupeCache recent = region.names();
-    recent.open(before.position().lastStamp(), before.descriptor().epoch().version());
-    this.names = new PendingDedupeEntries(store, before.descriptor().range(), recent, pending);
+    DedupeCache recent = region.dedupeCache();
+    recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
+    this.dedupeEntries =
+        new PendingDedupeEntries(store, before.descriptor().range(), recent, pending);
     this.locks = new PendingLocks(before.locks());
     this.index = before.position().index();
     this.term = before.position().term();
-    this.lastStamp = before.position().lastStamp();
+    this.lastRevision = before.position().lastRevision();
   }
 
   /** Decodes and applies an entry. */
@@ -113,16 +114,16 @@ public final class ApplySession implements RegionView, AutoCloseable {
         }
         bytes += 100 + 2 * mutation.key().length() + mutation.version().value().length();
       }
-      names.note(loggedCommand, applyResult);
+      dedupeEntries.add(loggedCommand, applyResult);
       applyResult.leases().forEach(leases::add);
-      applyResult.locks().forEach(change -> names.noteCommit(change, locks));
+      applyResult.locks().forEach(change -> dedupeEntries.noteCommit(change, locks));
       applyResult.locks().forEach(locks::add);
       bytes += 100L * applyResult.leases().size() + 200L * applyResult.locks().size();
       // A response shows the state at its revision, so no later command may be applied at or below
       // it. A transaction commits at its own revision, which may be smaller than the last one. If
       // it is greater, it was still assigned before the revisions of all later commands.
       if (applyResult.outcome() instanceof Outcome.Done done) {
-        lastStamp = Math.max(lastStamp, Math.max(loggedCommand.revision(), done.revision()));
+        lastRevision = Math.max(lastRevision, Math.max(loggedCommand.revision(), done.revision()));
       }
       outcomes.add(applyResult.outcome());
     }
@@ -149,14 +150,20 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   /** Returns the changes of leases that this region owns. */
-  public List<LeaseChange.Home> homes() {
+  public List<LeaseChange.Home> ownedLeases() {
     List<LeaseChange.Home> changed = new ArrayList<>(0);
     for (LeaseChange change : leases.changes()) {
-      if (change instanceof LeaseChange.Home home) {
-        changed.add(home);
+      if (change instanceof LeaseChange.Home ownerChange) {
+        changed.add(ownerChange);
       }
     }
     return changed;
+  }
+
+  /** @deprecated use {@link #ownedLeases} */
+  @Deprecated
+  public List<LeaseChange.Home> homes() {
+    return ownedLeases();
   }
 
   /** Returns the changes of the index of keys with a time to live, in order. */
@@ -212,21 +219,21 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   private ApplyWrite seal() {
     committed = true;
-    RegionMeta.Position position = new RegionMeta.Position(index, term, lastStamp);
+    RegionMeta.Position position = new RegionMeta.Position(index, term, lastRevision);
     return new ApplyWrite(region, records(position), () -> updateMemory(position));
   }
 
   private void updateMemory(RegionMeta.Position position) {
     if (events.size() == mutations.size()) {
-      region.counts().applied(mutations, lastStamp);
+      region.counts().applied(mutations, lastRevision);
     } else {
       // Restored keys appear in the past.
-      region.counts().reset(lastStamp);
+      region.counts().reset(lastRevision);
     }
     for (Mutation mutation : mutations) {
       store.cache().written(mutation.key(), mutation.version());
     }
-    names.written(lastStamp);
+    dedupeEntries.written(lastRevision);
     region.moveTo(before.at(position));
   }
 
@@ -254,7 +261,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     for (LeaseChange change : leases.changes()) {
       write(batch, change);
     }
-    names.write(batch);
+    dedupeEntries.write(batch);
     for (LockChange change : locks.changes()) {
       LockColumnFamilies.write(store, batch, id, change);
     }
@@ -270,12 +277,12 @@ public final class ApplySession implements RegionView, AutoCloseable {
           store.leaseId(),
           LeaseColumnFamily.registration(before.descriptor().id(), lease),
           registered.now().encode());
-    } else if (change instanceof LeaseChange.Home home) {
-      LeaseRecord now = home.now();
+    } else if (change instanceof LeaseChange.Home ownerChange) {
+      LeaseRecord now = ownerChange.now();
       if (now == null) {
-        batch.delete(store.leaseId(), LeaseColumnFamily.home(lease));
+        batch.delete(store.leaseId(), LeaseColumnFamily.ownedLease(lease));
       } else {
-        batch.put(store.leaseId(), LeaseColumnFamily.home(lease), now.encode());
+        batch.put(store.leaseId(), LeaseColumnFamily.ownedLease(lease), now.encode());
       }
     } else if (change instanceof LeaseChange.Expiry expiry) {
       KeyExpiry now = expiry.now();
@@ -296,7 +303,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   @Override
   public DedupeView past() {
-    return names;
+    return dedupeEntries;
   }
 
   @Override
@@ -315,8 +322,15 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   @Override
+  public long gcSafePoint() {
+    return before.gcSafePoint();
+  }
+
+  /** @deprecated use {@link #gcSafePoint} */
+  @Deprecated
+  @Override
   public long floor() {
-    return before.floor();
+    return gcSafePoint();
   }
 
   @Override
@@ -325,8 +339,15 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   @Override
+  public long lastRevision() {
+    return lastRevision;
+  }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
+  @Override
   public long lastStamp() {
-    return lastStamp;
+    return lastRevision();
   }
 
   @Override

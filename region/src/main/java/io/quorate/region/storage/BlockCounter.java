@@ -14,7 +14,7 @@ final class BlockCounter implements KeyCounter {
 
   private final VersionSource versions;
   private final KeyCounts counts;
-  private final LongSupplier floor;
+  private final LongSupplier gcSafePoint;
   private final long revision;
   private KeyRange rest;
   private boolean done;
@@ -22,13 +22,17 @@ final class BlockCounter implements KeyCounter {
 
   /**
    * @param revision up to which everything is applied
-   * @param floor the GC safe point now
+   * @param gcSafePoint the GC safe point now
    */
   BlockCounter(
-      VersionSource versions, KeyCounts counts, LongSupplier floor, KeyRange range, long revision) {
+      VersionSource versions,
+      KeyCounts counts,
+      LongSupplier gcSafePoint,
+      KeyRange range,
+      long revision) {
     this.versions = versions;
     this.counts = counts;
-    this.floor = floor;
+    this.gcSafePoint = gcSafePoint;
     this.revision = revision;
     this.rest = range;
     this.done = range.isEmpty();
@@ -62,7 +66,7 @@ final class BlockCounter implements KeyCounter {
       walked = walk(measurement.range(), measurement.revision(), counts.blockKeys());
     } finally {
       // Below the GC safe point, keys that were overwritten since may be missing.
-      boolean isWhole = floor.getAsLong() <= measurement.revision();
+      boolean isWhole = gcSafePoint.getAsLong() <= measurement.revision();
       isRight = counts.end(measurement, walked.end(), isWhole ? walked.live() : -1);
     }
     if (isRight && measurement.revision() <= revision) {

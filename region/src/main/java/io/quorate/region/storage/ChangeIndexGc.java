@@ -24,13 +24,13 @@ final class ChangeIndexGc implements GcPass.Work {
   private final long goal;
   private long upTo;
   private long removed;
-  private long looked;
+  private long visited;
 
-  ChangeIndexGc(SharedStore store, RegionDescriptor region, long cleaned, long goal) {
+  ChangeIndexGc(SharedStore store, RegionDescriptor region, long collected, long goal) {
     this.store = store;
     this.region = region;
     this.goal = goal;
-    this.upTo = cleaned;
+    this.upTo = collected;
   }
 
   @Override
@@ -57,22 +57,22 @@ final class ChangeIndexGc implements GcPass.Work {
         }
         seen++;
         revision = next;
-        ChangeRecord.Change noted = ChangeRecord.decode(change.value());
-        if (region.range().contains(noted.key())) {
+        ChangeRecord.Change recorded = ChangeRecord.decode(change.value());
+        if (region.range().contains(recorded.key())) {
           byte[] version = VersionKey.encode(
               Keyspace.USER,
-              noted.key(),
+              recorded.key(),
               revision,
               BigEndian.getInt(place, 2 * Long.BYTES),
-              noted.delete());
-          byte @Nullable [] superseded = newest.put(noted.key(), version);
+              recorded.delete());
+          byte @Nullable [] superseded = newest.put(recorded.key(), version);
           if (superseded != null) {
             removals.add(superseded);
           }
         }
       }
       change.status();
-      looked += seen;
+      visited += seen;
       removeBelow(newest, removals);
       removals.write();
       removed += removals.written();
@@ -109,7 +109,7 @@ final class ChangeIndexGc implements GcPass.Work {
   }
 
   @Override
-  public long looked() {
-    return looked;
+  public long visited() {
+    return visited;
   }
 }

@@ -33,7 +33,7 @@ final class ChangeRecord {
         .toByteArray();
   }
 
-  static ChangeRevision place(byte[] key) {
+  static ChangeRevision position(byte[] key) {
     ByteReader in = new ByteReader(key, "change key");
     in.takeLong();
     return new ChangeRevision(in.takeLong(), in.takeInt());
@@ -52,7 +52,7 @@ final class ChangeRecord {
     ByteReader in = new ByteReader(record, "change record").checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     boolean delete = in.takeByte() == DELETE;
     return new Change(in.takeRest(), delete);

@@ -39,7 +39,7 @@ public final class ChangeScan implements AutoCloseable {
     void fetch() {
       if (entries.isValid()) {
         ChangeRecord.Change change = ChangeRecord.decode(entries.value());
-        head = new NotedChange(ChangeRecord.place(entries.key()), change.key(), change.delete());
+        head = new NotedChange(ChangeRecord.position(entries.key()), change.key(), change.delete());
         return;
       }
       head = null;

@@ -22,22 +22,22 @@ final class DedupeCache {
 
   private final DedupeRing stored = new DedupeRing(LIMIT);
   private long since;
-  private long stamp = -1;
+  private long lastRevision = -1;
   private long version = -1;
 
   /**
    * Called before commands are applied. If the region has changed since the last write, through a snapshot or a merge,
    * the cache may be incomplete and is cleared.
    *
-   * @param lastStamp last revision of the region
+   * @param lastAppliedRevision last revision of the region
    * @param epochVersion epoch version of the region
    */
-  void open(long lastStamp, long epochVersion) {
-    if (stamp != lastStamp || version != epochVersion) {
+  void open(long lastAppliedRevision, long epochVersion) {
+    if (lastRevision != lastAppliedRevision || version != epochVersion) {
       pending.clear();
       stored.clear();
-      since = lastStamp;
-      stamp = lastStamp;
+      since = lastAppliedRevision;
+      lastRevision = lastAppliedRevision;
       version = epochVersion;
     }
   }
@@ -47,21 +47,23 @@ final class DedupeCache {
     return since;
   }
 
-  Optional<DedupeResult> find(IdempotencyKey name) {
-    DedupeResult added = pending.get(new Key(name.client(), name.sequence()));
-    return added != null ? Optional.of(added) : stored.find(name.client(), name.sequence());
+  Optional<DedupeResult> find(IdempotencyKey idempotencyKey) {
+    DedupeResult added = pending.get(new Key(idempotencyKey.client(), idempotencyKey.sequence()));
+    return added != null
+        ? Optional.of(added)
+        : stored.find(idempotencyKey.client(), idempotencyKey.sequence());
   }
 
   /** Adds a key. Keys must be added in the order of their revisions. */
-  void note(IdempotencyKey name, DedupeResult write) {
-    pending.put(new Key(name.client(), name.sequence()), write);
+  void add(IdempotencyKey idempotencyKey, DedupeResult write) {
+    pending.put(new Key(idempotencyKey.client(), idempotencyKey.sequence()), write);
     // The cache is invalid until the write is on disk.
-    stamp = -1;
+    lastRevision = -1;
   }
 
   /** Called after all added keys were written to disk. */
-  void written(long lastStamp) {
-    stamp = lastStamp;
+  void written(long lastAppliedRevision) {
+    lastRevision = lastAppliedRevision;
     pending.forEach((key, result) ->
         stored.add(key.client(), key.sequence(), result).ifPresent(evicted -> since = evicted));
     // A cleared map would keep the table of its largest batch.

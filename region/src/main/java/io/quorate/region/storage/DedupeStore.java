@@ -30,16 +30,16 @@ final class DedupeStore {
 
   private DedupeStore() {}
 
-  static byte[] place(Bytes key, IdempotencyKey name) {
+  static byte[] place(Bytes key, IdempotencyKey idempotencyKey) {
     byte[] prefix = VersionKey.prefix(Keyspace.USER, key);
     return new ByteWriter(prefix.length + 16)
         .putRaw(Bytes.wrap(prefix))
-        .putLong(name.client())
-        .putLong(name.sequence())
+        .putLong(idempotencyKey.client())
+        .putLong(idempotencyKey.sequence())
         .toByteArray();
   }
 
-  static byte[] mark(long revision, @Nullable Refusal refusal) {
+  static byte[] encodeRecord(long revision, @Nullable Refusal refusal) {
     ByteWriter out = new ByteWriter(96).putByte(FORMAT).putVarint(revision);
     if (refusal == null) {
       out.putByte(0);
@@ -56,7 +56,7 @@ final class DedupeStore {
     ByteReader in = new ByteReader(mark, "idempotency record").checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     long revision = in.takeVarint();
     if (in.takeByte() == 0) {
@@ -71,8 +71,9 @@ final class DedupeStore {
   }
 
   /** Returns the dedupe record at the key, if there is one. */
-  static Optional<DedupeResult> findMark(SharedStore store, Bytes key, IdempotencyKey name) {
-    return Optional.ofNullable(store.read(SharedStore.DEDUPE, place(key, name)))
+  static Optional<DedupeResult> findRecord(
+      SharedStore store, Bytes key, IdempotencyKey idempotencyKey) {
+    return Optional.ofNullable(store.read(SharedStore.DEDUPE, place(key, idempotencyKey)))
         .map(DedupeStore::read);
   }
 
@@ -81,7 +82,7 @@ final class DedupeStore {
    * and up to the given revision are searched.
    */
   static OptionalLong findVersion(
-      SharedStore store, KeyRange range, IdempotencyKey name, long upTo) {
+      SharedStore store, KeyRange range, IdempotencyKey idempotencyKey, long upTo) {
     try (Slice lower = new Slice(DataRange.lower(range));
         Slice upper = new Slice(DataRange.upper(range.end()));
         ReadOptions options = new ReadOptions()
@@ -95,9 +96,9 @@ final class DedupeStore {
         long revision = VersionKey.revision(place);
         if (revision > upTo) {
           versions.next();
-        } else if (revision <= name.after()) {
+        } else if (revision <= idempotencyKey.after()) {
           versions.seek(VersionKey.after(place));
-        } else if (isNamed(versions, name)) {
+        } else if (hasIdempotencyKey(versions, idempotencyKey)) {
           return OptionalLong.of(revision);
         } else {
           versions.next();
@@ -110,14 +111,15 @@ final class DedupeStore {
     }
   }
 
-  private static boolean isNamed(RocksIterator version, IdempotencyKey name) {
+  private static boolean hasIdempotencyKey(RocksIterator version, IdempotencyKey idempotencyKey) {
     byte[] head = new byte[VersionRecord.HEAD_BYTES];
     int unused = version.value(head);
-    return VersionRecord.isNamed(head, name.client(), name.sequence());
+    return VersionRecord.hasIdempotencyKey(
+        head, idempotencyKey.client(), idempotencyKey.sequence());
   }
 
   /** Deletes the dedupe records whose idempotency keys have expired. Called on the region's apply thread. */
-  static void sweep(SharedStore store, WriteBatch batch, KeyRange range, long horizon)
+  static void deleteExpired(SharedStore store, WriteBatch batch, KeyRange range, long horizon)
       throws RocksDBException {
     try (Slice lower = new Slice(DataRange.lower(range));
         Slice upper = new Slice(DataRange.upper(range.end()));

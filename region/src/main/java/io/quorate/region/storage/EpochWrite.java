@@ -16,13 +16,13 @@ final class EpochWrite {
     }
     RegionDescriptor next = raise.judge(before.descriptor());
     RegionMeta.Position position =
-        new RegionMeta.Position(index, term, before.position().lastStamp());
+        new RegionMeta.Position(index, term, before.position().lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
       store.putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
       store.putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
       store.write(batch);
     }
     region.moveTo(new RegionStore.State(
-        next, position, before.floor(), before.merge(), before.grownAt(), before.locks()));
+        next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));
   }
 }

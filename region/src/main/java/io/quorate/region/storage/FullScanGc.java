@@ -24,7 +24,7 @@ final class FullScanGc implements GcPass.Work {
   private byte @Nullable [] tombstone;
 
   private long removed;
-  private long looked;
+  private long visited;
 
   FullScanGc(SharedStore store, KeyRange range, long goal) {
     this.store = store;
@@ -46,7 +46,7 @@ final class FullScanGc implements GcPass.Work {
       seek(version);
       int seen = 0;
       while (version.isValid() && seen < records) {
-        look(version.key(), removals);
+        scan(version.key(), removals);
         seen++;
         version.next();
       }
@@ -57,7 +57,7 @@ final class FullScanGc implements GcPass.Work {
       }
       removals.write();
       removed += removals.written();
-      looked += seen;
+      visited += seen;
       return done ? goal : 0;
     }
   }
@@ -74,7 +74,7 @@ final class FullScanGc implements GcPass.Work {
     }
   }
 
-  private void look(byte[] place, GcPass.Removals removals) throws RocksDBException {
+  private void scan(byte[] place, GcPass.Removals removals) throws RocksDBException {
     byte[] last = at;
     if (last == null || !VersionKey.sameKey(last, place)) {
       removeTombstone(removals);
@@ -106,7 +106,7 @@ final class FullScanGc implements GcPass.Work {
   }
 
   @Override
-  public long looked() {
-    return looked;
+  public long visited() {
+    return visited;
   }
 }

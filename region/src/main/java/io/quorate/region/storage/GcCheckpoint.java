@@ -40,7 +40,7 @@ public record GcCheckpoint(long upTo, long notedFrom) {
     ByteReader in = new ByteReader(record, "GC checkpoint").checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     return new GcCheckpoint(in.takeVarint(), in.takeVarint());
   }

@@ -37,12 +37,12 @@ public final class GcPass {
   private final SharedStore store;
   private final RegionStore region;
   private final long mark;
-  private final RegionStore.State began;
+  private final RegionStore.State initialState;
   /** Last revision at which every key needs only its newest version. */
   private final long goal;
 
   private final Work work;
-  private GcCheckpoint noted;
+  private GcCheckpoint recorded;
   private int steps;
   private boolean over;
 
@@ -60,48 +60,48 @@ public final class GcPass {
     long removed();
 
     /** Returns the number of records visited so far. */
-    long looked();
+    long visited();
   }
 
   private GcPass(
       SharedStore store,
       RegionStore region,
       long mark,
-      RegionStore.State began,
-      GcCheckpoint noted) {
+      RegionStore.State initialState,
+      GcCheckpoint recorded) {
     this.store = store;
     this.region = region;
     this.mark = mark;
-    this.began = began;
-    this.noted = noted;
-    this.goal = began.floor() - 1;
-    this.work = noted.needsScan()
-        ? new FullScanGc(store, began.descriptor().range(), goal)
-        : new ChangeIndexGc(store, began.descriptor(), noted.upTo(), goal);
+    this.initialState = initialState;
+    this.recorded = recorded;
+    this.goal = initialState.gcSafePoint() - 1;
+    this.work = recorded.needsScan()
+        ? new FullScanGc(store, initialState.descriptor().range(), goal)
+        : new ChangeIndexGc(store, initialState.descriptor(), recorded.upTo(), goal);
   }
 
   /** Returns whether a pass up to the revision would have work. */
-  static boolean isDue(Optional<GcCheckpoint> noted, long goal) {
-    return noted.isEmpty()
-        || (goal > noted.get().upTo()
-            && (!noted.get().needsScan() || goal >= noted.get().notedFrom() - 1));
+  static boolean isDue(Optional<GcCheckpoint> recorded, long goal) {
+    return recorded.isEmpty()
+        || (goal > recorded.get().upTo()
+            && (!recorded.get().needsScan() || goal >= recorded.get().notedFrom() - 1));
   }
 
   static Optional<GcPass> of(SharedStore store, RegionStore region) {
     long mark = region.readMark();
     RegionStore.State now = region.state();
     RegionId id = now.descriptor().id();
-    Optional<GcCheckpoint> noted = store.cleaned(id);
-    if (noted.isEmpty()) {
+    Optional<GcCheckpoint> recorded = store.gcCheckpoint(id);
+    if (recorded.isEmpty()) {
       // The region comes from a build without GC checkpoints. It is unknown where its earlier
       // changes are indexed, but from now on the index is complete.
-      GcCheckpoint unknown = new GcCheckpoint(0, now.position().lastStamp());
-      var unused =
-          region.noteCleaned(mark, now.descriptor().epoch().version(), null, unknown, batch -> {});
+      GcCheckpoint unknown = new GcCheckpoint(0, now.position().lastRevision());
+      var unused = region.writeGcCheckpoint(
+          mark, now.descriptor().epoch().version(), null, unknown, batch -> {});
       return Optional.empty();
     }
-    return now.floor() > 0 && isDue(noted, now.floor() - 1)
-        ? Optional.of(new GcPass(store, region, mark, now, noted.get()))
+    return now.gcSafePoint() > 0 && isDue(recorded, now.gcSafePoint() - 1)
+        ? Optional.of(new GcPass(store, region, mark, now, recorded.get()))
         : Optional.empty();
   }
 
@@ -121,25 +121,25 @@ public final class GcPass {
       steps++;
       boolean trim = done || steps % STEPS_PER_TRIM == 0;
       over = done;
-      if ((trim || upTo > noted.upTo()) && upTo > 0 && !note(upTo, trim)) {
+      if ((trim || upTo > recorded.upTo()) && upTo > 0 && !record(upTo, trim)) {
         over = true;
       }
       return over;
     } catch (RocksDBException e) {
-      throw store.readFailed("removing old versions of " + began.descriptor(), e);
+      throw store.readFailed("removing old versions of " + initialState.descriptor(), e);
     }
   }
 
-  private boolean note(long upTo, boolean trim) {
-    GcCheckpoint next = new GcCheckpoint(Math.max(upTo, noted.upTo()), noted.notedFrom());
-    RegionId id = began.descriptor().id();
-    boolean written =
-        region.noteCleaned(mark, began.descriptor().epoch().version(), noted, next, batch -> {
+  private boolean record(long upTo, boolean trim) {
+    GcCheckpoint next = new GcCheckpoint(Math.max(upTo, recorded.upTo()), recorded.notedFrom());
+    RegionId id = initialState.descriptor().id();
+    boolean written = region.writeGcCheckpoint(
+        mark, initialState.descriptor().epoch().version(), recorded, next, batch -> {
           if (trim) {
             trim(batch, id, next.upTo());
           }
         });
-    noted = next;
+    recorded = next;
     return written;
   }
 
@@ -162,7 +162,7 @@ public final class GcPass {
 
   /** Returns the number of records visited so far. */
   public long looked() {
-    return work.looked();
+    return work.visited();
   }
 
   /**
@@ -170,7 +170,7 @@ public final class GcPass {
    * them yet. Reads only metadata.
    */
   public long removedInFiles() {
-    return store.removals(began.descriptor().range());
+    return store.removals(initialState.descriptor().range());
   }
 
   /** Deletions, written in batches. */

@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.Mutation;
@@ -80,22 +81,26 @@ final class KeyCounts {
   }
 
   private final int blockKeys;
-  private final BooleanSupplier hasRoom;
+  private final BooleanSupplier hasCapacity;
+
+  @GuardedBy("this")
   private final TreeMap<Bytes, Block> blocks = new TreeMap<>();
   /** At most one for each thread that reads. */
+  @GuardedBy("this")
   private final List<Measurement> open = new ArrayList<>();
   /** Everything applied so far has at most this revision. */
+  @GuardedBy("this")
   private long newest;
 
   /**
    * @param blockKeys keys of a new block
    * @param newest revision up to which everything is applied
-   * @param hasRoom whether another block may be remembered
+   * @param hasCapacity whether another block may be remembered
    */
-  KeyCounts(int blockKeys, long newest, BooleanSupplier hasRoom) {
+  KeyCounts(int blockKeys, long newest, BooleanSupplier hasCapacity) {
     this.blockKeys = blockKeys;
     this.newest = newest;
-    this.hasRoom = hasRoom;
+    this.hasCapacity = hasCapacity;
   }
 
   /** Returns the number of known blocks. */
@@ -129,6 +134,7 @@ final class KeyCounts {
     }
   }
 
+  @GuardedBy("this")
   private void changed(Change change) {
     Map.Entry<Bytes, Block> at = blocks.floorEntry(change.key());
     if (at != null && isBefore(change.key(), at.getValue().end)) {
@@ -191,7 +197,7 @@ final class KeyCounts {
    */
   boolean end(Measurement measurement, Bytes end, long keys) {
     // Asked without the lock: it looks at the counts of other regions.
-    return end(measurement, end, keys, hasRoom.getAsBoolean());
+    return end(measurement, end, keys, hasCapacity.getAsBoolean());
   }
 
   private synchronized boolean end(

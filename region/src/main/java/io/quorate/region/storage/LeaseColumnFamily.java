@@ -28,7 +28,7 @@ import org.rocksdb.WriteBatch;
  * registration in its region. So a region's index entries can be found, although those of all regions are mixed. {@code t ‖ user key → }{@link KeyExpiry} indexes a key with a time to live, and is stored by key like data.
  */
 final class LeaseColumnFamily {
-  static final byte HOME = 'h';
+  static final byte OWNED = 'h';
   static final byte KEY = 'k';
   static final byte REGISTRATION = 'r';
   static final byte EXPIRY = 't';
@@ -42,8 +42,8 @@ final class LeaseColumnFamily {
     void put(byte[] key, byte[] value) throws RocksDBException;
   }
 
-  static byte[] home(long lease) {
-    return new ByteWriter(KEY_HEAD).putByte(HOME).putLong(lease).toByteArray();
+  static byte[] ownedLease(long lease) {
+    return new ByteWriter(KEY_HEAD).putByte(OWNED).putLong(lease).toByteArray();
   }
 
   static byte[] key(long lease, Bytes userKey) {
@@ -94,22 +94,22 @@ final class LeaseColumnFamily {
     return new ByteWriter(KEY_HEAD).putByte(REGISTRATION).putLong(region).toByteArray();
   }
 
-  private static byte[] homeBound(Bytes key) {
-    return new ByteWriter(1 + key.length()).putByte(HOME).putRaw(key).toByteArray();
+  private static byte[] ownedBound(Bytes key) {
+    return new ByteWriter(1 + key.length()).putByte(OWNED).putRaw(key).toByteArray();
   }
 
-  private static byte[] homeEnd(KeyRange range) {
-    return range.isUnbounded() ? new byte[] {HOME + 1} : homeBound(range.end());
+  private static byte[] ownedEnd(KeyRange range) {
+    return range.isUnbounded() ? new byte[] {OWNED + 1} : ownedBound(range.end());
   }
 
   /** Returns the leases that the range owns, ordered by id as unsigned number, at most {@code limit}. */
-  static List<LeaseRecord> homes(SharedStore store, KeyRange range, int limit) {
+  static List<LeaseRecord> ownedLeases(SharedStore store, KeyRange range, int limit) {
     List<LeaseRecord> found = new ArrayList<>();
     // Use an upper bound: after the range there may be many deleted leases.
-    try (Slice end = new Slice(homeEnd(range));
+    try (Slice end = new Slice(ownedEnd(range));
         ReadOptions options = new ReadOptions().setIterateUpperBound(end);
         RocksIterator entry = store.db().newIterator(store.family(SharedStore.LEASE), options)) {
-      for (entry.seek(homeBound(range.start()));
+      for (entry.seek(ownedBound(range.start()));
           found.size() < limit && entry.isValid();
           entry.next()) {
         found.add(LeaseRecord.decode(entry.value()));
@@ -178,8 +178,8 @@ final class LeaseColumnFamily {
   static void copy(SharedStore store, ReadOptions asOf, RegionId region, KeyRange range, Sink to)
       throws RocksDBException {
     try (RocksIterator entry = store.db().newIterator(store.family(SharedStore.LEASE), asOf)) {
-      byte[] end = homeEnd(range);
-      for (entry.seek(homeBound(range.start())); isBefore(entry, end); entry.next()) {
+      byte[] end = ownedEnd(range);
+      for (entry.seek(ownedBound(range.start())); isBefore(entry, end); entry.next()) {
         to.put(entry.key(), entry.value());
       }
       List<Registration> registrations = registrations(store, region, asOf);
@@ -214,7 +214,7 @@ final class LeaseColumnFamily {
   /** Deletes the records in a part of the region's range. Keeps the registrations, which concern the whole region. */
   static void deletePart(SharedStore store, WriteBatch batch, RegionId region, KeyRange part)
       throws RocksDBException {
-    batch.deleteRange(store.family(SharedStore.LEASE), homeBound(part.start()), homeEnd(part));
+    batch.deleteRange(store.family(SharedStore.LEASE), ownedBound(part.start()), ownedEnd(part));
     batch.deleteRange(store.family(SharedStore.LEASE), expiry(part.start()), expiryEnd(part));
     try (ReadOptions options = new ReadOptions()) {
       for (Registration one : registrations(store, region, options)) {
@@ -231,7 +231,7 @@ final class LeaseColumnFamily {
    *
    * @param awaited leases to which a transaction with locks in the range may attach keys
    */
-  static void cut(
+  static void split(
       SharedStore store,
       WriteBatch batch,
       RegionId parent,
@@ -256,11 +256,11 @@ final class LeaseColumnFamily {
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
       for (Registration one : registrations(store, from, options)) {
-        Registration mine = registration(store, into, one.lease());
+        Registration own = registration(store, into, one.lease());
         batch.put(
             store.family(SharedStore.LEASE),
             registration(into, one.lease()),
-            (mine == null ? one : Registration.unite(mine, one)).encode());
+            (own == null ? one : Registration.unite(own, one)).encode());
       }
     }
     batch.deleteRange(
@@ -273,11 +273,11 @@ final class LeaseColumnFamily {
    * Deletes the end records that the GC safe point has passed, since they need not refuse registrations any more.
    * Called on the region's apply thread.
    */
-  static void sweep(SharedStore store, WriteBatch batch, RegionId region, long floor)
+  static void sweep(SharedStore store, WriteBatch batch, RegionId region, long gcSafePoint)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
       for (Registration one : registrations(store, region, options)) {
-        if (!one.isLive() && !one.isMark(floor)) {
+        if (!one.isLive() && !one.isMark(gcSafePoint)) {
           batch.delete(store.family(SharedStore.LEASE), registration(region, one.lease()));
         }
       }

@@ -40,14 +40,14 @@ record Lineage(long completeFrom, List<Ancestor> ancestors) {
    * Returns the lineage of a region that a split creates from this one. Omits former regions whose changes the GC safe
    * point has passed.
    */
-  Lineage ofChild(RegionId parent, long lastStamp, long floor) {
+  Lineage ofChild(RegionId parent, long lastRevision, long gcSafePoint) {
     List<Ancestor> kept = new ArrayList<>();
     for (Ancestor one : ancestors) {
-      if (one.upTo() >= floor) {
+      if (one.upTo() >= gcSafePoint) {
         kept.add(one);
       }
     }
-    kept.add(new Ancestor(parent, lastStamp));
+    kept.add(new Ancestor(parent, lastRevision));
     long complete = completeFrom;
     while (kept.size() > MAX_ANCESTORS) {
       complete = Math.max(complete, kept.remove(0).upTo() + 1);
@@ -59,14 +59,14 @@ record Lineage(long completeFrom, List<Ancestor> ancestors) {
    * Returns the lineage after a merge with the right neighbour. The left region's own id is never listed, even if it
    * was a former region of the right one: its own changes are always read.
    *
-   * @param lastStamp last revision of the right region
+   * @param lastRevision last revision of the right region
    */
-  Lineage joinedBy(RegionId left, Lineage rights, RegionId right, long lastStamp) {
+  Lineage joinedBy(RegionId left, Lineage rights, RegionId right, long lastRevision) {
     TreeMap<RegionId, Long> all = new TreeMap<>();
     for (Lineage one : List.of(this, rights)) {
       one.ancestors().forEach(known -> all.merge(known.region(), known.upTo(), Math::max));
     }
-    all.merge(right, lastStamp, Math::max);
+    all.merge(right, lastRevision, Math::max);
     all.remove(left);
     List<Ancestor> kept = new ArrayList<>();
     all.forEach((region, upTo) -> kept.add(new Ancestor(region, upTo)));
@@ -91,7 +91,7 @@ record Lineage(long completeFrom, List<Ancestor> ancestors) {
     ByteReader in = new ByteReader(record, "lineage").checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     long complete = in.takeVarint();
     int count = in.takeCount();

@@ -139,7 +139,7 @@ final class LockColumnFamilies {
    *
    * @param parts regions that remain on this store, including the parent
    */
-  static void cut(
+  static void split(
       SharedStore store, WriteBatch batch, LockTable locks, List<RegionDescriptor> parts)
       throws RocksDBException {
     for (ReadLock lock : locks.allReads()) {

@@ -71,7 +71,7 @@ final class MergeRecord {
           Wire.region(io.quorate.proto.RegionDescriptor.parseFrom(in.takeBytes().toByteArray()));
       return new MergeState.Pending(generation, epoch, right);
     } catch (InvalidProtocolBufferException e) {
-      throw in.damaged(String.valueOf(e.getMessage()));
+      throw in.corrupt(String.valueOf(e.getMessage()));
     }
   }
 }

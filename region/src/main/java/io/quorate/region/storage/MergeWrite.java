@@ -70,9 +70,9 @@ final class MergeWrite {
     }
     MergeState after = before.merge().committed(merge.generation(), merge.right(), rights);
     RegionMeta.Position position = new RegionMeta.Position(
-        index, term, Math.max(before.position().lastStamp(), right.lastStamp()));
+        index, term, Math.max(before.position().lastRevision(), right.lastRevision()));
     MergedRegionRecords.Sides sides = new MergedRegionRecords.Sides(
-        store, left, merge.right().id(), before.position().lastStamp(), right.lastStamp());
+        store, left, merge.right().id(), before.position().lastRevision(), right.lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
       store.putMeta(batch, RegionMeta.DESCRIPTOR, left, RegionMeta.descriptor(whole));
       store.putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
@@ -84,7 +84,7 @@ final class MergeWrite {
     return new RegionStore.State(
         whole,
         position,
-        Math.max(before.floor(), right.floor()),
+        Math.max(before.gcSafePoint(), right.gcSafePoint()),
         after,
         whole.epoch().version(),
         LockTable.of(Stream.concat(
@@ -93,7 +93,7 @@ final class MergeWrite {
             .toList()));
   }
 
-  private IllegalStateException lacks(String why) {
-    return new IllegalStateException(whole + " cannot merge " + merge.right() + ": " + why);
+  private IllegalStateException lacks(String reason) {
+    return new IllegalStateException(whole + " cannot merge " + merge.right() + ": " + reason);
   }
 }

@@ -18,10 +18,11 @@ final class MergedRegionRecords {
    * The two regions at the write that merges them. The right region is frozen, so its records are the same on all
    * replicas.
    *
-   * @param leftStamp last revision of the left region
-   * @param rightStamp last revision of the right region
+   * @param leftRevision last revision of the left region
+   * @param rightRevision last revision of the right region
    */
-  record Sides(SharedStore store, RegionId left, RegionId right, long leftStamp, long rightStamp) {}
+  record Sides(
+      SharedStore store, RegionId left, RegionId right, long leftRevision, long rightRevision) {}
 
   /** Adds the combined record of one kind to the batch, under the left region's id. */
   private interface Union {
@@ -29,9 +30,9 @@ final class MergedRegionRecords {
   }
 
   private static final List<Union> ALL = List.of(
-      MergedRegionRecords::floor,
+      MergedRegionRecords::gcSafePoint,
       MergedRegionRecords::lineage,
-      MergedRegionRecords::cleaned,
+      MergedRegionRecords::gcCheckpoint,
       MergedRegionRecords::leases,
       MergedRegionRecords::minStart);
 
@@ -42,13 +43,16 @@ final class MergedRegionRecords {
   }
 
   /** The GC safe point is the greater one of the two. */
-  private static void floor(WriteBatch batch, Sides sides) {
-    long floor = Math.max(readFloor(sides, sides.left()), readFloor(sides, sides.right()));
-    sides.store().putMeta(batch, RegionMeta.FLOOR, sides.left(), RegionMeta.number(floor));
+  private static void gcSafePoint(WriteBatch batch, Sides sides) {
+    long gcSafePoint =
+        Math.max(readGcSafePoint(sides, sides.left()), readGcSafePoint(sides, sides.right()));
+    sides
+        .store()
+        .putMeta(batch, RegionMeta.GC_SAFE_POINT, sides.left(), RegionMeta.number(gcSafePoint));
   }
 
-  static long readFloor(Sides sides, RegionId region) {
-    byte[] record = sides.store().readMeta(RegionMeta.FLOOR, region);
+  static long readGcSafePoint(Sides sides, RegionId region) {
+    byte[] record = sides.store().readMeta(RegionMeta.GC_SAFE_POINT, region);
     return record == null ? 0 : RegionMeta.number(record, "GC safe point");
   }
 
@@ -56,20 +60,21 @@ final class MergedRegionRecords {
    * The region is clean up to the lesser checkpoint. The change index is complete under the left region's id only from
    * now on.
    */
-  private static void cleaned(WriteBatch batch, Sides sides) {
-    long upTo = Math.min(cleanedUpTo(sides, sides.left()), cleanedUpTo(sides, sides.right()));
-    GcCheckpoint united = new GcCheckpoint(upTo, Math.max(sides.leftStamp(), sides.rightStamp()));
-    sides.store().putMeta(batch, RegionMeta.CLEANED, sides.left(), united.encode());
+  private static void gcCheckpoint(WriteBatch batch, Sides sides) {
+    long upTo = Math.min(collectedUpTo(sides, sides.left()), collectedUpTo(sides, sides.right()));
+    GcCheckpoint united =
+        new GcCheckpoint(upTo, Math.max(sides.leftRevision(), sides.rightRevision()));
+    sides.store().putMeta(batch, RegionMeta.GC_CHECKPOINT, sides.left(), united.encode());
   }
 
-  private static long cleanedUpTo(Sides sides, RegionId region) {
-    return sides.store().cleaned(region).map(GcCheckpoint::upTo).orElse(0L);
+  private static long collectedUpTo(Sides sides, RegionId region) {
+    return sides.store().gcCheckpoint(region).map(GcCheckpoint::upTo).orElse(0L);
   }
 
   private static void lineage(WriteBatch batch, Sides sides) {
     Lineage united = readLineage(sides, sides.left())
         .joinedBy(
-            sides.left(), readLineage(sides, sides.right()), sides.right(), sides.rightStamp());
+            sides.left(), readLineage(sides, sides.right()), sides.right(), sides.rightRevision());
     sides.store().putMeta(batch, RegionMeta.LINEAGE, sides.left(), united.encode());
   }
 

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.Version;
@@ -38,7 +39,7 @@ final class NewestCache {
   @Nullable
   Version get(Bytes key) {
     Cell cell = cells.getIfPresent(key);
-    return cell == null ? null : cell.whole();
+    return cell == null ? null : cell.hasValue();
   }
 
   /**
@@ -78,12 +79,12 @@ final class NewestCache {
     fill(key, version, !version.isLive(), current);
   }
 
-  private void fill(Bytes key, Version version, boolean whole, BooleanSupplier current) {
+  private void fill(Bytes key, Version version, boolean hasValue, BooleanSupplier current) {
     cells.asMap().compute(key, (same, present) -> {
       if (present == null) {
-        return current.getAsBoolean() ? new Cell(version, whole) : null;
+        return current.getAsBoolean() ? new Cell(version, hasValue) : null;
       }
-      if (whole) {
+      if (hasValue) {
         present.complete(version, current);
       }
       return present;
@@ -106,12 +107,16 @@ final class NewestCache {
     private long version;
     private long lease;
     private long ttlMillis;
-    private Bytes value;
-    private boolean whole;
 
-    Cell(Version version, boolean whole) {
-      this.whole = whole;
-      this.value = whole ? version.value() : Bytes.EMPTY;
+    @GuardedBy("this")
+    private Bytes value;
+
+    @GuardedBy("this")
+    private boolean hasValue;
+
+    Cell(Version version, boolean hasValue) {
+      this.hasValue = hasValue;
+      this.value = hasValue ? version.value() : Bytes.EMPTY;
       number(version);
     }
 
@@ -132,8 +137,8 @@ final class NewestCache {
       return new Version(modRevision, sub, createRevision, version, lease, value, ttlMillis);
     }
 
-    synchronized @Nullable Version whole() {
-      return whole ? head() : null;
+    synchronized @Nullable Version hasValue() {
+      return hasValue ? head() : null;
     }
 
     /** Replaces the version. Returns false if this would change the length. */
@@ -145,16 +150,16 @@ final class NewestCache {
       if (length > 0) {
         value = next.value();
       }
-      whole = keep;
+      hasValue = keep;
       number(next);
       return true;
     }
 
     /** Adds the missing value if the version is still the newest. */
     synchronized void complete(Version read, BooleanSupplier current) {
-      if (!whole && current.getAsBoolean()) {
+      if (!hasValue && current.getAsBoolean()) {
         value = read.value();
-        whole = true;
+        hasValue = true;
         number(read);
       }
     }

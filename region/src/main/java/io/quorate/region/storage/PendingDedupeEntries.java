@@ -27,13 +27,13 @@ import java.util.OptionalLong;
  * Finds idempotency keys while a batch of entries is applied, including keys of the same batch. Owned by its session.
  */
 final class PendingDedupeEntries implements DedupeView {
-  private record Mark(Bytes place, Bytes record) {}
+  private record DedupeRecord(Bytes place, Bytes record) {}
 
   private final SharedStore store;
   private final KeyRange region;
   private final DedupeCache recent;
   private final VersionSource versions;
-  private final List<Mark> marks = new ArrayList<>(0);
+  private final List<DedupeRecord> records = new ArrayList<>(0);
 
   /**
    * @param recent cache, opened for the current state of the region
@@ -48,32 +48,34 @@ final class PendingDedupeEntries implements DedupeView {
   }
 
   @Override
-  public Optional<DedupeResult> find(IdempotencyKey name, Command command) {
-    Optional<DedupeResult> known = recent.find(name);
-    if (known.isPresent() || name.after() >= recent.since()) {
+  public Optional<DedupeResult> find(IdempotencyKey idempotencyKey, Command command) {
+    Optional<DedupeResult> known = recent.find(idempotencyKey);
+    if (known.isPresent() || idempotencyKey.after() >= recent.since()) {
       return known;
     }
     List<KeyRange> written = command.writes();
     for (KeyRange range : written) {
       if (range.isEmpty()
-          || (range.isSingle() && versions.head(range.start()).modRevision() <= name.after())) {
+          || (range.isSingle()
+              && versions.head(range.start()).modRevision() <= idempotencyKey.after())) {
         continue;
       }
       OptionalLong revision =
-          DedupeStore.findVersion(store, range.intersect(region), name, recent.since());
+          DedupeStore.findVersion(store, range.intersect(region), idempotencyKey, recent.since());
       if (revision.isPresent()) {
         return Optional.of(new DedupeResult(revision.getAsLong(), true, Optional.empty()));
       }
     }
-    return DedupeView.place(written).flatMap(key -> DedupeStore.findMark(store, key, name));
+    return DedupeView.place(written)
+        .flatMap(key -> DedupeStore.findRecord(store, key, idempotencyKey));
   }
 
   @Override
   public boolean wasCommitted(Bytes primary, TxnId txn) {
     IdempotencyKey key = commitKey(txn);
     Bytes place = Bytes.wrap(DedupeStore.place(primary, key));
-    return marks.stream().anyMatch(mark -> mark.place().equals(place))
-        || DedupeStore.findMark(store, primary, key).isPresent();
+    return records.stream().anyMatch(mark -> mark.place().equals(place))
+        || DedupeStore.findRecord(store, primary, key).isPresent();
   }
 
   /**
@@ -91,9 +93,9 @@ final class PendingDedupeEntries implements DedupeView {
         && record.isCommitted()
         && primary != null
         && primary.intent().blind()) {
-      marks.add(new Mark(
+      records.add(new DedupeRecord(
           Bytes.wrap(DedupeStore.place(decision.key(), commitKey(record.txn()))),
-          Bytes.wrap(DedupeStore.mark(record.committed(), null))));
+          Bytes.wrap(DedupeStore.encodeRecord(record.committed(), null))));
     }
   }
 
@@ -104,42 +106,45 @@ final class PendingDedupeEntries implements DedupeView {
   }
 
   /** Records the outcome of a command. */
-  void note(LoggedCommand loggedCommand, ApplyResult applyResult) {
-    IdempotencyKey name = loggedCommand.name();
-    if (!name.isNamed()) {
+  void add(LoggedCommand loggedCommand, ApplyResult applyResult) {
+    IdempotencyKey idempotencyKey = loggedCommand.idempotencyKey();
+    if (!idempotencyKey.isPresent()) {
       return;
     }
     if (!applyResult.mutations().isEmpty()) {
-      recent.note(name, new DedupeResult(loggedCommand.revision(), true, Optional.empty()));
-    } else if (loggedCommand.leavesMark(applyResult)) {
-      leaveMark(loggedCommand, applyResult);
+      recent.add(
+          idempotencyKey, new DedupeResult(loggedCommand.revision(), true, Optional.empty()));
+    } else if (loggedCommand.needsDedupeRecord(applyResult)) {
+      addDedupeRecord(loggedCommand, applyResult);
     }
   }
 
-  private void leaveMark(LoggedCommand loggedCommand, ApplyResult applyResult) {
+  private void addDedupeRecord(LoggedCommand loggedCommand, ApplyResult applyResult) {
     Optional<Bytes> key = DedupeView.place(loggedCommand.command().writes());
     // An earlier attempt already left its key.
-    if (key.isEmpty() || find(loggedCommand.name(), loggedCommand.command()).isPresent()) {
+    if (key.isEmpty()
+        || find(loggedCommand.idempotencyKey(), loggedCommand.command()).isPresent()) {
       return;
     }
     Refusal refusal =
         applyResult.outcome() instanceof Outcome.Refused refused ? refused.refusal() : null;
     long revision = loggedCommand.revision();
-    recent.note(
-        loggedCommand.name(), new DedupeResult(revision, false, Optional.ofNullable(refusal)));
-    marks.add(new Mark(
-        Bytes.wrap(DedupeStore.place(key.get(), loggedCommand.name())),
-        Bytes.wrap(DedupeStore.mark(revision, refusal))));
+    recent.add(
+        loggedCommand.idempotencyKey(),
+        new DedupeResult(revision, false, Optional.ofNullable(refusal)));
+    records.add(new DedupeRecord(
+        Bytes.wrap(DedupeStore.place(key.get(), loggedCommand.idempotencyKey())),
+        Bytes.wrap(DedupeStore.encodeRecord(revision, refusal))));
   }
 
   void write(WriteBatchEncoder batch) {
     int family = store.family(SharedStore.DEDUPE).getID();
-    marks.forEach(
+    records.forEach(
         mark -> batch.put(family, mark.place().unsafeArray(), mark.record().unsafeArray()));
   }
 
   /** Called after all records were written to disk. */
-  void written(long lastStamp) {
-    recent.written(lastStamp);
+  void written(long lastRevision) {
+    recent.written(lastRevision);
   }
 }

@@ -42,12 +42,13 @@ final class ReadEvaluator {
       long compacted,
       MvccReader.Bounds bounds,
       List<TxnId> past) {
-    Optional<Refusal> refusal = Read.check(query, current, Math.max(compacted, state.floor()));
+    Optional<Refusal> refusal =
+        Read.check(query, current, Math.max(compacted, state.gcSafePoint()));
     if (refusal.isPresent()) {
       return RangeEvaluation.of(new Outcome.Refused(refusal.get()));
     }
     long revision = query.revision() == 0 ? current : query.revision();
-    Optional<Refusal> locked = obstacle(state, List.of(query.range()), revision, past);
+    Optional<Refusal> locked = lockConflict(state, List.of(query.range()), revision, past);
     if (locked.isPresent()) {
       return RangeEvaluation.of(new Outcome.Refused(locked.get()));
     }
@@ -67,7 +68,7 @@ final class ReadEvaluator {
   }
 
   /** Returns a refusal if locks block a read of the ranges. */
-  static Optional<Refusal> obstacle(
+  static Optional<Refusal> lockConflict(
       RegionStore.State state, List<KeyRange> ranges, long revision, List<TxnId> past) {
     return state.locks().isEmpty()
         ? Optional.empty()
@@ -83,7 +84,7 @@ final class ReadEvaluator {
   static Optional<Outcome> tryReadOnly(RevisionView now, Command command) {
     Optional<Refusal> locked = now.state().locks().isEmpty()
         ? Optional.empty()
-        : obstacle(now.state(), command.touches(), now.revision(), List.of());
+        : lockConflict(now.state(), command.touches(), now.revision(), List.of());
     if (locked.isPresent()) {
       return Optional.of(new Outcome.Refused(locked.get()));
     }

@@ -64,14 +64,14 @@ public final class RegionChanges {
         new RegionEpoch(epoch.version(), epoch.membership() + 1),
         peers));
     RegionMeta.Position position =
-        new RegionMeta.Position(index, term, before.position().lastStamp());
+        new RegionMeta.Position(index, term, before.position().lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
       store.putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
       store.putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
       store.write(batch);
     }
     region.moveTo(new RegionStore.State(
-        next, position, before.floor(), before.merge(), before.grownAt(), before.locks()));
+        next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));
     return true;
   }
 
@@ -109,7 +109,7 @@ public final class RegionChanges {
       MergeWrite write = new MergeWrite(store, before, done.region(), pending);
       // Exclude garbage collection, whose checkpoint must describe either the old region or the
       // merged one.
-      synchronized (region.cleaning()) {
+      synchronized (region.gcLock()) {
         region.sequence().begin();
         region.moveTo(write.write(index, term));
         region.sequence().end();
@@ -117,7 +117,7 @@ public final class RegionChanges {
       return new Outcome.Merge(done.region(), region.state().merge());
     }
     RegionMeta.Position position =
-        new RegionMeta.Position(index, term, before.position().lastStamp());
+        new RegionMeta.Position(index, term, before.position().lastRevision());
     RegionId id = before.descriptor().id();
     try (WriteBatch batch = new WriteBatch()) {
       store.putMeta(batch, RegionMeta.MERGE, id, MergeRecord.encode(done.state()));
@@ -127,7 +127,7 @@ public final class RegionChanges {
     region.moveTo(new RegionStore.State(
         before.descriptor(),
         position,
-        before.floor(),
+        before.gcSafePoint(),
         done.state(),
         before.grownAt(),
         before.locks()));
@@ -151,49 +151,60 @@ public final class RegionChanges {
     // End cache fills by readers that started before the split. Those for keys that leave this
     // store end permanently.
     region.sequence().begin();
-    synchronized (region.cleaning()) {
-      region.moveTo(write.write(index, term, region.losses()::begin));
+    synchronized (region.gcLock()) {
+      region.moveTo(write.write(index, term, region.removalSequence()::begin));
     }
     region.sequence().end();
     if (write.takesAway()) {
-      region.losses().end();
+      region.removalSequence().end();
     }
-    return new SplitResult(outcome, write.born());
+    return new SplitResult(outcome, write.children());
   }
 
   /** Raises the GC safe point. From then on, reads below it are refused, and old versions may be removed. */
-  public void advanceFloor(long index, long term, AdvanceGcSafePoint entry) {
-    region.whileAlive(() -> advanceFloorAlone(index, term, entry));
+  public void advanceGcSafePoint(long index, long term, AdvanceGcSafePoint entry) {
+    region.whileAlive(() -> advanceGcSafePointAlone(index, term, entry));
   }
 
-  private void advanceFloorAlone(long index, long term, AdvanceGcSafePoint entry) {
+  /** @deprecated use {@link #advanceGcSafePoint} */
+  @Deprecated
+  public void advanceFloor(long index, long term, AdvanceGcSafePoint entry) {
+    advanceGcSafePoint(index, term, entry);
+  }
+
+  private void advanceGcSafePointAlone(long index, long term, AdvanceGcSafePoint entry) {
     RegionStore.State before = region.state();
     if (before.merge().isFrozen()) {
       // The left region may already have read this safe point for the merge.
       return;
     }
-    long floor = entry.judge(
-        before.floor(), before.position().lastStamp(), before.locks().lowestCommit());
+    long gcSafePoint = entry.judge(
+        before.gcSafePoint(), before.position().lastRevision(), before.locks().lowestCommit());
     if (index <= before.position().index()) {
       return;
     }
     RegionMeta.Position position =
-        new RegionMeta.Position(index, term, before.position().lastStamp());
+        new RegionMeta.Position(index, term, before.position().lastRevision());
     RegionId id = before.descriptor().id();
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.FLOOR, id, RegionMeta.number(floor));
+      store.putMeta(batch, RegionMeta.GC_SAFE_POINT, id, RegionMeta.number(gcSafePoint));
       store.putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
-      LeaseColumnFamily.sweep(store, batch, id, floor);
-      DedupeStore.sweep(
+      LeaseColumnFamily.sweep(store, batch, id, gcSafePoint);
+      DedupeStore.deleteExpired(
           store,
           batch,
           before.descriptor().range(),
-          IdempotencyKey.horizon(floor, position.lastStamp()));
+          IdempotencyKey.horizon(gcSafePoint, position.lastRevision()));
       store.writeReplayable(batch);
     } catch (RocksDBException e) {
       throw SharedStore.failed("raising the GC safe point of region " + id, e);
     }
     region.moveTo(new RegionStore.State(
-        before.descriptor(), position, floor, before.merge(), before.grownAt(), before.locks()));
+        before.descriptor(),
+        position,
+        gcSafePoint,
+        before.merge(),
+        before.grownAt(),
+        before.locks()));
   }
 }

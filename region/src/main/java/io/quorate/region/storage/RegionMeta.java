@@ -12,16 +12,18 @@ import io.quorate.region.mvcc.ByteWriter;
 final class RegionMeta {
   static final byte DESCRIPTOR = 'd';
   static final byte APPLIED = 'a';
-  static final byte FLOOR = 'f';
+  static final byte GC_SAFE_POINT = 'f';
   static final byte TOMBSTONE = 't';
   static final byte LINEAGE = 'l';
   static final byte REPLICA = 'r';
-  static final byte CLEANED = 'h';
+  static final byte GC_CHECKPOINT = 'h';
   static final byte MERGE = 'm';
   static final byte MIN_START = 's';
 
   /** Kinds that are part of the region's replicated state and included in its snapshots. */
-  static final byte[] STATE = {DESCRIPTOR, APPLIED, FLOOR, LINEAGE, CLEANED, MERGE, MIN_START};
+  static final byte[] STATE = {
+    DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START
+  };
 
   static final int FORMAT = 1;
   private static final int KEY_BYTES = 9;
@@ -33,9 +35,9 @@ final class RegionMeta {
    *
    * @param index index of the last applied entry
    * @param term term of this entry
-   * @param lastStamp greatest revision applied so far
+   * @param lastRevision greatest revision applied so far
    */
-  record Position(long index, long term, long lastStamp) {}
+  record Position(long index, long term, long lastRevision) {}
 
   static byte[] key(byte kind, RegionId region) {
     return new ByteWriter(KEY_BYTES).putByte(kind).putLong(region.value()).toByteArray();
@@ -61,7 +63,7 @@ final class RegionMeta {
       return Wire.region(
           io.quorate.proto.RegionDescriptor.parseFrom(in.takeRest().unsafeArray()));
     } catch (InvalidProtocolBufferException e) {
-      throw in.damaged(String.valueOf(e.getMessage()));
+      throw in.corrupt(String.valueOf(e.getMessage()));
     }
   }
 
@@ -70,7 +72,7 @@ final class RegionMeta {
         .putByte(FORMAT)
         .putVarint(position.index())
         .putVarint(position.term())
-        .putVarint(position.lastStamp())
+        .putVarint(position.lastRevision())
         .putChecksum(0)
         .toByteArray();
   }
@@ -92,7 +94,7 @@ final class RegionMeta {
     ByteReader in = new ByteReader(record, what).checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     return in;
   }

@@ -53,8 +53,8 @@ public final class RegionReader {
             .map(record -> ReplicaRecord.decode(record).state())
             .orElse(descriptor.isPresent() ? ReplicaRecord.State.HELD : ReplicaRecord.State.EMPTY),
         position.index(),
-        position.lastStamp(),
-        meta(RegionMeta.FLOOR, region)
+        position.lastRevision(),
+        meta(RegionMeta.GC_SAFE_POINT, region)
             .map(record -> RegionMeta.number(record, "GC safe point"))
             .orElse(0L));
   }

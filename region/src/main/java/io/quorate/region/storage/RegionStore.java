@@ -28,13 +28,13 @@ public final class RegionStore {
   private final SharedStore store;
   private final ApplySequence sequence = new ApplySequence();
   /** Changes when data is removed: odd during the removal, different after it. */
-  private final ApplySequence losses = new ApplySequence();
+  private final ApplySequence removalSequence = new ApplySequence();
 
-  private final DedupeCache names = new DedupeCache();
+  private final DedupeCache dedupeCache = new DedupeCache();
 
   private volatile boolean retired;
   /** Held while the GC checkpoint, or the data that it describes, is changed. */
-  private final Object cleaning = new Object();
+  private final Object gcLock = new Object();
 
   private final KeyCounts counts;
   private final RocksView versions;
@@ -53,12 +53,12 @@ public final class RegionStore {
   record State(
       RegionDescriptor descriptor,
       RegionMeta.Position position,
-      long floor,
+      long gcSafePoint,
       MergeState merge,
       long grownAt,
       LockTable locks) {
     State at(RegionMeta.Position next) {
-      return new State(descriptor, next, floor, merge, grownAt, locks);
+      return new State(descriptor, next, gcSafePoint, merge, grownAt, locks);
     }
   }
 
@@ -75,15 +75,21 @@ public final class RegionStore {
     this.store = store;
     this.state = state;
     this.counts = new KeyCounts(
-        store.countedBlockKeys(), state.position().lastStamp(), store::hasRoomForCounts);
+        store.countedBlockKeys(), state.position().lastRevision(), store::hasCapacityForCounts);
     this.versions = new RocksView(
-        store, sequence, key -> descriptor().range().contains(key), counts, this::floor);
+        store, sequence, key -> descriptor().range().contains(key), counts, this::gcSafePoint);
     this.changes = new RegionChanges(store, this);
   }
 
-  public Shape shape() {
+  public Shape epochState() {
     State now = state;
     return new Shape(now.descriptor(), now.grownAt(), now.merge().isFrozen(), now.locks());
+  }
+
+  /** @deprecated use {@link #epochState} */
+  @Deprecated
+  public Shape shape() {
+    return epochState();
   }
 
   /** Returns the region's replicated merge state. */
@@ -106,13 +112,25 @@ public final class RegionStore {
   }
 
   /** Returns the GC safe point: history below it may be missing; 0 if all history is kept. */
+  public long gcSafePoint() {
+    return state.gcSafePoint();
+  }
+
+  /** @deprecated use {@link #gcSafePoint} */
+  @Deprecated
   public long floor() {
-    return state.floor();
+    return gcSafePoint();
   }
 
   /** Returns the greatest revision applied so far; 0 if there was none. */
+  public long lastRevision() {
+    return state.position().lastRevision();
+  }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
   public long lastStamp() {
-    return state.position().lastStamp();
+    return lastRevision();
   }
 
   /** Estimates the size of the versions in bytes. */
@@ -136,11 +154,17 @@ public final class RegionStore {
   }
 
   /** Returns a refusal if a lock may hide a newer version of the key: its transaction may already be committed. */
-  public Optional<Refusal> obstacle(Bytes key, List<TxnId> past) {
+  public Optional<Refusal> lockConflict(Bytes key, List<TxnId> past) {
     State now = state;
     return now.locks().isEmpty()
         ? Optional.empty()
-        : ReadEvaluator.obstacle(now, List.of(KeyRange.single(key)), Long.MAX_VALUE, past);
+        : ReadEvaluator.lockConflict(now, List.of(KeyRange.single(key)), Long.MAX_VALUE, past);
+  }
+
+  /** @deprecated use {@link #lockConflict} */
+  @Deprecated
+  public Optional<Refusal> obstacle(Bytes key, List<TxnId> past) {
+    return lockConflict(key, past);
   }
 
   /** Starts a range read on the current state, see {@link ReadEvaluator#read}. */
@@ -182,20 +206,20 @@ public final class RegionStore {
   }
 
   private void replaceAlone(Install install) throws IOException {
-    losses.begin();
+    removalSequence.begin();
     sequence.begin();
     KeyRange old = descriptor().range();
-    synchronized (cleaning) {
+    synchronized (gcLock) {
       install.run();
       store.forget(old);
       State installed = store.load(descriptor().id());
-      counts.reset(installed.position().lastStamp());
+      counts.reset(installed.position().lastRevision());
       state = installed;
     }
     // Skipped after a failure: the remaining data is no valid state, so all reads must keep
     // failing.
     sequence.end();
-    losses.end();
+    removalSequence.end();
   }
 
   /**
@@ -203,10 +227,10 @@ public final class RegionStore {
    * do not fill the cache.
    */
   public synchronized void retire() {
-    synchronized (cleaning) {
+    synchronized (gcLock) {
       if (!retired) {
         retired = true;
-        losses.begin();
+        removalSequence.begin();
         sequence.begin();
       }
     }
@@ -233,7 +257,7 @@ public final class RegionStore {
 
   /** Returns the mark that a reader must take before it reads, see {@link #isWholeSince}. */
   public long readMark() {
-    return losses.mark();
+    return removalSequence.mark();
   }
 
   /**
@@ -242,7 +266,7 @@ public final class RegionStore {
    * this after reading.
    */
   public boolean isWholeSince(long mark) {
-    return losses.isUnchanged(mark);
+    return removalSequence.isUnchanged(mark);
   }
 
   /** Installation of a snapshot. */
@@ -265,23 +289,23 @@ public final class RegionStore {
    * @param batch adds records that belong to the same write
    * @return false if the region has changed since then; nothing is written in this case
    */
-  boolean noteCleaned(
+  boolean writeGcCheckpoint(
       long mark,
       long epochVersion,
       @Nullable GcCheckpoint from,
       GcCheckpoint to,
       Consumer<WriteBatch> batch) {
-    synchronized (cleaning) {
+    synchronized (gcLock) {
       RegionDescriptor now = descriptor();
       if (retired
           || !isWholeSince(mark)
           || now.epoch().version() != epochVersion
-          || !Objects.equals(store.cleaned(now.id()).orElse(null), from)) {
+          || !Objects.equals(store.gcCheckpoint(now.id()).orElse(null), from)) {
         return false;
       }
       try (WriteBatch write = new WriteBatch()) {
         batch.accept(write);
-        store.putMeta(write, RegionMeta.CLEANED, now.id(), to.encode());
+        store.putMeta(write, RegionMeta.GC_CHECKPOINT, now.id(), to.encode());
         store.writeReplayable(write);
       }
       return true;
@@ -307,8 +331,14 @@ public final class RegionStore {
   }
 
   /** Returns the version of an entry in the change index. */
+  public Version indexedVersion(NotedChange change) {
+    return versions.indexedVersion(change);
+  }
+
+  /** @deprecated use {@link #indexedVersion} */
+  @Deprecated
   public Version noted(NotedChange change) {
-    return versions.noted(change);
+    return indexedVersion(change);
   }
 
   public ChangeReader changeReader() {
@@ -320,7 +350,8 @@ public final class RegionStore {
    * older versions may be removed.
    */
   public RegionChecksum sum(long index, long revision) {
-    return new RegionChecksum(store, descriptor().range(), index, Math.max(revision, floor()));
+    return new RegionChecksum(
+        store, descriptor().range(), index, Math.max(revision, gcSafePoint()));
   }
 
   /** Measures the data by a scan without values. Blocks on disk I/O. */
@@ -334,8 +365,14 @@ public final class RegionStore {
   }
 
   /** Returns the leases in the range that this region owns, ordered by id as unsigned number. */
+  public List<LeaseRecord> ownedLeases(KeyRange range, int limit) {
+    return LeaseColumnFamily.ownedLeases(store, range, limit);
+  }
+
+  /** @deprecated use {@link #ownedLeases} */
+  @Deprecated
   public List<LeaseRecord> homes(KeyRange range, int limit) {
-    return LeaseColumnFamily.homes(store, range, limit);
+    return ownedLeases(range, limit);
   }
 
   /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
@@ -354,8 +391,8 @@ public final class RegionStore {
   }
 
   /** Returns the idempotency keys of the newest writes. Apply thread only. */
-  DedupeCache names() {
-    return names;
+  DedupeCache dedupeCache() {
+    return dedupeCache;
   }
 
   /** Returns the part that applies entries which change the region itself. */
@@ -364,13 +401,13 @@ public final class RegionStore {
   }
 
   /** Returns the sequence that changes when data is removed, see {@link #isWholeSince}. */
-  ApplySequence losses() {
-    return losses;
+  ApplySequence removalSequence() {
+    return removalSequence;
   }
 
   /** Returns the lock that is held while the GC checkpoint, or the data that it describes, is changed. */
-  Object cleaning() {
-    return cleaning;
+  Object gcLock() {
+    return gcLock;
   }
 
   ReplicaOwnership ownership() {
@@ -388,7 +425,7 @@ public final class RegionStore {
 
   void moveTo(State next) {
     if (!next.descriptor().range().equals(state.descriptor().range())) {
-      counts.reset(next.position().lastStamp());
+      counts.reset(next.position().lastRevision());
     }
     state = next;
   }

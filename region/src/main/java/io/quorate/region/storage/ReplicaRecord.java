@@ -59,7 +59,7 @@ public record ReplicaRecord(long replica, State state, List<KeyRange> ranges) {
     ByteReader in = RegionMeta.open(record, "replica record");
     int state = in.takeByte();
     if (state >= STATES.size()) {
-      throw in.damaged("state " + state + " is not supported by this version; run a newer one");
+      throw in.corrupt("state " + state + " is not supported by this version; run a newer one");
     }
     long replica = in.takeVarint();
     int count = in.takeCount();

@@ -24,8 +24,15 @@ record RevisionView(
   }
 
   @Override
+  public long gcSafePoint() {
+    return Math.max(state.gcSafePoint(), compacted);
+  }
+
+  /** @deprecated use {@link #gcSafePoint} */
+  @Deprecated
+  @Override
   public long floor() {
-    return Math.max(state.floor(), compacted);
+    return gcSafePoint();
   }
 
   @Override
@@ -34,8 +41,15 @@ record RevisionView(
   }
 
   @Override
+  public long lastRevision() {
+    return state.position().lastRevision();
+  }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
+  @Override
   public long lastStamp() {
-    return state.position().lastStamp();
+    return lastRevision();
   }
 
   @Override

@@ -18,23 +18,23 @@ final class RocksView implements VersionSource {
   private final ApplySequence sequence;
   private final Predicate<Bytes> owned;
   private final KeyCounts counts;
-  private final LongSupplier floor;
+  private final LongSupplier gcSafePoint;
 
   /**
    * @param owned returns whether the region contains the key now; the sequence covers only writes of such keys
-   * @param floor returns the region's GC safe point
+   * @param gcSafePoint returns the region's GC safe point
    */
   RocksView(
       SharedStore store,
       ApplySequence sequence,
       Predicate<Bytes> owned,
       KeyCounts counts,
-      LongSupplier floor) {
+      LongSupplier gcSafePoint) {
     this.store = store;
     this.sequence = sequence;
     this.owned = owned;
     this.counts = counts;
-    this.floor = floor;
+    this.gcSafePoint = gcSafePoint;
   }
 
   @Override
@@ -89,7 +89,7 @@ final class RocksView implements VersionSource {
    * Returns the version of an entry in the change index. The version is on disk together with the entry, but reaches
    * the cache later. So a reader that scans the index during an apply may have to read it from disk.
    */
-  Version noted(NotedChange change) {
+  Version indexedVersion(NotedChange change) {
     Version found = at(change.key(), change.revision());
     if (found.modRevision() == change.revision()) {
       return found;
@@ -106,6 +106,6 @@ final class RocksView implements VersionSource {
 
   @Override
   public Optional<KeyCounter> counter(KeyRange range, long revision) {
-    return Optional.of(new BlockCounter(this, counts, floor, range, revision));
+    return Optional.of(new BlockCounter(this, counts, gcSafePoint, range, revision));
   }
 }

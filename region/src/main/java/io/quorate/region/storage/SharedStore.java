@@ -56,7 +56,7 @@ public final class SharedStore implements AutoCloseable {
   private final NewestCache cache;
   private final int countedBlockKeys;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
-  private final Object arrivals = new Object();
+  private final Object creationLock = new Object();
   private final ReadOptions pointOptions = new ReadOptions().setPrefixSameAsStart(true);
 
   /**
@@ -108,7 +108,7 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /** Returns whether the regions may remember the key count of another block. */
-  boolean hasRoomForCounts() {
+  boolean hasCapacityForCounts() {
     int blocks = 0;
     for (RegionStore region : opened.values()) {
       blocks += region.counts().size();
@@ -161,7 +161,7 @@ public final class SharedStore implements AutoCloseable {
    * is recorded.
    */
   public Object arrivals() {
-    return arrivals;
+    return creationLock;
   }
 
   public boolean has(RegionId region) {
@@ -169,10 +169,10 @@ public final class SharedStore implements AutoCloseable {
   }
 
   /** Records the state of a replica, without a sync. */
-  public void note(RegionId region, long replica, ReplicaRecord.State noted) {
+  public void note(RegionId region, long replica, ReplicaRecord.State recorded) {
     try (WriteBatch batch = new WriteBatch()) {
       putMeta(
-          batch, RegionMeta.REPLICA, region, ReplicaRecord.of(replica, noted).encode());
+          batch, RegionMeta.REPLICA, region, ReplicaRecord.of(replica, recorded).encode());
       write(batch);
     }
   }
@@ -247,9 +247,12 @@ public final class SharedStore implements AutoCloseable {
           meta,
           RegionMeta.key(RegionMeta.APPLIED, descriptor.id()),
           RegionMeta.position(new RegionMeta.Position(appliedIndex, appliedTerm, 0)));
-      batch.put(meta, RegionMeta.key(RegionMeta.FLOOR, descriptor.id()), RegionMeta.number(0));
       batch.put(
-          meta, RegionMeta.key(RegionMeta.CLEANED, descriptor.id()), GcCheckpoint.EMPTY.encode());
+          meta, RegionMeta.key(RegionMeta.GC_SAFE_POINT, descriptor.id()), RegionMeta.number(0));
+      batch.put(
+          meta,
+          RegionMeta.key(RegionMeta.GC_CHECKPOINT, descriptor.id()),
+          GcCheckpoint.EMPTY.encode());
     } catch (RocksDBException e) {
       throw failed("creating region " + descriptor.id(), e);
     }
@@ -260,14 +263,15 @@ public final class SharedStore implements AutoCloseable {
    * unknown. Entries at or below it may have been removed, or never existed on this store.
    */
   public OptionalLong changesWholeAbove(RegionId region) {
-    Optional<GcCheckpoint> gcCheckpoint = cleaned(region);
+    Optional<GcCheckpoint> gcCheckpoint = gcCheckpoint(region);
     return gcCheckpoint.isPresent()
         ? OptionalLong.of(gcCheckpoint.get().wholeAbove())
         : OptionalLong.empty();
   }
 
-  Optional<GcCheckpoint> cleaned(RegionId region) {
-    return Optional.ofNullable(readMeta(RegionMeta.CLEANED, region)).map(GcCheckpoint::decode);
+  Optional<GcCheckpoint> gcCheckpoint(RegionId region) {
+    return Optional.ofNullable(readMeta(RegionMeta.GC_CHECKPOINT, region))
+        .map(GcCheckpoint::decode);
   }
 
   /** Opens a region that exists on this store. A region must not be opened twice at the same time. */
@@ -314,15 +318,15 @@ public final class SharedStore implements AutoCloseable {
         RegionMeta.descriptor(needMeta(RegionMeta.DESCRIPTOR, region, "descriptor"));
     RegionMeta.Position position =
         RegionMeta.position(needMeta(RegionMeta.APPLIED, region, "applied position"));
-    long floor =
-        RegionMeta.number(needMeta(RegionMeta.FLOOR, region, "GC safe point"), "GC safe point");
+    long gcSafePoint = RegionMeta.number(
+        needMeta(RegionMeta.GC_SAFE_POINT, region, "GC safe point"), "GC safe point");
     // Cached versions from an earlier replica of the range are invalid for this one.
     cache.forget(descriptor.range());
     MergeState merge = MergeRecord.decode(readMeta(RegionMeta.MERGE, region));
     return new RegionStore.State(
         descriptor,
         position,
-        floor,
+        gcSafePoint,
         merge,
         descriptor.epoch().version(),
         LockColumnFamilies.load(this, region, descriptor.range()));
@@ -362,10 +366,10 @@ public final class SharedStore implements AutoCloseable {
    * it is on this store: even a replica from a snapshot has all entries from its GC safe point on.
    */
   boolean hasChangesSince(RegionId region, long revision) {
-    byte[] floor = readMeta(RegionMeta.FLOOR, region);
+    byte[] gcSafePoint = readMeta(RegionMeta.GC_SAFE_POINT, region);
     return has(region)
-        && floor != null
-        && RegionMeta.number(floor, "GC safe point") <= revision + 1;
+        && gcSafePoint != null
+        && RegionMeta.number(gcSafePoint, "GC safe point") <= revision + 1;
   }
 
   byte @Nullable [] read(String family, byte[] key) {

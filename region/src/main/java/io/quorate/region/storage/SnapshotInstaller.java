@@ -246,7 +246,7 @@ public final class SnapshotInstaller {
           RegionMeta.APPLIED,
           region,
           RegionMeta.position(
-              new RegionMeta.Position(index, term, described.position().lastStamp())));
+              new RegionMeta.Position(index, term, described.position().lastRevision())));
       store.putMeta(
           batch,
           RegionMeta.REPLICA,

@@ -42,8 +42,8 @@ final class SplitWrite {
   private final SplitGroupSeeder seeds;
   private final RegionStore.State before;
   private final Outcome.Split split;
-  private final List<RegionStore> born = new ArrayList<>();
-  private final List<KeyRange> gone = new ArrayList<>();
+  private final List<RegionStore> children = new ArrayList<>();
+  private final List<KeyRange> removed = new ArrayList<>();
 
   SplitWrite(
       SharedStore store, SplitGroupSeeder seeds, RegionStore.State before, Outcome.Split split) {
@@ -67,10 +67,10 @@ final class SplitWrite {
   private RegionStore.State writeAlone(long index, long term, Runnable beforeLoss) {
     RegionDescriptor parent = split.parent();
     RegionMeta.Position position =
-        new RegionMeta.Position(index, term, before.position().lastStamp());
+        new RegionMeta.Position(index, term, before.position().lastRevision());
     byte[] known = store.readMeta(RegionMeta.LINEAGE, parent.id());
     Lineage lineage = (known == null ? Lineage.NONE : Lineage.decode(known))
-        .ofChild(parent.id(), position.lastStamp(), before.floor());
+        .ofChild(parent.id(), position.lastRevision(), before.gcSafePoint());
     List<RegionDescriptor> here = new ArrayList<>();
     try (WriteBatch batch = new WriteBatch()) {
       store.putMeta(batch, RegionMeta.DESCRIPTOR, parent.id(), RegionMeta.descriptor(parent));
@@ -78,17 +78,17 @@ final class SplitWrite {
       for (RegionDescriptor child : split.children()) {
         if (livesHere(child)) {
           add(batch, child, lineage);
-          LeaseColumnFamily.cut(
+          LeaseColumnFamily.split(
               store, batch, parent.id(), child.id(), child.range(), awaited(child.range()));
           here.add(child);
         } else {
           RegionColumnRanges.deleteKeys(store, batch, child.range());
           LeaseColumnFamily.deletePart(store, batch, parent.id(), child.range());
-          gone.add(child.range());
+          removed.add(child.range());
         }
       }
       here.add(parent);
-      LockColumnFamilies.cut(store, batch, before.locks(), here);
+      LockColumnFamilies.split(store, batch, before.locks(), here);
       if (takesAway()) {
         beforeLoss.run();
       }
@@ -96,11 +96,11 @@ final class SplitWrite {
     } catch (RocksDBException e) {
       throw SharedStore.failed("splitting region " + parent.id(), e);
     }
-    gone.forEach(store.cache()::forget);
+    removed.forEach(store.cache()::forget);
     return new RegionStore.State(
         parent,
         position,
-        before.floor(),
+        before.gcSafePoint(),
         before.merge(),
         before.grownAt(),
         LockTable.of(before.locks().part(parent.range())));
@@ -129,15 +129,16 @@ final class SplitWrite {
 
   private void add(WriteBatch batch, RegionDescriptor child, Lineage lineage) {
     RegionMeta.Position base = new RegionMeta.Position(
-        Split.BASE_INDEX, Split.BASE_TERM, before.position().lastStamp());
+        Split.BASE_INDEX, Split.BASE_TERM, before.position().lastRevision());
     store.putMeta(batch, RegionMeta.DESCRIPTOR, child.id(), RegionMeta.descriptor(child));
     store.putMeta(batch, RegionMeta.APPLIED, child.id(), RegionMeta.position(base));
-    store.putMeta(batch, RegionMeta.FLOOR, child.id(), RegionMeta.number(before.floor()));
+    store.putMeta(
+        batch, RegionMeta.GC_SAFE_POINT, child.id(), RegionMeta.number(before.gcSafePoint()));
     store.putMeta(batch, RegionMeta.LINEAGE, child.id(), lineage.encode());
     // Earlier changes of its keys are indexed under other region ids.
-    long upTo = store.cleaned(split.parent().id()).map(GcCheckpoint::upTo).orElse(0L);
-    GcCheckpoint gcCheckpoint = new GcCheckpoint(upTo, before.position().lastStamp());
-    store.putMeta(batch, RegionMeta.CLEANED, child.id(), gcCheckpoint.encode());
+    long upTo = store.gcCheckpoint(split.parent().id()).map(GcCheckpoint::upTo).orElse(0L);
+    GcCheckpoint gcCheckpoint = new GcCheckpoint(upTo, before.position().lastRevision());
+    store.putMeta(batch, RegionMeta.GC_CHECKPOINT, child.id(), gcCheckpoint.encode());
     seeds.seed(
         batch,
         new GroupSeed(
@@ -150,12 +151,12 @@ final class SplitWrite {
     MergeState merges = new MergeState(
         Optional.empty(), Optional.empty(), List.of(), before.merge().ended());
     store.putMeta(batch, RegionMeta.MERGE, child.id(), MergeRecord.encode(merges));
-    born.add(store.opened(new RegionStore(
+    children.add(store.opened(new RegionStore(
         store,
         new RegionStore.State(
             child,
             base,
-            before.floor(),
+            before.gcSafePoint(),
             merges,
             child.epoch().version(),
             LockTable.of(before.locks().part(child.range()))))));
@@ -170,11 +171,11 @@ final class SplitWrite {
 
   /** Returns whether the split deletes data of new regions that are not created on this store. */
   boolean takesAway() {
-    return !gone.isEmpty();
+    return !removed.isEmpty();
   }
 
   /** Returns the new regions on this store. */
-  List<RegionStore> born() {
-    return born;
+  List<RegionStore> children() {
+    return children;
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record StoredLeases(SharedStore store, RegionId region) implements LeaseView {
   @Override
   public @Nullable LeaseRecord home(long lease) {
-    byte[] record = store.read(SharedStore.LEASE, LeaseColumnFamily.home(lease));
+    byte[] record = store.read(SharedStore.LEASE, LeaseColumnFamily.ownedLease(lease));
     return record == null ? null : LeaseRecord.decode(record);
   }
 

@@ -61,7 +61,7 @@ public final class LockCodec {
 
       case READ -> new ReadLock(new KeyRange(in.takeBytes(), in.takeBytes()), readHolder(in));
       default ->
-        throw in.damaged("kind " + kind + " is not supported by this version; run a newer one");
+        throw in.corrupt("kind " + kind + " is not supported by this version; run a newer one");
     };
   }
 
@@ -78,7 +78,7 @@ public final class LockCodec {
     ByteReader in = open(record, "transaction record");
     int kind = in.takeByte();
     if (kind != RECORD) {
-      throw in.damaged("kind " + kind + " is not supported by this version; run a newer one");
+      throw in.corrupt("kind " + kind + " is not supported by this version; run a newer one");
     }
     return new TxnRecord(
         in.takeBytes(), TxnId.read(in), in.takeVarint(), in.takeVarint(), Ranges.read(in));
@@ -88,7 +88,7 @@ public final class LockCodec {
     ByteReader in = new ByteReader(record, what).checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     return in;
   }
@@ -143,7 +143,7 @@ public final class LockCodec {
   public static NumberChange readNumberChange(ByteReader in) {
     int kind = in.takeByte();
     if (kind >= NUMBER_CHANGES.size()) {
-      throw in.damaged("update " + kind + " is not supported by this version; run a newer one");
+      throw in.corrupt("update " + kind + " is not supported by this version; run a newer one");
     }
     return new NumberChange(NUMBER_CHANGES.get(kind), in.takeLong());
   }

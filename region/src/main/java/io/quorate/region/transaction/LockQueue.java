@@ -56,16 +56,16 @@ public final class LockQueue<W> {
   public record Served<W>(W what, boolean free) {}
 
   /** A turn at one key. */
-  private record Turn(TxnId owner, boolean writes, long until) {}
+  private record Reservation(TxnId owner, boolean writes, long until) {}
 
   /** Turns and waiting requests of one key, oldest transaction first. */
   private static final class Line<W> {
-    private final List<Turn> turns = new ArrayList<>(1);
+    private final List<Reservation> reservations = new ArrayList<>(1);
     private final List<Waiter<W>> waiting = new ArrayList<>(4);
 
     boolean isTaken(TxnId by, boolean writes) {
-      for (Turn turn : turns) {
-        if ((turn.writes() || writes) && !turn.owner().equals(by)) {
+      for (Reservation reservation : reservations) {
+        if ((reservation.writes() || writes) && !reservation.owner().equals(by)) {
           return true;
         }
       }
@@ -73,7 +73,7 @@ public final class LockQueue<W> {
     }
   }
 
-  private final long turnNanos;
+  private final long reservationNanos;
   private final Map<Bytes, Line<W>> lines = new HashMap<>();
   /** Requests without a turn. */
   private final List<Waiter<W>> others = new ArrayList<>();
@@ -83,10 +83,10 @@ public final class LockQueue<W> {
   /**
    * Creates an empty queue.
    *
-   * @param turnNanos maximum duration of a turn in nanoseconds
+   * @param reservationNanos maximum duration of a turn in nanoseconds
    */
-  public LockQueue(long turnNanos) {
-    this.turnNanos = turnNanos;
+  public LockQueue(long reservationNanos) {
+    this.reservationNanos = reservationNanos;
   }
 
   /** Returns whether there are neither waiting requests nor turns. */
@@ -129,7 +129,7 @@ public final class LockQueue<W> {
     if (line == null) {
       return List.of();
     }
-    line.turns.removeIf(turn -> turn.owner().equals(by));
+    line.reservations.removeIf(reservation -> reservation.owner().equals(by));
     List<W> left = new ArrayList<>(0);
     line.waiting.removeIf(one -> one.self().equals(by) && left.add(one.what()));
     size -= left.size();
@@ -140,7 +140,7 @@ public final class LockQueue<W> {
   public void locked(Bytes key, TxnId by) {
     Line<W> line = lines.get(key);
     if (line != null) {
-      line.turns.removeIf(turn -> turn.owner().equals(by));
+      line.reservations.removeIf(reservation -> reservation.owner().equals(by));
     }
   }
 
@@ -156,9 +156,9 @@ public final class LockQueue<W> {
     for (Bytes key : keys) {
       Line<W> line = lines.get(key);
       if (line != null) {
-        line.turns.removeIf(turn -> now - turn.until() >= 0);
+        line.reservations.removeIf(reservation -> now - reservation.until() >= 0);
         serve(line.waiting, line, locks, now, due);
-        if (line.waiting.isEmpty() && line.turns.isEmpty()) {
+        if (line.waiting.isEmpty() && line.reservations.isEmpty()) {
           lines.remove(key);
         }
       }
@@ -188,8 +188,8 @@ public final class LockQueue<W> {
         size--;
         due.add(new Served<>(one.what(), free));
         if (free && line != null) {
-          line.turns.removeIf(turn -> turn.owner().equals(one.self()));
-          line.turns.add(new Turn(one.self(), one.writes(), now + turnNanos));
+          line.reservations.removeIf(reservation -> reservation.owner().equals(one.self()));
+          line.reservations.add(new Reservation(one.self(), one.writes(), now + reservationNanos));
         }
       } else {
         older = true;

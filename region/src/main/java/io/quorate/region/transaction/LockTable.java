@@ -1,5 +1,6 @@
 package io.quorate.region.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
@@ -36,12 +37,22 @@ public final class LockTable implements LockView {
   /** Empty table for views without a region. Never modified. */
   public static final LockView NOTHING = new LockTable();
 
+  @GuardedBy("this")
   private final TreeMap<Bytes, WriteLock> writes = new TreeMap<>();
+
+  @GuardedBy("this")
   private final TreeMap<ReadLock, ReadLock> points = new TreeMap<>(READS);
+
+  @GuardedBy("this")
   private final TreeMap<ReadLock, ReadLock> wide = new TreeMap<>(READS);
+
+  @GuardedBy("this")
   private final TreeMap<RecordPlace, TxnRecord> records = new TreeMap<>();
+
+  @GuardedBy("this")
   private final TreeMap<TxnRecord, TxnRecord> marks = new TreeMap<>(BY_START);
   /** Number of write locks by least commit revision. */
+  @GuardedBy("this")
   private final TreeMap<Long, Integer> minCommits = new TreeMap<>();
 
   private volatile int locks;
@@ -80,6 +91,7 @@ public final class LockTable implements LockView {
     lowest = minCommits.isEmpty() ? Long.MAX_VALUE : minCommits.firstKey();
   }
 
+  @GuardedBy("this")
   private void put(Bytes key, @Nullable WriteLock now) {
     WriteLock before = now == null ? writes.remove(key) : writes.put(key, now);
     if (before != null) {
@@ -91,6 +103,7 @@ public final class LockTable implements LockView {
     }
   }
 
+  @GuardedBy("this")
   private void put(RecordPlace place, @Nullable TxnRecord now) {
     TxnRecord before = now == null ? records.remove(place) : records.put(place, now);
     if (before != null) {
@@ -135,6 +148,7 @@ public final class LockTable implements LockView {
     return least;
   }
 
+  @GuardedBy("this")
   private Map<Bytes, WriteLock> within(KeyRange range) {
     return range.isEmpty()
         ? Map.of()
@@ -268,8 +282,8 @@ public final class LockTable implements LockView {
 
   /** Creates a table from the changes of one region, or of two merged ones. */
   public static LockTable of(List<LockChange> all) {
-    LockTable made = new LockTable();
-    made.apply(all);
-    return made;
+    LockTable created = new LockTable();
+    created.apply(all);
+    return created;
   }
 }

@@ -39,11 +39,11 @@ final class CatchUp {
    * @param after position of the last change that is not needed
    * @param upTo last revision to read
    * @param index applied index at which the store contains all changes up to {@code upTo}
-   * @param aim which changes are included
+   * @param scope which changes are included
    */
-  record Job(ChangeRevision after, long upTo, long index, Aim aim) {
+  record Job(ChangeRevision after, long upTo, long index, Scope scope) {
     /** Which changes a job includes. */
-    enum Aim {
+    enum Scope {
       /** All applied changes. */
       ALL,
       /** All changes that may be sent while a lock is held. */
@@ -71,16 +71,16 @@ final class CatchUp {
    * A slice of changes.
    *
    * @param reached position up to which all changes were checked
-   * @param whole whether the job is complete
+   * @param complete whether the job is complete
    */
-  record Slice(Result result, List<Event> events, ChangeRevision reached, boolean whole) {
+  record Slice(Result result, List<Event> events, ChangeRevision reached, boolean complete) {
     static Slice failed(Result result, Job job) {
       return new Slice(result, List.of(), job.after(), false);
     }
 
     /** Returns the slice of a read that has not advanced. */
-    static Slice empty(Job job, boolean whole) {
-      return new Slice(Result.READ, List.of(), job.after(), whole);
+    static Slice empty(Job job, boolean complete) {
+      return new Slice(Result.READ, List.of(), job.after(), complete);
     }
   }
 
@@ -90,7 +90,7 @@ final class CatchUp {
    * @param compacted reads below this revision are refused
    */
   Slice read(WatchSpec spec, Job job, long compacted) {
-    if (job.next() < Math.max(compacted, store.floor())) {
+    if (job.next() < Math.max(compacted, store.gcSafePoint())) {
       return Slice.failed(Result.COMPACTED, job);
     }
     long mark = store.readMark();
@@ -99,12 +99,13 @@ final class CatchUp {
       return Slice.failed(Result.GONE, job);
     }
     // Garbage collection may have removed changes during the read.
-    if (job.next() < store.floor()) {
+    if (job.next() < store.gcSafePoint()) {
       return Slice.failed(Result.COMPACTED, job);
     }
     if (slice == null) {
       throw new CorruptDataException("region " + store.descriptor().id()
-          + " has a change index entry without data above the GC safe point " + store.floor());
+          + " has a change index entry without data above the GC safe point "
+          + store.gcSafePoint());
     }
     return slice;
   }
@@ -121,7 +122,7 @@ final class CatchUp {
     if (known != null) {
       return proceed(spec, job, known);
     }
-    meters.swept();
+    meters.countFullScan();
     VersionScan versions = store.changeReader().scan(spec.range(), job.after(), job.upTo());
     List<NotedChange> first = versions.step(limits.sweepChanges());
     if (versions.isDone()) {
@@ -130,15 +131,15 @@ final class CatchUp {
       first.forEach(change -> all.put(change.place(), change));
       ArrayDeque<NotedChange> left = new ArrayDeque<>(all.values());
       Slice slice = fill(spec, job, left::peek, left::poll, job.upTo());
-      if (slice == null || slice.whole()) {
+      if (slice == null || slice.complete()) {
         return slice;
       }
     }
     // Behind a lock, earlier changes may still be applied, so a result must not be kept.
-    if (job.aim() != Job.Aim.BEHIND_LOCK) {
+    if (job.scope() != Job.Scope.BEHIND_LOCK) {
       scans.add(store, spec.range(), job, mark, versions, first);
     }
-    return Slice.empty(job, /* whole= */ false);
+    return Slice.empty(job, /* complete= */ false);
   }
 
   /** Runs the next step of a scan. After its last step, reads its results. */
@@ -146,12 +147,12 @@ final class CatchUp {
     synchronized (scan) {
       SortedChanges changes = scan.changes();
       if (changes.isClosed()) {
-        return Slice.empty(job, /* whole= */ false);
+        return Slice.empty(job, /* complete= */ false);
       }
       try {
         if (!scan.versions().isDone()) {
           changes.addRun(scan.versions().step(limits.sweepChanges()));
-          return Slice.empty(job, /* whole= */ false);
+          return Slice.empty(job, /* complete= */ false);
         }
         changes.seek(job.after());
         return fill(spec, job, changes::peek, changes::next, Math.min(scan.upTo(), job.upTo()));
@@ -188,7 +189,7 @@ final class CatchUp {
       checked++;
       reached = change.place();
       if (spec.wants(change)) {
-        Version version = store.noted(change);
+        Version version = store.indexedVersion(change);
         if (version.modRevision() != change.revision()
             || version.sub() != change.place().sub()) {
           return null;
@@ -197,7 +198,8 @@ final class CatchUp {
         events.add(event);
         bytes += spec.previous()
             ? Math.max(
-                event.weight(), event.bytesWithPrevious(store::at, store::floor).size())
+                event.weight(),
+                event.bytesWithPrevious(store::at, store::gcSafePoint).size())
             : event.weight();
       }
       change = peek.get();

@@ -29,18 +29,18 @@ final class Cursor {
   private final long maxBytes;
   private final MemoryQuota memoryQuota;
   /** Whether the watcher waits to be served by its connection. Thread-safe. */
-  final AtomicBoolean queuedForTurn = new AtomicBoolean();
+  final AtomicBoolean scheduled = new AtomicBoolean();
 
   private volatile @Nullable WatchHub hub;
   private volatile Runnable wantResolved = () -> {};
 
   private State state = State.LAGGING;
   /** Position up to which all changes were sent, or are not needed. */
-  private ChangeRevision place;
+  private ChangeRevision sentUpTo;
 
   private final ArrayDeque<Event> queue = new ArrayDeque<>();
   private long queuedBytes;
-  private boolean createdTold;
+  private boolean creationReported;
   private boolean tooMuchHeld;
   private long progress;
   private @Nullable WatchResponse last;
@@ -55,7 +55,7 @@ final class Cursor {
     this.connection = connection;
     this.maxBytes = maxBytes;
     this.memoryQuota = memoryQuota;
-    this.place = startSub == 0
+    this.sentUpTo = startSub == 0
         ? ChangeRevision.endOf(spec.start() - 1)
         : new ChangeRevision(spec.start(), startSub - 1);
   }
@@ -88,8 +88,8 @@ final class Cursor {
     return state == State.LIVE;
   }
 
-  ChangeRevision place() {
-    return place;
+  ChangeRevision sentUpTo() {
+    return sentUpTo;
   }
 
   /** Switches to live: from now on all applied changes are added to the queue. */
@@ -97,7 +97,7 @@ final class Cursor {
     state = State.LIVE;
   }
 
-  /** Starts to read a slice from {@link #place} on. */
+  /** Starts to read a slice from {@link #sentUpTo} on. */
   void beginReading() {
     state = State.CATCHING_UP;
     tooMuchHeld = false;
@@ -105,20 +105,20 @@ final class Cursor {
 
   /** Records the position up to which all changes were sent. */
   void reached(ChangeRevision position) {
-    place = position;
+    sentUpTo = position;
   }
 
   /** Adds an applied event to the queue. If a limit is reached, drops the queue and lags. */
   void offer(Event event) {
     int weight = event.weight();
-    if (queuedBytes + weight > maxBytes || !memoryQuota.take(weight)) {
+    if (queuedBytes + weight > maxBytes || !memoryQuota.tryReserve(weight)) {
       lag();
       return;
     }
     if (insert(event)) {
       queuedBytes += weight;
     } else {
-      memoryQuota.give(weight);
+      memoryQuota.release(weight);
     }
   }
 
@@ -129,10 +129,10 @@ final class Cursor {
    */
   private boolean insert(Event event) {
     ArrayDeque<Event> later = new ArrayDeque<>(0);
-    while (!queue.isEmpty() && queue.getLast().place().compareTo(event.place()) > 0) {
+    while (!queue.isEmpty() && queue.getLast().position().compareTo(event.position()) > 0) {
       later.push(queue.removeLast());
     }
-    boolean isNew = queue.isEmpty() || !queue.getLast().place().equals(event.place());
+    boolean isNew = queue.isEmpty() || !queue.getLast().position().equals(event.position());
     if (isNew) {
       queue.add(event);
     }
@@ -148,7 +148,7 @@ final class Cursor {
 
   private void dropQueue() {
     queue.clear();
-    memoryQuota.give(queuedBytes);
+    memoryQuota.release(queuedBytes);
     queuedBytes = 0;
   }
 
@@ -162,10 +162,10 @@ final class Cursor {
       Event event = queue.remove();
       taken.add(event);
       sum += event.weight();
-      place = event.place();
+      sentUpTo = event.position();
     }
     queuedBytes -= sum;
-    memoryQuota.give(sum);
+    memoryQuota.release(sum);
     return taken;
   }
 
@@ -188,14 +188,14 @@ final class Cursor {
   /** Returns whether the queue contains more events of the revision that was taken last. */
   boolean isInsideRevision() {
     Event next = queue.peek();
-    return next != null && next.revision() == place.revision();
+    return next != null && next.revision() == sentUpTo.revision();
   }
 
   /** Returns true once: when the watcher must be notified of its creation. */
-  boolean tellCreated() {
-    boolean told = createdTold;
-    createdTold = true;
-    return !told;
+  boolean markCreationReported() {
+    boolean reported = creationReported;
+    creationReported = true;
+    return !reported;
   }
 
   /** Records the resolved revision that the watcher has requested. */
@@ -207,9 +207,9 @@ final class Cursor {
    * Records that the watcher learns that all events up to the revision were sent. If its queue is dropped, it continues
    * from there, since older changes may be removed.
    */
-  long told(long resolved) {
+  long markDelivered(long resolved) {
     ChangeRevision end = ChangeRevision.endOf(resolved);
-    place = end.compareTo(place) > 0 ? end : place;
+    sentUpTo = end.compareTo(sentUpTo) > 0 ? end : sentUpTo;
     return resolved;
   }
 
@@ -218,15 +218,15 @@ final class Cursor {
   }
 
   long takeProgress() {
-    long told = progress;
+    long reported = progress;
     progress = 0;
-    return told;
+    return reported;
   }
 
   /** Sets the final response. Only the first call has an effect. */
-  void end(WatchResponse word) {
+  void end(WatchResponse message) {
     if (last == null) {
-      last = word;
+      last = message;
       dropQueue();
     }
   }

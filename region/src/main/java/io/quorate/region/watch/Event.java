@@ -21,7 +21,7 @@ final class Event {
   /** Maximum size of a kept encoding, as a multiple of the weight. */
   private static final int KEPT_WEIGHTS = 4;
 
-  private final ChangeRevision place;
+  private final ChangeRevision position;
   private final Bytes key;
   private final Version version;
   private final boolean shared;
@@ -41,7 +41,7 @@ final class Event {
 
   private Event(Bytes key, Version version, boolean shared) {
     this.shared = shared;
-    this.place = new ChangeRevision(version.modRevision(), version.sub());
+    this.position = new ChangeRevision(version.modRevision(), version.sub());
     this.key = key;
     this.version = version;
   }
@@ -50,12 +50,12 @@ final class Event {
     return new Event(mutation.key(), mutation.version(), /* shared= */ true);
   }
 
-  ChangeRevision place() {
-    return place;
+  ChangeRevision position() {
+    return position;
   }
 
   long revision() {
-    return place.revision();
+    return position.revision();
   }
 
   Bytes key() {
@@ -85,13 +85,13 @@ final class Event {
    * Returns the encoded event with the previous version of the key. Omits it if garbage collection may have removed it.
    * May block on disk I/O.
    *
-   * @param floor returns the GC safe point; called after the read
+   * @param gcSafePoint returns the GC safe point; called after the read
    */
-  ByteString bytesWithPrevious(Versions versions, LongSupplier floor) {
+  ByteString bytesWithPrevious(Versions versions, LongSupplier gcSafePoint) {
     ByteString known = withPrevious;
     if (known == null) {
-      Version previous = versions.at(key, place.revision() - 1);
-      known = previous.isLive() && floor.getAsLong() < place.revision()
+      Version previous = versions.at(key, position.revision() - 1);
+      known = previous.isLive() && gcSafePoint.getAsLong() < position.revision()
           ? message().setPrevious(keyValue(key, previous)).build().toByteString()
           : bytes();
       // Queues of other watchers may keep a shared event, and count only its weight.
@@ -106,7 +106,7 @@ final class Event {
     return WatchEvent.newBuilder()
         .setDelete(delete())
         .setKv(keyValue(key, version))
-        .setSub(place.sub());
+        .setSub(position.sub());
   }
 
   private static KeyValue keyValue(Bytes key, Version version) {

@@ -15,22 +15,22 @@ final class MemoryQuota {
   }
 
   /** Adds the bytes to this quota and its parent. Returns false, without an effect, if this would exceed a limit. */
-  boolean take(long bytes) {
+  boolean tryReserve(long bytes) {
     if (used.addAndGet(bytes) > limit) {
       used.addAndGet(-bytes);
       return false;
     }
-    if (parent != null && !parent.take(bytes)) {
+    if (parent != null && !parent.tryReserve(bytes)) {
       used.addAndGet(-bytes);
       return false;
     }
     return true;
   }
 
-  void give(long bytes) {
+  void release(long bytes) {
     used.addAndGet(-bytes);
     if (parent != null) {
-      parent.give(bytes);
+      parent.release(bytes);
     }
   }
 

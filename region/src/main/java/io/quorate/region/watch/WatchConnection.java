@@ -22,20 +22,20 @@ import org.slf4j.LoggerFactory;
  * closes it. Thread-safe. Messages are sent on the watch threads, one at a time.
  */
 public final class WatchConnection {
-  private static final Logger log = LoggerFactory.getLogger(WatchConnection.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WatchConnection.class);
   /** Number of responses after which the thread may serve another connection. */
-  private static final int TURNS = 32;
+  private static final int RESPONSES_PER_RUN = 32;
 
   private final WatchLimits limits;
   private final WatchSink sink;
   private final Executor threads;
   private final LongSupplier compacted;
-  private final Consumer<WatchRegistration> door;
+  private final Consumer<WatchRegistration> router;
   private final MemoryQuota memoryQuota;
   private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
-  private final ConcurrentLinkedQueue<Cursor> turns = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Cursor> scheduled = new ConcurrentLinkedQueue<>();
   /** Final responses of watches that no region serves. */
-  private final ConcurrentLinkedQueue<WatchResponse> words = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<WatchResponse> finalResponses = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger wakes = new AtomicInteger();
   private volatile boolean closed;
@@ -46,12 +46,12 @@ public final class WatchConnection {
       WatchSink sink,
       Executor threads,
       LongSupplier compacted,
-      Consumer<WatchRegistration> door) {
+      Consumer<WatchRegistration> router) {
     this.limits = limits;
     this.sink = sink;
     this.threads = threads;
     this.compacted = compacted;
-    this.door = door;
+    this.router = router;
     this.memoryQuota = new MemoryQuota(limits.connectionBytes(), store);
   }
 
@@ -74,35 +74,35 @@ public final class WatchConnection {
   public void create(WatchSpec spec, int startSub, RegionId region, long epochVersion) {
     Cursor cursor = new Cursor(spec, startSub, this, limits.watcherBytes(), memoryQuota);
     if (spec.id() == 0 || spec.range().isEmpty() || spec.start() < 1) {
-      say(refused(
+      sendFinal(refused(
           spec.id(),
           "a watch needs an id, a range that is not empty and a start revision above 0"));
     } else if (cursors.size() >= limits.watches()) {
-      say(WatchResponse.newBuilder()
+      sendFinal(WatchResponse.newBuilder()
           .setWatchId(spec.id())
           .setMoved(Wire.error(new RegionError.ServerBusy(
               1000, "the connection already has " + limits.watches() + " watches")))
           .build());
     } else if (cursors.putIfAbsent(spec.id(), cursor) != null) {
-      say(refused(spec.id(), "watch " + spec.id() + " already exists on this stream"));
+      sendFinal(refused(spec.id(), "watch " + spec.id() + " already exists on this stream"));
     } else {
-      door.accept(new WatchRegistration(this, cursor, region, epochVersion));
+      router.accept(new WatchRegistration(this, cursor, region, epochVersion));
     }
   }
 
   /** Refuses a watch for a reason that does not concern its region. */
-  public void refuse(long id, RefusalCode code, String why) {
-    say(refused(id, code, why));
+  public void refuse(long id, RefusalCode code, String reason) {
+    sendFinal(refused(id, code, reason));
   }
 
-  private static WatchResponse refused(long id, String why) {
-    return refused(id, RefusalCode.INVALID_ARGUMENT, why);
+  private static WatchResponse refused(long id, String reason) {
+    return refused(id, RefusalCode.INVALID_ARGUMENT, reason);
   }
 
-  private static WatchResponse refused(long id, RefusalCode code, String why) {
+  private static WatchResponse refused(long id, RefusalCode code, String reason) {
     return WatchResponse.newBuilder()
         .setWatchId(id)
-        .setRefused(Refusal.newBuilder().setCode(code).setMessage(why))
+        .setRefused(Refusal.newBuilder().setCode(code).setMessage(reason))
         .build();
   }
 
@@ -117,7 +117,7 @@ public final class WatchConnection {
       // The region has not admitted the watch yet. If it does so later, entered() finds the watch
       // cancelled.
       if (cursors.remove(id, cursor)) {
-        say(WatchResponse.newBuilder().setWatchId(id).setCancelled(true).build());
+        sendFinal(WatchResponse.newBuilder().setWatchId(id).setCancelled(true).build());
       }
     } else {
       hub.cancel(cursor);
@@ -129,7 +129,7 @@ public final class WatchConnection {
     Cursor cursor = cursors.get(id);
     WatchHub hub = cursor == null ? null : cursor.hub();
     if (cursor != null && hub != null) {
-      hub.ask(cursor);
+      hub.requestResolvedRevision(cursor);
     }
   }
 
@@ -167,9 +167,9 @@ public final class WatchConnection {
     }
   }
 
-  void turnedAway(Cursor cursor, RegionError error) {
+  void onRejected(Cursor cursor, RegionError error) {
     if (cursors.remove(cursor.spec().id(), cursor)) {
-      say(WatchResponse.newBuilder()
+      sendFinal(WatchResponse.newBuilder()
           .setWatchId(cursor.spec().id())
           .setMoved(Wire.error(error))
           .build());
@@ -181,15 +181,15 @@ public final class WatchConnection {
   }
 
   /** Schedules a watcher that has data to send. */
-  void turn(Cursor cursor) {
-    if (cursor.queuedForTurn.compareAndSet(false, true)) {
-      turns.add(cursor);
+  void schedule(Cursor cursor) {
+    if (cursor.scheduled.compareAndSet(false, true)) {
+      scheduled.add(cursor);
       wake();
     }
   }
 
-  private void say(WatchResponse word) {
-    words.add(word);
+  private void sendFinal(WatchResponse message) {
+    finalResponses.add(message);
     wake();
   }
 
@@ -204,22 +204,22 @@ public final class WatchConnection {
 
   private void runAgain() {
     try {
-      threads.execute(this::giveTurns);
+      threads.execute(this::serveScheduled);
     } catch (RejectedExecutionException e) {
-      log.debug("watch task rejected: store is stopping");
+      LOG.debug("watch task rejected: store is stopping");
     }
   }
 
-  private void giveTurns() {
+  private void serveScheduled() {
     int seen = wakes.get();
     int given = 0;
-    while (!closed && given < TURNS && sink.ready()) {
-      WatchResponse word = words.poll();
-      Cursor cursor = word == null ? turns.poll() : null;
-      if (word != null) {
-        sink.send(word);
+    while (!closed && given < RESPONSES_PER_RUN && sink.ready()) {
+      WatchResponse message = finalResponses.poll();
+      Cursor cursor = message == null ? scheduled.poll() : null;
+      if (message != null) {
+        sink.send(message);
       } else if (cursor != null) {
-        cursor.queuedForTurn.set(false);
+        cursor.scheduled.set(false);
         serve(cursor);
       } else {
         break;
@@ -227,7 +227,7 @@ public final class WatchConnection {
       given++;
     }
     sink.flush();
-    if (given == TURNS || wakes.addAndGet(-seen) != 0) {
+    if (given == RESPONSES_PER_RUN || wakes.addAndGet(-seen) != 0) {
       runAgain();
     }
   }
@@ -238,12 +238,12 @@ public final class WatchConnection {
       return;
     }
     try {
-      if (hub.serve(cursor, sink) && cursor.queuedForTurn.compareAndSet(false, true)) {
-        turns.add(cursor);
+      if (hub.serve(cursor, sink) && cursor.scheduled.compareAndSet(false, true)) {
+        scheduled.add(cursor);
       }
     } catch (RuntimeException e) {
       // Catch all exceptions: the failure of one region must not end the watches of others.
-      log.error("watch failed: range={}", cursor.spec().range(), e);
+      LOG.error("watch failed: range={}", cursor.spec().range(), e);
       hub.broken(cursor, e);
     }
   }

@@ -48,10 +48,13 @@ public final class WatchFactory {
    *
    * @param threads may block on disk I/O
    * @param compacted returns the compacted revision; watches that start below it are refused
-   * @param door passes a new watch to its region
+   * @param router passes a new watch to its region
    */
   public WatchConnection connect(
-      WatchSink sink, Executor threads, LongSupplier compacted, Consumer<WatchRegistration> door) {
-    return new WatchConnection(limits, memoryQuota, sink, threads, compacted, door);
+      WatchSink sink,
+      Executor threads,
+      LongSupplier compacted,
+      Consumer<WatchRegistration> router) {
+    return new WatchConnection(limits, memoryQuota, sink, threads, compacted, router);
   }
 }

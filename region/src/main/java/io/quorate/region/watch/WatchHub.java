@@ -44,13 +44,13 @@ public final class WatchHub {
   private final Object lock = new Object();
   // The lock guards all fields below.
   private final WatcherSet watchers;
-  private final List<Cursor> met = new ArrayList<>();
+  private final List<Cursor> matched = new ArrayList<>();
   private final Tail tail;
-  private RegionStore.Shape shape;
+  private RegionStore.Shape epochState;
   private long appliedIndex;
-  private long stamp;
+  private long lastRevision;
   /** A resolved revision that depends on a command which is not reported as applied yet. */
-  private @Nullable ResolvedRevision early;
+  private @Nullable ResolvedRevision awaitingApply;
 
   WatchHub(
       RegionStore store,
@@ -65,9 +65,9 @@ public final class WatchHub {
     this.catchUp = new CatchUp(store, limits, meters, scans);
     this.tail = new Tail(limits.tailBytes());
     this.watchers = new WatcherSet(meters, tail);
-    this.shape = store.shape();
+    this.epochState = store.epochState();
     this.appliedIndex = store.appliedIndex();
-    this.stamp = store.lastStamp();
+    this.lastRevision = store.lastRevision();
   }
 
   /** Returns whether this replica has watchers. */
@@ -78,8 +78,14 @@ public final class WatchHub {
   }
 
   /** Returns whether a watcher waits for a resolved revision. */
+  public boolean needsResolvedRevision() {
+    return watchers.needsResolvedRevision();
+  }
+
+  /** @deprecated use {@link #needsResolvedRevision} */
+  @Deprecated
   public boolean isAsked() {
-    return watchers.isAsked();
+    return needsResolvedRevision();
   }
 
   // ------------------------------------------------------------------ changes of the region
@@ -87,20 +93,20 @@ public final class WatchHub {
   /**
    * Called on the apply thread after a batch was applied and is readable.
    *
-   * @param lastStamp greatest applied revision
+   * @param lastAppliedRevision greatest applied revision
    */
-  public void applied(long newIndex, long lastStamp, List<Mutation> mutations) {
+  public void applied(long newIndex, long lastAppliedRevision, List<Mutation> mutations) {
     synchronized (lock) {
-      shape = store.shape();
+      epochState = store.epochState();
       appliedIndex = newIndex;
-      stamp = lastStamp;
+      lastRevision = lastAppliedRevision;
       if (!watchers.isEmpty()) {
         deliver(mutations);
       }
-      ResolvedRevision told = early;
-      if (told != null && told.lastStamp() <= stamp) {
-        early = null;
-        tell(told);
+      ResolvedRevision resolved = awaitingApply;
+      if (resolved != null && resolved.lastRevision() <= lastRevision) {
+        awaitingApply = null;
+        publishResolvedRevision(resolved);
       }
     }
   }
@@ -113,9 +119,9 @@ public final class WatchHub {
         event = Event.of(mutation);
         kept.add(event);
       }
-      met.clear();
-      watchers.find(mutation.key(), met::add);
-      for (Cursor cursor : met) {
+      matched.clear();
+      watchers.find(mutation.key(), matched::add);
+      for (Cursor cursor : matched) {
         if (cursor.isLive()
             && cursor.last() == null
             && cursor
@@ -126,7 +132,7 @@ public final class WatchHub {
         }
       }
     }
-    met.clear();
+    matched.clear();
     if (kept != null && !kept.isEmpty()) {
       tail.add(appliedIndex, kept);
     }
@@ -145,24 +151,25 @@ public final class WatchHub {
       meters.overflowed();
       watchers.countBehind(1);
     }
-    cursor.connection().turn(cursor);
+    cursor.connection().schedule(cursor);
   }
 
   /** Receives a resolved revision of the region. */
-  public void resolved(ResolvedRevision promise) {
+  public void resolved(ResolvedRevision resolvedRevision) {
     synchronized (lock) {
-      if (promise.lastStamp() > stamp) {
+      if (resolvedRevision.lastRevision() > lastRevision) {
         // It depends on a command that is applied but not reported here yet.
-        early = early == null ? promise : early.or(promise);
+        awaitingApply =
+            awaitingApply == null ? resolvedRevision : awaitingApply.or(resolvedRevision);
       } else {
-        tell(promise);
+        publishResolvedRevision(resolvedRevision);
       }
     }
   }
 
-  private void tell(ResolvedRevision promise) {
-    if (promise.epochVersion() == shape.descriptor().epoch().version()) {
-      watchers.resolved(promise.revision());
+  private void publishResolvedRevision(ResolvedRevision resolvedRevision) {
+    if (resolvedRevision.epochVersion() == epochState.descriptor().epoch().version()) {
+      watchers.resolved(resolvedRevision.revision());
     }
   }
 
@@ -172,8 +179,8 @@ public final class WatchHub {
    */
   public void reshaped(RegionError where) {
     synchronized (lock) {
-      shape = store.shape();
-      KeyRange range = shape.descriptor().range();
+      epochState = store.epochState();
+      KeyRange range = epochState.descriptor().range();
       watchers.end(cursor -> !range.contains(cursor.spec().range()), where);
     }
   }
@@ -192,10 +199,10 @@ public final class WatchHub {
   /** Called on the apply thread after a snapshot has replaced the data. */
   public void replaced(RegionError where) {
     synchronized (lock) {
-      shape = store.shape();
+      epochState = store.epochState();
       appliedIndex = store.appliedIndex();
-      stamp = store.lastStamp();
-      early = null;
+      lastRevision = store.lastRevision();
+      awaitingApply = null;
       watchers.end(cursor -> true, where);
     }
   }
@@ -209,7 +216,7 @@ public final class WatchHub {
         return false;
       }
       watchers.add(cursor);
-      boolean hasAll = cursor.spec().start() > stamp;
+      boolean hasAll = cursor.spec().start() > lastRevision;
       if (hasAll && cursor.spec().resumed()) {
         cursor.goLive();
       } else {
@@ -217,7 +224,7 @@ public final class WatchHub {
         // revision.
         watchers.countBehind(1);
       }
-      cursor.connection().turn(cursor);
+      cursor.connection().schedule(cursor);
       return true;
     }
   }
@@ -226,7 +233,7 @@ public final class WatchHub {
   void cancel(Cursor cursor) {
     synchronized (lock) {
       cursor.end(WatchCancelResponses.cancelled(cursor.spec()));
-      cursor.connection().turn(cursor);
+      cursor.connection().schedule(cursor);
     }
   }
 
@@ -239,9 +246,9 @@ public final class WatchHub {
   }
 
   /** Requests a resolved revision for the watcher. */
-  void ask(Cursor cursor) {
+  void requestResolvedRevision(Cursor cursor) {
     synchronized (lock) {
-      if (!watchers.ask(cursor)) {
+      if (!watchers.awaitResolvedRevision(cursor)) {
         return;
       }
     }
@@ -253,7 +260,7 @@ public final class WatchHub {
    * still commit.
    */
   private long bound(Cursor cursor) {
-    LockTable locks = shape.locks();
+    LockTable locks = epochState.locks();
     return locks.lowestCommit() == Long.MAX_VALUE
         ? Long.MAX_VALUE
         : locks.lowestCommit(cursor.spec().range()) - 1;
@@ -279,7 +286,7 @@ public final class WatchHub {
         sink.send(last);
         return false;
       }
-      out.setCreated(cursor.tellCreated());
+      out.setCreated(cursor.markCreationReported());
       if (cursor.isLive()) {
         job = null;
         long bound = bound(cursor);
@@ -298,7 +305,7 @@ public final class WatchHub {
       if (!taken.isEmpty() || out.getCreated() || out.getResolved() != 0) {
         sink.send(out.build());
       }
-      return wantsTurn(cursor);
+      return needsServing(cursor);
     }
     return read(cursor, job, out, sink);
   }
@@ -310,11 +317,11 @@ public final class WatchHub {
         cursor.lag();
         watchers.countBehind(1);
       }
-      cursor.reached(sent.place());
+      cursor.reached(sent.position());
     }
   }
 
-  private boolean wantsTurn(Cursor cursor) {
+  private boolean needsServing(Cursor cursor) {
     synchronized (lock) {
       if (cursor.last() != null) {
         return true;
@@ -322,27 +329,28 @@ public final class WatchHub {
       long bound = bound(cursor);
       return cursor.isLive()
           ? cursor.hasReady(bound)
-          : !cursor.waitsForLocks() || aim(cursor, bound) != CatchUp.Job.Aim.BEHIND_LOCK;
+          : !cursor.waitsForLocks() || scope(cursor, bound) != CatchUp.Job.Scope.BEHIND_LOCK;
     }
   }
 
   /** Returns which changes a lagging watcher must read next. */
-  private CatchUp.Job.Aim aim(Cursor cursor, long bound) {
-    if (bound >= stamp) {
-      return CatchUp.Job.Aim.ALL;
+  private CatchUp.Job.Scope scope(Cursor cursor, long bound) {
+    if (bound >= lastRevision) {
+      return CatchUp.Job.Scope.ALL;
     }
-    return cursor.place().compareTo(ChangeRevision.endOf(bound)) < 0
-        ? CatchUp.Job.Aim.UP_TO_LOCK
-        : CatchUp.Job.Aim.BEHIND_LOCK;
+    return cursor.sentUpTo().compareTo(ChangeRevision.endOf(bound)) < 0
+        ? CatchUp.Job.Scope.UP_TO_LOCK
+        : CatchUp.Job.Scope.BEHIND_LOCK;
   }
 
   private CatchUp.Job job(Cursor cursor) {
     long bound = bound(cursor);
-    CatchUp.Job.Aim aim = aim(cursor, bound);
+    CatchUp.Job.Scope scope = scope(cursor, bound);
     cursor.beginReading();
     tail.keepFrom(appliedIndex);
-    long upTo = aim == CatchUp.Job.Aim.UP_TO_LOCK ? Math.min(stamp, bound) : stamp;
-    return new CatchUp.Job(cursor.place(), upTo, appliedIndex, aim);
+    long upTo =
+        scope == CatchUp.Job.Scope.UP_TO_LOCK ? Math.min(lastRevision, bound) : lastRevision;
+    return new CatchUp.Job(cursor.sentUpTo(), upTo, appliedIndex, scope);
   }
 
   private void head(Cursor cursor, WatchResponse.Builder out, List<Event> taken, long bound) {
@@ -350,12 +358,13 @@ public final class WatchHub {
       // All events that may be sent now were sent. Without events, a resolved revision is sent only
       // on request.
       if (!taken.isEmpty() || cursor.hasProgress()) {
-        out.setResolved(cursor.told(Math.min(bound, Math.max(stamp, cursor.takeProgress()))));
+        out.setResolved(
+            cursor.markDelivered(Math.min(bound, Math.max(lastRevision, cursor.takeProgress()))));
       }
     } else if (cursor.isInsideRevision()) {
       out.setFragment(true);
     } else {
-      out.setResolved(cursor.place().revision());
+      out.setResolved(cursor.sentUpTo().revision());
     }
   }
 
@@ -364,7 +373,7 @@ public final class WatchHub {
         ? nothing(cursor, job)
         : catchUp.read(cursor.spec(), job, compacted(cursor));
     if (slice.result() == CatchUp.Result.READ) {
-      boolean held = job.aim() == CatchUp.Job.Aim.BEHIND_LOCK;
+      boolean held = job.scope() == CatchUp.Job.Scope.BEHIND_LOCK;
       ChangeRevision sent = held ? job.after() : slice.reached();
       out.setFragment(!sent.isEnd()).setResolved(sent.isEnd() ? sent.revision() : 0);
       encode(cursor, held ? List.of() : slice.events(), out, Long.MAX_VALUE);
@@ -384,7 +393,7 @@ public final class WatchHub {
         settle(cursor, job, slice);
       }
     }
-    return wantsTurn(cursor);
+    return needsServing(cursor);
   }
 
   /** Returns the empty slice of a watcher that starts after all existing changes. */
@@ -392,20 +401,20 @@ public final class WatchHub {
     long least = least(cursor);
     return !cursor.spec().resumed() && job.next() < least
         ? CatchUp.Slice.failed(CatchUp.Result.COMPACTED, job)
-        : CatchUp.Slice.empty(job, /* whole= */ true);
+        : CatchUp.Slice.empty(job, /* complete= */ true);
   }
 
   private void settle(Cursor cursor, CatchUp.Job job, CatchUp.Slice slice) {
-    boolean held = job.aim() == CatchUp.Job.Aim.BEHIND_LOCK;
+    boolean held = job.scope() == CatchUp.Job.Scope.BEHIND_LOCK;
     if (!held) {
       cursor.reached(slice.reached());
     }
     boolean nothingSince = appliedIndex == job.index();
     boolean has = nothingSince || tail.covers(job.index());
-    if (slice.whole() && has && job.aim() != CatchUp.Job.Aim.UP_TO_LOCK) {
+    if (slice.complete() && has && job.scope() != CatchUp.Job.Scope.UP_TO_LOCK) {
       goLive(cursor, held ? slice.events() : List.of(), nothingSince, job.index());
     }
-    if (held && (!slice.whole() || !cursor.isLive())) {
+    if (held && (!slice.complete() || !cursor.isLive())) {
       // The events exceed the queue. They are read again when the lock is released.
       cursor.holdBack();
     }
@@ -423,7 +432,7 @@ public final class WatchHub {
       });
     }
     watchers.countBehind(-1);
-    if (watchers.isAsking(cursor)) {
+    if (watchers.awaitsResolvedRevision(cursor)) {
       cursor.wantResolved();
     }
   }
@@ -436,7 +445,7 @@ public final class WatchHub {
 
   /** Returns the least revision that is still available. */
   private long least(Cursor cursor) {
-    return Math.max(compacted(cursor), store.floor());
+    return Math.max(compacted(cursor), store.gcSafePoint());
   }
 
   private static long compacted(Cursor cursor) {
@@ -450,7 +459,7 @@ public final class WatchHub {
     for (int i = 0; i < events.size() && bytes < maxBytes; i++) {
       Event event = events.get(i);
       ByteString encoded =
-          previous ? event.bytesWithPrevious(store::at, store::floor) : event.bytes();
+          previous ? event.bytesWithPrevious(store::at, store::gcSafePoint) : event.bytes();
       out.addEvents(encoded);
       bytes += encoded.size();
     }
@@ -469,7 +478,7 @@ public final class WatchHub {
       cursor.end(WatchCancelResponses.moved(
           cursor.spec(),
           new RegionError.Unavailable("reading changes for the watch failed: " + problem)));
-      cursor.connection().turn(cursor);
+      cursor.connection().schedule(cursor);
     }
   }
 }

@@ -74,7 +74,7 @@ final class WatchMeters {
     changesRead.increment(changes);
   }
 
-  void swept() {
+  void countFullScan() {
     fullScans.increment();
     sweeps.increment();
   }

@@ -45,7 +45,13 @@ public final class WatchRegistration {
     return opened;
   }
 
+  public void reject(RegionError error) {
+    connection.onRejected(cursor, error);
+  }
+
+  /** @deprecated use {@link #reject} */
+  @Deprecated
   public void turnAway(RegionError error) {
-    connection.turnedAway(cursor, error);
+    reject(error);
   }
 }

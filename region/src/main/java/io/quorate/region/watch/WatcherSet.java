@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 
 /**
  * The watchers of one replica. Indexes them by key range, and tracks which ones wait for a resolved revision and how
- * many lag. Guarded by the lock of its {@link WatchHub}, except for {@link #isAsked}.
+ * many lag. Guarded by the lock of its {@link WatchHub}, except for {@link #needsResolvedRevision}.
  */
 final class WatcherSet {
   private final WatchMeters meters;
   private final Tail tail;
   private final RangeIndex<Cursor> index = new RangeIndex<>();
   private final Set<Cursor> cursors = new LinkedHashSet<>();
-  private final Set<Cursor> asking = new HashSet<>();
+  private final Set<Cursor> awaitingResolvedRevision = new HashSet<>();
   private int behind;
   /** Whether a live watcher waits for a resolved revision. */
   private volatile boolean waiting;
@@ -35,7 +35,7 @@ final class WatcherSet {
   }
 
   /** Returns whether a live watcher waits for a resolved revision. Thread-safe. */
-  boolean isAsked() {
+  boolean needsResolvedRevision() {
     return waiting;
   }
 
@@ -53,8 +53,8 @@ final class WatcherSet {
   void remove(Cursor cursor) {
     if (cursors.remove(cursor)) {
       index.remove(cursor.spec().range(), cursor);
-      asking.remove(cursor);
-      waiting = waiting && !asking.isEmpty();
+      awaitingResolvedRevision.remove(cursor);
+      waiting = waiting && !awaitingResolvedRevision.isEmpty();
       meters.closed();
       if (!cursor.isLive()) {
         countBehind(-1);
@@ -75,7 +75,7 @@ final class WatcherSet {
   void unlocked() {
     for (Cursor cursor : cursors) {
       if (cursor.last() == null && cursor.waitsForLocks()) {
-        cursor.connection().turn(cursor);
+        cursor.connection().schedule(cursor);
       }
     }
   }
@@ -85,39 +85,39 @@ final class WatcherSet {
     for (Cursor cursor : cursors) {
       if (cursor.last() == null && which.test(cursor)) {
         cursor.end(WatchCancelResponses.moved(cursor.spec(), where));
-        cursor.connection().turn(cursor);
+        cursor.connection().schedule(cursor);
       }
     }
   }
 
   /** Records that the watcher waits for a resolved revision. Returns whether one must be requested now. */
-  boolean ask(Cursor cursor) {
+  boolean awaitResolvedRevision(Cursor cursor) {
     if (cursor.last() != null || !cursors.contains(cursor)) {
       return false;
     }
-    asking.add(cursor);
+    awaitingResolvedRevision.add(cursor);
     waiting = waiting || cursor.isLive();
     return cursor.isLive();
   }
 
   /** Returns whether a watcher that has just become live still waits for a resolved revision. */
-  boolean isAsking(Cursor cursor) {
-    boolean asks = asking.contains(cursor);
-    waiting = waiting || asks;
-    return asks;
+  boolean awaitsResolvedRevision(Cursor cursor) {
+    boolean awaitsResolvedRevision = awaitingResolvedRevision.contains(cursor);
+    waiting = waiting || awaitsResolvedRevision;
+    return awaitsResolvedRevision;
   }
 
   /** Sends the resolved revision to the live watchers that wait for one. */
   void resolved(long revision) {
-    if (asking.isEmpty()) {
+    if (awaitingResolvedRevision.isEmpty()) {
       return;
     }
-    asking.removeIf(cursor -> {
+    awaitingResolvedRevision.removeIf(cursor -> {
       if (!cursor.isLive()) {
         return false;
       }
       cursor.progress(revision);
-      cursor.connection().turn(cursor);
+      cursor.connection().schedule(cursor);
       return true;
     });
     // The others lag, and request one when they have caught up.

@@ -55,13 +55,13 @@ public final class LeaseMessages {
       case LEASE_TIME_TO_LIVE ->
         new Parsed.Leases(
             Footprint.of(LeaseRecord.key(request.getLeaseTimeToLive().getId())));
-      case LEASE_LIST -> question(Wire.range(request.getLeaseList().getRange()));
-      case LEASE_KEYS -> question(Wire.range(request.getLeaseKeys().getRange()));
+      case LEASE_LIST -> query(Wire.range(request.getLeaseList().getRange()));
+      case LEASE_KEYS -> query(Wire.range(request.getLeaseKeys().getRange()));
       default -> throw new IllegalArgumentException("not a lease request");
     };
   }
 
-  private static Parsed question(KeyRange range) {
+  private static Parsed query(KeyRange range) {
     return new Parsed.Leases(new Footprint(List.of(), List.of(range)));
   }
 

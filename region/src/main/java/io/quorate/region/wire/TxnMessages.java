@@ -246,8 +246,8 @@ public final class TxnMessages {
     return revision;
   }
 
-  private static IllegalArgumentException malformed(String why) {
-    return new IllegalArgumentException("quorate: " + why);
+  private static IllegalArgumentException malformed(String reason) {
+    return new IllegalArgumentException("quorate: " + reason);
   }
 
   /** Adds the result to the response. Returns false if it is no result of a transaction command. */

@@ -25,32 +25,34 @@ final class MergeStateTest {
   }
 
   @Test
-  void theHeirOfALeftRegionKnowsWhichOfItsMergesWereAborted() {
+  void successorOfALeftRegionKnowsItsAbortedMerges() {
     MergeState left = MergeState.NONE
         .begun(new MergeState.Pending(5, RegionEpoch.FIRST, region(RIGHT.value())))
         .aborted(5);
     assertThat(left.hasEndedWithout(LEFT, RIGHT)).as("by itself").isFalse();
-    MergeState heir = MergeState.NONE.committed(9, region(LEFT.value()), left);
-    assertThat(heir.hasEndedWithout(LEFT, RIGHT)).isTrue();
-    assertThat(heir.hasEndedWithout(RIGHT, LEFT)).as("nothing of it is known").isFalse();
+    MergeState successor = MergeState.NONE.committed(9, region(LEFT.value()), left);
+    assertThat(successor.hasEndedWithout(LEFT, RIGHT)).isTrue();
+    assertThat(successor.hasEndedWithout(RIGHT, LEFT))
+        .as("nothing of it is known")
+        .isFalse();
   }
 
   @Test
   void andWhichWereCommitted() {
     MergeState left = MergeState.NONE.committed(5, region(RIGHT.value()), MergeState.NONE);
-    MergeState heir = MergeState.NONE.committed(9, region(LEFT.value()), left);
-    assertThat(heir.hasEndedWithout(LEFT, RIGHT)).isFalse();
+    MergeState successor = MergeState.NONE.committed(9, region(LEFT.value()), left);
+    assertThat(successor.hasEndedWithout(LEFT, RIGHT)).isFalse();
   }
 
   @Test
-  void whatMayHaveBeenForgottenIsNotTold() {
-    MergeState heir = MergeState.NONE;
+  void possiblyExpiredResultIsNotReported() {
+    MergeState successor = MergeState.NONE;
     for (int i = 0; i < MergeState.MAX_ENDED - 1; i++) {
-      heir = heir.committed(i, region(1000 + i), MergeState.NONE);
+      successor = successor.committed(i, region(1000 + i), MergeState.NONE);
     }
-    assertThat(heir.hasEndedWithout(new RegionId(1000), RIGHT)).isTrue();
-    heir = heir.committed(900, region(LEFT.value()), MergeState.NONE);
-    assertThat(heir.hasEndedWithout(LEFT, RIGHT)).isFalse();
+    assertThat(successor.hasEndedWithout(new RegionId(1000), RIGHT)).isTrue();
+    successor = successor.committed(900, region(LEFT.value()), MergeState.NONE);
+    assertThat(successor.hasEndedWithout(LEFT, RIGHT)).isFalse();
   }
 
   @Test

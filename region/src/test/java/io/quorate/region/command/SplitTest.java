@@ -52,7 +52,7 @@ final class SplitTest {
   }
 
   @Test
-  void anotherEpochIsRefusedWithWhatTheRegionIs() {
+  void epochMismatchReturnsTheCurrentRegion() {
     for (RegionEpoch other : List.of(new RegionEpoch(2, 2), new RegionEpoch(3, 1))) {
       assertThat(new Split(other, List.of(cut("f", 8))).judge(REGION))
           .isEqualTo(new Outcome.EpochMismatch(REGION));
@@ -60,7 +60,7 @@ final class SplitTest {
   }
 
   @Test
-  void keysThatDoNotCutAreRefused() {
+  void invalidSplitKeysAreRefused() {
     List<Split> bad = List.of(
         split(),
         split(cut("b", 8)),

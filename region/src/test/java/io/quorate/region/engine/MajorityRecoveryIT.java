@@ -28,7 +28,7 @@ class MajorityRecoveryIT {
   private static final RegionId RIGHT = new RegionId(11);
   private static final Bytes MIDDLE = Bytes.utf8("m");
   private static final RegionEpoch LEAST = new RegionEpoch(7, 1_001);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
@@ -65,14 +65,14 @@ class MajorityRecoveryIT {
   private static void recover(RegionCluster cluster, RegionId region) {
     MajorityRecovery recovery = new MajorityRecovery(cluster.engine(3));
     long replica = region.value() * 10 + 3;
-    await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
+    await().atMost(TIMEOUT).pollInterval(Duration.ofSeconds(1)).until(() -> {
       recovery.recover(region, replica, List.of(Peer.voter(3, replica)), RegionEpoch.FIRST, LEAST);
       return survivor(cluster, region).leading();
     });
   }
 
   @Test
-  void bothSidesOfAMergeUnderWayServeAgain() {
+  void bothSidesOfAMergeInProgressServeAgain() {
     try (RegionCluster cluster = new RegionCluster(directory)) {
       cluster.create(region(LEFT, KeyRange.of(Bytes.EMPTY, MIDDLE)), 3);
       cluster.create(region(RIGHT, KeyRange.of(MIDDLE, Bytes.EMPTY)), 3);
@@ -91,12 +91,12 @@ class MajorityRecoveryIT {
           .merge(new MergeStep.Freeze(RegionEpoch.FIRST, LEFT, generation))
           .join();
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> survivor(cluster, RIGHT).mergeState().isFrozenFor(LEFT, generation)
               // On a slow machine it may be over by now.
               || survivor(cluster, LEFT).mergeState().decision(generation).isPresent());
       cluster.stop(2);
-      await().atMost(PATIENCE).until(() -> !survivor(cluster, LEFT).leading());
+      await().atMost(TIMEOUT).until(() -> !survivor(cluster, LEFT).leading());
 
       recover(cluster, RIGHT);
       recover(cluster, LEFT);
@@ -106,7 +106,7 @@ class MajorityRecoveryIT {
         assertThat(get(cluster, region, key)).isEqualTo("1");
         assertThat(cluster.send(region, put(key, "2")).hasPut()).isTrue();
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> !survivor(cluster, region).mergeState().isUnderWay());
         assertThat(survivor(cluster, region).descriptor())
             .isEqualTo(new RegionDescriptor(

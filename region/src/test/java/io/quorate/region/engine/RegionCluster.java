@@ -38,8 +38,8 @@ import org.awaitility.Awaitility;
 
 /** Three stores in one process, with real logs, databases and connections. */
 final class RegionCluster implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final long ANSWER_WITHIN_SECONDS = 15;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final long RESPONSE_WITHIN_SECONDS = 15;
 
   final CountingOracle oracle = new CountingOracle();
   private final Path directory;
@@ -122,7 +122,7 @@ final class RegionCluster implements AutoCloseable {
   RegionHost leader(RegionId region) {
     return Awaitility.await()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> findLeader(region), Optional::isPresent)
         .orElseThrow();
   }
@@ -138,7 +138,7 @@ final class RegionCluster implements AutoCloseable {
   long leaderStore(RegionId region) {
     return Awaitility.await()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> findLeader(region).flatMap(RegionHost::leader), Optional::isPresent)
         .orElseThrow()
         .store()
@@ -148,15 +148,15 @@ final class RegionCluster implements AutoCloseable {
   /** Sends a request once, to the current leader. */
   Response once(RegionId region, Request.Builder body) {
     RegionHost host = leader(region);
-    CompletableFuture<Response> answer = new CompletableFuture<>();
+    CompletableFuture<Response> response = new CompletableFuture<>();
     Request request = body.setRequestId(requests.incrementAndGet())
         .setRegionId(region.value())
         .setEpoch(Wire.epoch(host.descriptor().epoch()))
         .setTimeoutMs(5000)
         .build();
-    host.handle(new RegionRequest(request, "", 0, 1), answer::complete);
+    host.handle(new RegionRequest(request, "", 0, 1), response::complete);
     try {
-      return answer.get(ANSWER_WITHIN_SECONDS, TimeUnit.SECONDS);
+      return response.get(RESPONSE_WITHIN_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw new AssertionError("no answer to " + request, e);
     } catch (Exception e) {
@@ -168,8 +168,8 @@ final class RegionCluster implements AutoCloseable {
   Response send(RegionId region, Request.Builder body) {
     return Awaitility.await()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
-        .until(() -> once(region, body), answer -> !answer.hasRegionError());
+        .atMost(TIMEOUT)
+        .until(() -> once(region, body), response -> !response.hasRegionError());
   }
 
   Map<Long, StoreEngine> engines() {

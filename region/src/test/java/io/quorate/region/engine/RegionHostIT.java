@@ -87,7 +87,7 @@ class RegionHostIT {
   }
 
   @Test
-  void regionsAnswerWritesReadsAndWrongDoors() {
+  void regionsHandleWritesReadsAndMisroutedRequests() {
     try (RegionCluster cluster = cluster()) {
       Response first = cluster.send(LOW, put("a", "1"));
       Response second = cluster.send(HIGH, put("x", "2"));
@@ -120,7 +120,7 @@ class RegionHostIT {
   }
 
   @Test
-  void aClusterThatStopsWholeComesBackWithAllItHad() {
+  void fullClusterRestartKeepsAllData() {
     Map<String, Long> revisions = new ConcurrentSkipListMap<>();
     try (RegionCluster cluster = cluster()) {
       for (int i = 0; i < 50; i++) {
@@ -147,9 +147,9 @@ class RegionHostIT {
         String name = "a" + writer + "-";
         loops.add(writers.submit(() -> {
           for (int i = 0; !over.get(); i++) {
-            Response answer = cluster.once(LOW, put(name + i, "v" + i));
-            if (!answer.hasRegionError()) {
-              acknowledged.put(name + i, answer.getRevision());
+            Response response = cluster.once(LOW, put(name + i, "v" + i));
+            if (!response.hasRegionError()) {
+              acknowledged.put(name + i, response.getRevision());
             }
           }
         }));
@@ -189,10 +189,10 @@ class RegionHostIT {
         String name = "a" + writer + "-";
         loops.add(writers.submit(() -> {
           for (int i = 0; !over.get(); i++) {
-            Response answer = cluster.once(LOW, put(name + i, "v" + i));
-            if (answer.getRegionError().hasIndeterminate()) {
-              unknown.add(answer.getRegionError().toString());
-            } else if (!answer.hasRegionError()) {
+            Response response = cluster.once(LOW, put(name + i, "v" + i));
+            if (response.getRegionError().hasIndeterminate()) {
+              unknown.add(response.getRegionError().toString());
+            } else if (!response.hasRegionError()) {
               done.incrementAndGet();
             }
           }
@@ -224,35 +224,35 @@ class RegionHostIT {
       }
       long leading = cluster.leaderStore(LOW);
       RegionHost leader = cluster.leader(LOW);
-      RegionHost damaged = cluster.engine(leading % 3 + 1).region(LOW).orElseThrow();
-      RegionHost sound = cluster.engine((leading + 1) % 3 + 1).region(LOW).orElseThrow();
-      await(() -> damaged.appliedIndex() == leader.appliedIndex());
+      RegionHost corrupt = cluster.engine(leading % 3 + 1).region(LOW).orElseThrow();
+      RegionHost healthy = cluster.engine((leading + 1) % 3 + 1).region(LOW).orElseThrow();
+      await(() -> corrupt.appliedIndex() == leader.appliedIndex());
       loseOneVersion(cluster.engine(leading % 3 + 1));
 
       RegionChecksum.Sum sum = leader.check(0).get(60, TimeUnit.SECONDS);
 
-      await(() -> damaged.failure().isPresent());
-      assertThat(damaged.failure().orElseThrow()).contains("differs from the leader's", "checksum");
-      assertThat(damaged.lastCheck().orElseThrow().equal()).isFalse();
-      await(() -> sound.lastCheck().filter(check -> check.agrees(sum)).isPresent());
-      assertThat(sound.failure()).isEmpty();
+      await(() -> corrupt.failure().isPresent());
+      assertThat(corrupt.failure().orElseThrow()).contains("differs from the leader's", "checksum");
+      assertThat(corrupt.lastCheck().orElseThrow().equal()).isFalse();
+      await(() -> healthy.lastCheck().filter(check -> check.agrees(sum)).isPresent());
+      assertThat(healthy.failure()).isEmpty();
       for (int i = 0; i < 20; i++) {
         cluster.send(LOW, put("b" + i, "v" + i));
       }
-      assertThat(cluster.leader(LOW).appliedIndex()).isGreaterThan(damaged.appliedIndex());
-      assertThat(damaged.leading()).isFalse();
+      assertThat(cluster.leader(LOW).appliedIndex()).isGreaterThan(corrupt.appliedIndex());
+      assertThat(corrupt.leading()).isFalse();
     }
   }
 
   @Test
-  void whoAsksForAComparisonThatIsUnderWayGetsThatOne() throws Exception {
+  void concurrentCheckRequestsShareOneCheck() throws Exception {
     try (RegionCluster cluster = cluster()) {
       cluster.send(LOW, put("a", "v"));
       RegionHost leader = cluster.leader(LOW);
-      List<CompletableFuture<RegionChecksum.Sum>> asked =
+      List<CompletableFuture<RegionChecksum.Sum>> pending =
           Stream.generate(() -> leader.check(0)).limit(5).toList();
-      RegionChecksum.Sum first = asked.get(0).get(60, TimeUnit.SECONDS);
-      for (CompletableFuture<RegionChecksum.Sum> again : asked) {
+      RegionChecksum.Sum first = pending.get(0).get(60, TimeUnit.SECONDS);
+      for (CompletableFuture<RegionChecksum.Sum> again : pending) {
         assertThat(again.get(60, TimeUnit.SECONDS)).isEqualTo(first);
       }
       assertThat(leader.check(0).get(60, TimeUnit.SECONDS).index()).isGreaterThan(first.index());

@@ -156,12 +156,12 @@ class RegionTransactionIT {
         .getTxnState();
   }
 
-  private Response resolve(RegionId region, Resolution.Builder fate, ByteString key) {
+  private Response resolve(RegionId region, Resolution.Builder resolution, ByteString key) {
     return cluster.send(
         region,
         Request.newBuilder()
             .setResolveLocks(ResolveLocksRequest.newBuilder()
-                .addResolutions(fate.setTxnId(TXN).addRanges(single(key)))));
+                .addResolutions(resolution.setTxnId(TXN).addRanges(single(key)))));
   }
 
   private long next() {
@@ -174,7 +174,7 @@ class RegionTransactionIT {
   }
 
   @Test
-  void whatIsLockedIsShownWholeOrNotAtAll() {
+  void lockedWritesAppearAtomically() {
     assertThat(prewrite(LOW, A, 0, LONG).hasPrewrite()).isTrue();
     assertThat(prewrite(HIGH, X, 1, LONG).hasPrewrite()).isTrue();
     assertThat(prewrite(HIGH, X, 1, LONG).hasPrewrite()).as("again").isTrue();
@@ -228,15 +228,15 @@ class RegionTransactionIT {
   }
 
   @Test
-  void whoIsSilentTooLongIsRolledBackAndWhoSpeaksLives() {
+  void silentTransactionIsRolledBackAndHeartbeatsKeepOneAlive() {
     assertThat(prewrite(LOW, A, 0, SHORT).hasPrewrite()).isTrue();
     assertThat(prewrite(HIGH, X, 1, SHORT).hasPrewrite()).isTrue();
-    Response beat = cluster.send(
+    Response heartbeat = cluster.send(
         LOW,
         Request.newBuilder()
             .setTxnHeartbeat(
                 TxnHeartbeatRequest.newBuilder().setTxnId(TXN).setPrimary(A).setTtlMs(1500)));
-    assertThat(beat.getTxnState().getLive().getTtlLeftMs()).isGreaterThan(SHORT);
+    assertThat(heartbeat.getTxnState().getLive().getTtlLeftMs()).isGreaterThan(SHORT);
     Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ageOfX() >= SHORT);
     assertThat(check(0, true).hasLive()).as("it has spoken").isTrue();
     assertThat(cluster.leader(HIGH).txns().overdue(10)).hasSize(1);
@@ -260,18 +260,18 @@ class RegionTransactionIT {
     return scanned.getScanLocks().getLocks(0).getAgeMs();
   }
 
-  private int lockedOnXAfter(int patienceMillis) {
+  private int lockedOnXAfter(int timeoutMillis) {
     return cluster
         .send(
             HIGH,
             Request.newBuilder()
                 .setLockWait(
-                    LockWaitRequest.newBuilder().setRange(single(X)).setPatienceMs(patienceMillis)))
+                    LockWaitRequest.newBuilder().setRange(single(X)).setPatienceMs(timeoutMillis)))
         .getLockWait()
         .getLocksCount();
   }
 
-  private LockWaitResponse turnOfAnother(LockWaitRequest.Builder request) {
+  private LockWaitResponse reservationOfAnother(LockWaitRequest.Builder request) {
     return cluster
         .send(
             HIGH,
@@ -283,25 +283,26 @@ class RegionTransactionIT {
   }
 
   @Test
-  void aTurnAtAKeyKeepsPrewritesOfOthersAwayUntilItIsOver() {
+  void keyReservationBlocksOtherPrewritesUntilItEnds() {
     LockWaitRequest.Builder wait =
         LockWaitRequest.newBuilder().setPatienceMs(1000).setSince(start).setWrites(true);
-    assertThat(turnOfAnother(wait).getFree()).isTrue();
+    assertThat(reservationOfAnother(wait).getFree()).isTrue();
     Response refused = prewrite(HIGH, X, 1, LONG);
     assertThat(refused.getRefusal().getCode()).isEqualTo(RefusalCode.WRITE_CONFLICT);
     assertThat(refused.getRefusal().getConflict().getKey()).isEqualTo(X);
-    assertThat(turnOfAnother(LockWaitRequest.newBuilder().setOver(true)).getFree())
+    assertThat(reservationOfAnother(LockWaitRequest.newBuilder().setOver(true)).getFree())
         .isTrue();
     assertThat(prewrite(HIGH, X, 1, LONG).hasPrewrite()).isTrue();
   }
 
   @Test
-  void whoWaitsForALockIsToldWhenItIsGoneOrAfterAWhile() {
+  void lockWaiterIsNotifiedOnReleaseOrTimeout() {
     assertThat(lockedOnXAfter(1000)).isZero();
     assertThat(prewrite(HIGH, X, 1, LONG).hasPrewrite()).isTrue();
-    long began = System.nanoTime();
+    long startedAt = System.nanoTime();
     assertThat(lockedOnXAfter(300)).as("after a while").isEqualTo(1);
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(200));
+    assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
+        .isGreaterThan(Duration.ofMillis(200));
     CompletableFuture<Integer> waits = CompletableFuture.supplyAsync(() -> {
       int locks = 1;
       for (int i = 0; i < 60 && locks > 0; i++) {
@@ -309,13 +310,13 @@ class RegionTransactionIT {
       }
       return locks;
     });
-    Response gone = resolve(HIGH, Resolution.newBuilder().setRolledBack(true), X);
-    assertThat(gone.getResolveLocks().getReleased()).isEqualTo(1);
+    Response removed = resolve(HIGH, Resolution.newBuilder().setRolledBack(true), X);
+    assertThat(removed.getResolveLocks().getReleased()).isEqualTo(1);
     assertThat(waits.join()).isZero();
   }
 
   @Test
-  void aRollBackThatComesFirstWinsAndOneThatNeverCameIsMarked() {
+  void earlyRollbackWinsAndLeavesARollbackRecord() {
     assertThat(prewrite(HIGH, X, 1, LONG).hasPrewrite()).isTrue();
     assertThat(check(0, false).hasAbsent()).as("it may be on its way").isTrue();
     assertThat(check(0, true).hasRolledBack()).isTrue();
@@ -335,7 +336,7 @@ class RegionTransactionIT {
   }
 
   @Test
-  void anotherLeaderKnowsTheLocksAndLetsThemLiveAnew() {
+  void newLeaderKnowsTheLocksAndRestartsTheirTtl() {
     assertThat(prewrite(LOW, A, 0, LONG).hasPrewrite()).isTrue();
     long old = cluster.leaderStore(LOW);
     cluster.stop(old);
@@ -348,7 +349,7 @@ class RegionTransactionIT {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void invalidInputIsRefused() {
     assertThat(code(cluster.send(
             LOW, Request.newBuilder().setPrewrite(PrewriteRequest.newBuilder().setTxnId(A)))))
         .isEqualTo(RefusalCode.INVALID_ARGUMENT);

@@ -33,7 +33,7 @@ import org.rocksdb.RocksIterator;
 /** Replicas are created from snapshots, moved and removed during writes, on stores with real logs and databases. */
 class ReplicaMoveIT {
   private static final RegionId REGION = new RegionId(10);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
@@ -42,9 +42,9 @@ class ReplicaMoveIT {
     return new Peer(new StoreId(store), replica, PeerRole.LEARNER);
   }
 
-  private RegionCluster cluster(long cutAfter, long cutAtMost) {
-    RegionCluster cluster =
-        new RegionCluster(directory, config -> config.withSnapshotLogBytes(cutAfter, cutAtMost));
+  private RegionCluster cluster(long truncateAfter, long truncateAtMost) {
+    RegionCluster cluster = new RegionCluster(
+        directory, config -> config.withSnapshotLogBytes(truncateAfter, truncateAtMost));
     cluster.create(
         new RegionDescriptor(
             REGION,
@@ -81,10 +81,10 @@ class ReplicaMoveIT {
 
       change(cluster, Kind.ADD_LEARNER, learner(4, 14));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.leader(REGION).health().pending().isEmpty());
       change(cluster, Kind.PROMOTE, learner(4, 14));
-      await().atMost(PATIENCE).until(() -> {
+      await().atMost(TIMEOUT).until(() -> {
         var unused = cluster
             .leader(REGION)
             .transferLeadership(Peer.voter(4, 14))
@@ -106,7 +106,7 @@ class ReplicaMoveIT {
           .containsExactlyInAnyOrder(Peer.voter(2, 12), Peer.voter(3, 13), Peer.voter(4, 14));
       for (long store : List.of(2L, 3L)) {
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .untilAsserted(() -> assertThat(data(cluster, store)).isEqualTo(data(cluster, 4)));
         assertThat(cluster.engine(store).region(REGION).orElseThrow().descriptor())
             .isEqualTo(after);
@@ -122,16 +122,16 @@ class ReplicaMoveIT {
     change(cluster, Kind.ADD_LEARNER, learner(1, 11));
     await()
         .during(Duration.ofMillis(1500))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> cluster.engine(1).region(REGION).isEmpty()
             && cluster.leader(REGION).health().pending().contains(11L));
     change(cluster, Kind.REMOVE, learner(1, 11));
     change(cluster, Kind.ADD_LEARNER, learner(1, 21));
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(data(cluster, 1)).isEqualTo(data(cluster, 4)));
     // The data is complete slightly before the replica serves.
-    await().atMost(PATIENCE).until(() -> cluster.engine(1).region(REGION).isPresent());
+    await().atMost(TIMEOUT).until(() -> cluster.engine(1).region(REGION).isPresent());
     // A late command to destroy the previous replica must not affect the new one.
     assertThat(cluster.engine(1).destroy(REGION, 11, 99)).isFalse();
     assertThat(cluster.engine(1).region(REGION)).isPresent();
@@ -145,50 +145,50 @@ class ReplicaMoveIT {
    * served the region.
    */
   @Test
-  void whereALeaderCannotGoOnAnotherLeads() {
+  void failedLeaderIsReplaced() {
     try (RegionCluster cluster = cluster(64 << 20, 128 << 20)) {
       cluster.send(REGION, put("first", "1"));
       RegionHost broken = cluster.leader(REGION);
       broken.fail("a test says so", null);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.leader(REGION).selfReplica() != broken.selfReplica());
       cluster.send(REGION, put("second", "2"));
     }
   }
 
   @Test
-  void followerThatLacksWhatWasCutComesBackBySnapshot() {
+  void followerBehindTheTruncatedLogRecoversBySnapshot() {
     try (RegionCluster cluster = cluster(20_000, 60_000)) {
       cluster.send(REGION, put("first", "1"));
       cluster.stop(3);
       for (int i = 0; i < 400; i++) {
         cluster.send(REGION, put("k" + i % 100, "v".repeat(1000) + i));
         if (i % 100 == 99) {
-          awaitCut(cluster);
+          awaitTruncation(cluster);
         }
       }
       cluster.start(3);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(data(cluster, 3)).isEqualTo(data(cluster, 1)));
       cluster.send(REGION, put("after", "2"));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(data(cluster, 3)).isEqualTo(data(cluster, 1)));
       cluster.stop(3);
       cluster.send(REGION, put("later", "3"));
       cluster.start(3);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(data(cluster, 3)).isEqualTo(data(cluster, 1)));
     }
   }
 
-  private static void awaitCut(RegionCluster cluster) {
+  private static void awaitTruncation(RegionCluster cluster) {
     for (long store : List.of(1L, 2L)) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster
                   .engine(store)
                   .raft()
@@ -199,7 +199,7 @@ class ReplicaMoveIT {
   }
 
   private static void change(RegionCluster cluster, Kind kind, Peer peer) throws Exception {
-    await().atMost(PATIENCE).ignoreExceptions().until(() -> {
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
       RegionHost leader = cluster.leader(REGION);
       leader.change(leader.descriptor().epoch(), kind, peer).join();
       return true;
@@ -208,7 +208,7 @@ class ReplicaMoveIT {
 
   /** Waits until the replica is destroyed: by itself, if it learns of its removal in time, or by PD's command. */
   private static void awaitGone(RegionCluster cluster, long store, long replica) {
-    await().atMost(PATIENCE).until(() -> {
+    await().atMost(TIMEOUT).until(() -> {
       long membership = cluster.leader(REGION).descriptor().epoch().membership();
       return cluster.engine(store).destroy(REGION, replica, membership)
           && cluster.engine(store).region(REGION).isEmpty();

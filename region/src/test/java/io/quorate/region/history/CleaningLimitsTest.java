@@ -9,7 +9,7 @@ class CleaningLimitsTest {
   private final CleaningLimits limits = CleaningLimits.defaults();
 
   @Test
-  void filesAreRewrittenOnceHalfOfWhatIsInThemIsRemoved() {
+  void filesAreRewrittenOnceHalfOfTheirDataIsDeleted() {
     long least = limits.compactAfter();
 
     assertThat(limits.isWorthRewriting(least - 1, 0)).isFalse();

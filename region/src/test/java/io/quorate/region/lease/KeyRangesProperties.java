@@ -37,7 +37,7 @@ class KeyRangesProperties {
   }
 
   @Test
-  void manyPartsAreBoundedByTakingInWhatLiesBetween() {
+  void rangeCountIsBoundedByCoveringGaps() {
     KeyRanges ranges = KeyRanges.NONE;
     for (int i = 0; i < 2 * KeyRanges.MAX_RANGES; i++) {
       Bytes at = Bytes.wrap(new byte[] {(byte) (i >> 7), (byte) (i << 1), 1});

@@ -13,20 +13,20 @@ class ReplicaHealthTest {
       10, Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofMillis(400), 16, 3);
 
   @Test
-  void replicaThatAnswersAndIsNearIsFine() {
-    assertThat(judge(new ReplicaProgress(new ReplicaId(2, 5), 90, 999)))
+  void responsiveReplicaWithLittleLagIsHealthy() {
+    assertThat(evaluate(new ReplicaProgress(new ReplicaId(2, 5), 90, 999)))
         .isEqualTo(ReplicaHealth.GOOD);
   }
 
   @Test
   void replicaFurtherBehindThanTheMarginIsPending() {
-    assertThat(judge(new ReplicaProgress(new ReplicaId(2, 5), 89, 0)).pending())
+    assertThat(evaluate(new ReplicaProgress(new ReplicaId(2, 5), 89, 0)).pending())
         .containsExactly(5L);
   }
 
   @Test
   void replicaThatHasProvedNothingIsPendingHoweverShortTheLog() {
-    assertThat(ReplicaHealth.judge(
+    assertThat(ReplicaHealth.evaluate(
                 List.of(new ReplicaProgress(new ReplicaId(2, 5), -1, 0)), 0, LIMITS)
             .pending())
         .containsExactly(5L);
@@ -34,12 +34,12 @@ class ReplicaHealthTest {
 
   @Test
   void silentReplicaIsDown() {
-    ReplicaHealth health = judge(new ReplicaProgress(new ReplicaId(2, 5), 100, 1000));
+    ReplicaHealth health = evaluate(new ReplicaProgress(new ReplicaId(2, 5), 100, 1000));
     assertThat(health.down()).containsExactly(5L);
     assertThat(health.pending()).isEmpty();
   }
 
-  private static ReplicaHealth judge(ReplicaProgress other) {
-    return ReplicaHealth.judge(List.of(other), 100, LIMITS);
+  private static ReplicaHealth evaluate(ReplicaProgress other) {
+    return ReplicaHealth.evaluate(List.of(other), 100, LIMITS);
   }
 }

@@ -26,7 +26,7 @@ import java.util.Random;
  */
 class MergeProgressSimulation {
   private static final int STORES = 3;
-  private static final long PATIENCE = 40;
+  private static final long TIMEOUT = 40;
   private static final RegionId LEFT = new RegionId(1);
   private static final RegionId RIGHT = new RegionId(2);
   private static final long FIRST_INDEX = 10;
@@ -48,7 +48,7 @@ class MergeProgressSimulation {
     }
   }
 
-  private record Flying(StoreId from, StoreId to, MergeMessage word) {}
+  private record Flying(StoreId from, StoreId to, MergeMessage message) {}
 
   private static final class Run {
     private final Random random;
@@ -56,7 +56,7 @@ class MergeProgressSimulation {
     private final List<MergeStep> rightLog = new ArrayList<>();
     private final List<Replica> lefts = new ArrayList<>();
     private final List<Replica> rights = new ArrayList<>();
-    private final Map<StoreId, MergeProgress> courses = new HashMap<>();
+    private final Map<StoreId, MergeProgress> merges = new HashMap<>();
     private final List<Flying> flying = new ArrayList<>();
     private long now;
     private boolean merged;
@@ -90,11 +90,11 @@ class MergeProgressSimulation {
             more = apply(one);
           }
           follow(one);
-          askHowItEnded(one);
+          requestOutcome(one);
         }
         List<Flying> all = List.copyOf(flying);
         flying.clear();
-        all.forEach(this::hear);
+        all.forEach(this::receive);
         now++;
       }
       for (int i = 0; i < STORES; i++) {
@@ -119,19 +119,19 @@ class MergeProgressSimulation {
       return rights.get((int) store.value() - 1);
     }
 
-    private void act(StoreId store, int lot) {
+    private void act(StoreId store, int draw) {
       now++;
-      switch (lot) {
+      switch (draw) {
         case 0 -> {
           if (!right(store).ended && !left(store).state.isUnderWay() && random.nextInt(3) == 0) {
             leftLog.add(new MergeStep.Prepare(left(store).region.epoch(), right(store).region));
           }
         }
         case 1, 2 -> follow(store);
-        case 3 -> askHowItEnded(store);
+        case 3 -> requestOutcome(store);
         case 4 -> {
           if (random.nextInt(4) == 0) {
-            courses.remove(store);
+            merges.remove(store);
           }
         }
         case 5, 6, 7 -> apply(store);
@@ -142,7 +142,7 @@ class MergeProgressSimulation {
               flying.remove(one);
             }
             if (random.nextInt(8) > 0) {
-              hear(one);
+              receive(one);
             }
           }
         }
@@ -198,22 +198,22 @@ class MergeProgressSimulation {
     private void follow(StoreId store) {
       MergeState.Pending merge = left(store).state.pending().orElse(null);
       if (merge == null) {
-        courses.remove(store);
+        merges.remove(store);
         return;
       }
-      MergeProgress course = courses.get(store);
-      if (course == null || course.merge().generation() != merge.generation()) {
-        course = MergeProgress.begin(merge, now);
+      MergeProgress progress = merges.get(store);
+      if (progress == null || progress.merge().generation() != merge.generation()) {
+        progress = MergeProgress.begin(merge, now);
       }
-      courses.put(store, course);
-      MergeProgress.Move move = course.next(now, PATIENCE);
+      merges.put(store, progress);
+      MergeProgress.Move move = progress.next(now, TIMEOUT);
       switch (move) {
         case GATHER, FREEZE -> {
           MergeMessage.Kind kind = move == MergeProgress.Move.FREEZE
               ? MergeMessage.Kind.FREEZE
               : MergeMessage.Kind.ARE_YOU_READY;
-          for (StoreId to : course.missing(move)) {
-            say(store, to, word(kind, merge.generation()));
+          for (StoreId to : progress.missing(move)) {
+            send(store, to, newMessage(kind, merge.generation()));
           }
         }
         case COMMIT -> leftLog.add(new MergeStep.Commit(merge.generation()));
@@ -221,64 +221,70 @@ class MergeProgressSimulation {
       }
     }
 
-    private static MergeMessage word(MergeMessage.Kind kind, long generation) {
+    private static MergeMessage newMessage(MergeMessage.Kind kind, long generation) {
       return new MergeMessage(kind, LEFT, generation, RIGHT, RegionEpoch.FIRST);
     }
 
-    private void say(StoreId from, StoreId to, MergeMessage word) {
-      flying.add(new Flying(from, to, MergeMessage.decode(word.encode())));
+    private void send(StoreId from, StoreId to, MergeMessage message) {
+      flying.add(new Flying(from, to, MergeMessage.decode(message.encode())));
     }
 
-    private void askHowItEnded(StoreId store) {
+    private void requestOutcome(StoreId store) {
       Replica right = right(store);
       if (!right.ended) {
         right.state.frozen().ifPresent(by -> {
           for (int to = 1; to <= STORES; to++) {
-            say(store, new StoreId(to), word(MergeMessage.Kind.HOW_DID_IT_END, by.generation()));
+            send(
+                store,
+                new StoreId(to),
+                newMessage(MergeMessage.Kind.HOW_DID_IT_END, by.generation()));
           }
         });
       }
     }
 
-    private void hear(Flying one) {
+    private void receive(Flying one) {
       StoreId here = one.to();
-      MergeMessage word = one.word();
+      MergeMessage message = one.message();
       Replica left = left(here);
       Replica right = right(here);
-      boolean begun = left.state.isPending(word.generation());
-      switch (word.kind()) {
+      boolean started = left.state.isPending(message.generation());
+      switch (message.kind()) {
         case ARE_YOU_READY -> {
-          if (begun && !right.ended) {
-            say(here, one.from(), word.as(MergeMessage.Kind.READY));
+          if (started && !right.ended) {
+            send(here, one.from(), message.as(MergeMessage.Kind.READY));
           }
         }
         case READY ->
-          courses.computeIfPresent(
+          merges.computeIfPresent(
               here,
-              (store, course) -> course.merge().generation() == word.generation()
-                  ? course.readyAt(one.from())
-                  : course);
+              (store, progress) -> progress.merge().generation() == message.generation()
+                  ? progress.readyAt(one.from())
+                  : progress);
         case FREEZE -> {
-          if (begun && right.state.isFrozenFor(LEFT, word.generation())) {
-            say(here, one.from(), word.as(MergeMessage.Kind.FROZEN));
-          } else if (begun && !right.ended && !right.state.isUnderWay()) {
-            rightLog.add(new MergeStep.Freeze(word.epoch(), LEFT, word.generation()));
+          if (started && right.state.isFrozenFor(LEFT, message.generation())) {
+            send(here, one.from(), message.as(MergeMessage.Kind.FROZEN));
+          } else if (started && !right.ended && !right.state.isUnderWay()) {
+            rightLog.add(new MergeStep.Freeze(message.epoch(), LEFT, message.generation()));
           }
         }
         case FROZEN ->
-          courses.computeIfPresent(
+          merges.computeIfPresent(
               here,
-              (store, course) -> course.merge().generation() == word.generation()
-                  ? course.confirmedBy(one.from())
-                  : course);
+              (store, progress) -> progress.merge().generation() == message.generation()
+                  ? progress.confirmedBy(one.from())
+                  : progress);
         case HOW_DID_IT_END -> {
-          if (left.state.decision(word.generation()).filter(d -> !d.committed()).isPresent()) {
-            say(here, one.from(), word.as(MergeMessage.Kind.ABORTED));
+          if (left.state
+              .decision(message.generation())
+              .filter(d -> !d.committed())
+              .isPresent()) {
+            send(here, one.from(), message.as(MergeMessage.Kind.ABORTED));
           }
         }
         case ABORTED -> {
-          if (!right.ended && right.state.isFrozenFor(LEFT, word.generation())) {
-            rightLog.add(new MergeStep.Thaw(LEFT, word.generation()));
+          if (!right.ended && right.state.isFrozenFor(LEFT, message.generation())) {
+            rightLog.add(new MergeStep.Thaw(LEFT, message.generation()));
           }
         }
       }

@@ -63,7 +63,7 @@ final class VersionKeyProperties {
   }
 
   @Seeds(500)
-  void placesTellWhatTheyAreOf(long seed) {
+  void storageKeysDecodeToTheirParts(long seed) {
     Random random = new Random(seed);
     Bytes key = key(random);
     long revision = revision(random);

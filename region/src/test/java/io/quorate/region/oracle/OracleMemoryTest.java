@@ -10,7 +10,7 @@ class OracleMemoryTest {
   }
 
   @Test
-  void anAnswerOfAnOlderTermIsRefused() {
+  void responseOfAnOlderTermIsRefused() {
     OracleMemory memory = new OracleMemory(0);
     assertThat(memory.acceptCurrent(state(10, 2), 0)).isEmpty();
 
@@ -19,7 +19,7 @@ class OracleMemoryTest {
   }
 
   @Test
-  void aNumberBelowWhatWasSeenBeforeTheAskIsRefused() {
+  void revisionBelowOneSeenBeforeTheRequestIsRefused() {
     OracleMemory memory = new OracleMemory(50);
 
     assertThat(memory.acceptCurrent(state(49, 9), 50)).isPresent();
@@ -29,7 +29,7 @@ class OracleMemoryTest {
   }
 
   @Test
-  void answersOfOneTermMayOvertakeEachOtherAndNothingGoesBack() {
+  void reorderedResponsesOfOneTermNeverLowerTheState() {
     OracleMemory memory = new OracleMemory(0);
     assertThat(memory.acceptCurrent(new OracleState(20, 7, 3, 2, 4), 0)).isEmpty();
 

@@ -47,7 +47,7 @@ class FootprintTest {
   }
 
   @Test
-  void touchedKeysMeetPointsAndRanges() {
+  void touchedKeysOverlapPointsAndRanges() {
     TouchedKeys touched = new TouchedKeys(List.of(Footprint.writesOf(TXN)));
 
     assertThat(touched.intersects(Footprint.of(A))).isFalse();

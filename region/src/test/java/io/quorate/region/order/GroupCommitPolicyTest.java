@@ -14,39 +14,39 @@ class GroupCommitPolicyTest {
   private static final long LONGEST = 5 * MS;
 
   /** Result of a run: the number of entries and of completed writes. */
-  private record Run(int entries, int answered) {
+  private record Run(int entries, int responseCount) {
     double perEntry() {
-      return (double) answered / entries;
+      return (double) responseCount / entries;
     }
   }
 
   @Test
-  void clientsThatComeBackAtOnceAllGoTogether() {
+  void clientsThatReturnImmediatelyShareABatch() {
     Run apart = closedLoop(64, MS / 2, NEVER);
     Run together = closedLoop(64, MS / 2, LONGEST);
 
     assertThat(apart.perEntry()).isBetween(30.0, 34.0);
     assertThat(together.perEntry()).isGreaterThan(55);
-    assertThat(together.answered()).isGreaterThan(apart.answered() * 5 / 4);
+    assertThat(together.responseCount()).isGreaterThan(apart.responseCount() * 5 / 4);
   }
 
   @Test
-  void whoIsFarAwayIsHardlyWaitedFor() {
+  void distantClientIsHardlyAwaited() {
     Run apart = closedLoop(64, 9 * MS, NEVER);
     Run together = closedLoop(64, 9 * MS, LONGEST);
 
-    assertThat(together.answered()).isGreaterThan(apart.answered() * 95 / 100);
+    assertThat(together.responseCount()).isGreaterThan(apart.responseCount() * 95 / 100);
   }
 
   @Test
-  void whereAsManyComeAsWereCarriedHardlyAnEntryIsWaitedFor() {
+  void steadyArrivalsCauseAlmostNoWait() {
     assertThat(waitsWhereAsManyCome()).isLessThan(0.05);
   }
 
   @Test
   void aFewSetOutAtOnce() {
     GroupCommitPolicy groupCommitPolicy = new GroupCommitPolicy(LONGEST);
-    groupCommitPolicy.answered(8, 7, ENTRY, 0);
+    groupCommitPolicy.onCompleted(8, 7, ENTRY, 0);
 
     assertThat(groupCommitPolicy.waits(1, 0)).isFalse();
   }
@@ -61,7 +61,7 @@ class GroupCommitPolicyTest {
     }
     long now = 0;
     int entries = 0;
-    int answered = 0;
+    int responseCount = 0;
     int waiting = 0;
     while (now < 2000 * MS) {
       while (!arrivals.isEmpty() && arrivals.peek() <= now) {
@@ -82,15 +82,15 @@ class GroupCommitPolicyTest {
           arrivals.remove();
           waiting++;
         }
-        groupCommitPolicy.answered(carried, waiting, ENTRY, now);
+        groupCommitPolicy.onCompleted(carried, waiting, ENTRY, now);
         entries++;
-        answered += carried;
+        responseCount += carried;
         for (int i = 0; i < carried; i++) {
           arrivals.add(now + back / 2 + random.nextLong(back));
         }
       }
     }
-    return new Run(entries, answered);
+    return new Run(entries, responseCount);
   }
 
   /** Returns the share of delayed entries if each contains 40 writes, and as many arrive while it is in progress. */
@@ -100,7 +100,7 @@ class GroupCommitPolicyTest {
     int waited = 0;
     for (int entry = 0; entry < 1000; entry++) {
       long now = 2 * ENTRY * entry;
-      groupCommitPolicy.answered(perEntry, perEntry, ENTRY, now);
+      groupCommitPolicy.onCompleted(perEntry, perEntry, ENTRY, now);
       waited += groupCommitPolicy.waits(perEntry, now) ? 1 : 0;
       groupCommitPolicy.waits(perEntry, now + ENTRY);
     }

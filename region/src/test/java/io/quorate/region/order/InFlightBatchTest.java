@@ -16,48 +16,48 @@ class InFlightBatchTest {
 
   private static InFlightBatch writing(String key, long newestKnown) {
     Put put = Put.of(Bytes.utf8(key), Bytes.EMPTY);
-    return InFlightBatch.asking(3, newestKnown, List.of(Footprint.writesOf(put)));
+    return InFlightBatch.awaitingRevisions(3, newestKnown, List.of(Footprint.writesOf(put)));
   }
 
   @Test
-  void anAskHoldsBackReadsAboveWhatWasKnownBeforeIt() {
+  void pendingRevisionRequestBlocksReadsAboveTheKnownRevision() {
     InFlightBatch inFlightBatch = writing("a", 10);
 
-    assertThat(inFlightBatch.holdsBack(3, 10, 0, A)).isFalse();
-    assertThat(inFlightBatch.holdsBack(3, 11, 0, A)).isTrue();
-    assertThat(inFlightBatch.holdsBack(3, 11, 0, B)).isFalse();
-    assertThat(inFlightBatch.holdsBack(3, 11, 0, ALL)).isTrue();
+    assertThat(inFlightBatch.blocks(3, 10, 0, A)).isFalse();
+    assertThat(inFlightBatch.blocks(3, 11, 0, A)).isTrue();
+    assertThat(inFlightBatch.blocks(3, 11, 0, B)).isFalse();
+    assertThat(inFlightBatch.blocks(3, 11, 0, ALL)).isTrue();
   }
 
   @Test
-  void knownStampsLetEarlierReadsGo() {
+  void knownRevisionsUnblockEarlierReads() {
     InFlightBatch inFlightBatch = writing("a", 10);
 
-    inFlightBatch.stamped(20, 22);
+    inFlightBatch.onRevisionsAssigned(20, 22);
 
-    assertThat(inFlightBatch.holdsBack(3, 19, 0, A)).isFalse();
-    assertThat(inFlightBatch.holdsBack(3, 20, 0, A)).isTrue();
+    assertThat(inFlightBatch.blocks(3, 19, 0, A)).isFalse();
+    assertThat(inFlightBatch.blocks(3, 20, 0, A)).isTrue();
   }
 
   @Test
   void nothingOfAnEarlierTermHoldsBack() {
-    assertThat(writing("a", 10).holdsBack(4, 100, 0, A)).isFalse();
+    assertThat(writing("a", 10).blocks(4, 100, 0, A)).isFalse();
   }
 
   @Test
-  void whatIsAppliedHoldsBackNothing() {
+  void appliedWritesBlockNothing() {
     InFlightBatch inFlightBatch = writing("a", 10);
-    inFlightBatch.stamped(20, 22);
+    inFlightBatch.onRevisionsAssigned(20, 22);
 
-    assertThat(inFlightBatch.holdsBack(3, 30, 21, A)).isTrue();
-    assertThat(inFlightBatch.holdsBack(3, 30, 22, A)).isFalse();
+    assertThat(inFlightBatch.blocks(3, 30, 21, A)).isTrue();
+    assertThat(inFlightBatch.blocks(3, 30, 22, A)).isFalse();
   }
 
   @Test
-  void aStampBelowWhatWasKnownIsABrokenOracle() {
+  void revisionBelowAKnownOneIsAnOracleFailure() {
     InFlightBatch inFlightBatch = writing("a", 10);
 
-    assertThatThrownBy(() -> inFlightBatch.stamped(10, 10))
+    assertThatThrownBy(() -> inFlightBatch.onRevisionsAssigned(10, 10))
         .isInstanceOf(IllegalStateException.class);
   }
 }

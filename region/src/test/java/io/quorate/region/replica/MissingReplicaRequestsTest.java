@@ -9,47 +9,47 @@ import org.junit.jupiter.api.Test;
 class MissingReplicaRequestsTest {
   private static final RegionId CHILD = new RegionId(7);
 
-  private final MissingReplicaRequests asks = new MissingReplicaRequests(2, 100);
+  private final MissingReplicaRequests requests = new MissingReplicaRequests(2, 100);
 
   @Test
-  void askThatLastsIsDueAndThenCountedAnew() {
-    assertThat(asks.isDue(CHILD, 0)).isFalse();
-    assertThat(asks.isDue(CHILD, 99)).isFalse();
-    assertThat(asks.isDue(CHILD, 100)).isTrue();
-    assertThat(asks.isDue(CHILD, 101)).isFalse();
+  void repeatedRequestBecomesDueAndRestartsTheWait() {
+    assertThat(requests.isDue(CHILD, 0)).isFalse();
+    assertThat(requests.isDue(CHILD, 99)).isFalse();
+    assertThat(requests.isDue(CHILD, 100)).isTrue();
+    assertThat(requests.isDue(CHILD, 101)).isFalse();
   }
 
   @Test
-  void replicaThatCameByItsSplitIsNotMade() {
-    assertThat(asks.isDue(CHILD, 0)).isFalse();
-    asks.came(CHILD);
+  void replicaCreatedByASplitIsNotCreatedAgain() {
+    assertThat(requests.isDue(CHILD, 0)).isFalse();
+    requests.onReplicaCreated(CHILD);
     // The replica was removed and requested again later, so the measurement starts again.
-    assertThat(asks.isDue(CHILD, 500)).isFalse();
+    assertThat(requests.isDue(CHILD, 500)).isFalse();
   }
 
   @Test
-  void beyondTheLimitAsksArePutOff() {
-    assertThat(asks.isDue(new RegionId(1), 0)).isFalse();
-    assertThat(asks.isDue(new RegionId(2), 0)).isFalse();
-    assertThat(asks.isDue(CHILD, 0)).isFalse();
-    assertThat(asks.isDue(CHILD, 200)).isFalse();
-    assertThat(asks.isDue(new RegionId(1), 200)).isTrue();
-    assertThat(asks.isDue(CHILD, 200)).isFalse();
-    assertThat(asks.isDue(CHILD, 300)).isTrue();
+  void requestsBeyondTheLimitAreDeferred() {
+    assertThat(requests.isDue(new RegionId(1), 0)).isFalse();
+    assertThat(requests.isDue(new RegionId(2), 0)).isFalse();
+    assertThat(requests.isDue(CHILD, 0)).isFalse();
+    assertThat(requests.isDue(CHILD, 200)).isFalse();
+    assertThat(requests.isDue(new RegionId(1), 200)).isTrue();
+    assertThat(requests.isDue(CHILD, 200)).isFalse();
+    assertThat(requests.isDue(CHILD, 300)).isTrue();
   }
 
   @Test
-  void askersWhoGaveUpMakeRoom() {
-    assertThat(asks.isDue(new RegionId(1), 0)).isFalse();
-    assertThat(asks.isDue(new RegionId(2), 0)).isFalse();
-    assertThat(asks.isDue(CHILD, 2_000)).isFalse();
-    assertThat(asks.isDue(CHILD, 2_100)).isTrue();
+  void abandonedRequestsFreeTheirSlots() {
+    assertThat(requests.isDue(new RegionId(1), 0)).isFalse();
+    assertThat(requests.isDue(new RegionId(2), 0)).isFalse();
+    assertThat(requests.isDue(CHILD, 2_000)).isFalse();
+    assertThat(requests.isDue(CHILD, 2_100)).isTrue();
   }
 
   @Test
-  void askAfterALongSilenceCountsFromAnew() {
-    assertThat(asks.isDue(CHILD, 0)).isFalse();
-    assertThat(asks.isDue(CHILD, 5_000)).isFalse();
-    assertThat(asks.isDue(CHILD, 5_100)).isTrue();
+  void requestAfterALongSilenceRestartsTheWait() {
+    assertThat(requests.isDue(CHILD, 0)).isFalse();
+    assertThat(requests.isDue(CHILD, 5_000)).isFalse();
+    assertThat(requests.isDue(CHILD, 5_100)).isTrue();
   }
 }

@@ -24,7 +24,7 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.serve.ApplyHook;
-import io.quorate.region.serve.NoBirths;
+import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.storage.ApplySession;
 import io.quorate.region.storage.RangeSnapshot;
@@ -56,7 +56,7 @@ class ReplicaLifecycleTest {
   static final ReplicaId SELF = new ReplicaId(1, 7);
   static final KeyRange RANGE = KeyRange.of(Bytes.utf8("k"), Bytes.utf8("q"));
   private static final KeyRange NEIGHBOUR = KeyRange.of(Bytes.utf8("q"), Bytes.EMPTY);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir
   Path directory;
@@ -85,7 +85,7 @@ class ReplicaLifecycleTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void removalCutShortByACrashIsFinishedAtTheStart(boolean descriptorKnew) {
+  void removalInterruptedByACrashIsFinishedAtStart(boolean descriptorKnew) {
     try (TestStore disk = open()) {
       try (RaftHost raft = raft(disk)) {
         make(disk, raft);
@@ -154,7 +154,7 @@ class ReplicaLifecycleTest {
   }
 
   @Test
-  void replicaWhoseInstallFailedBeginsAnewWithoutARestart() throws Exception {
+  void failedSnapshotInstallIsRetriedWithoutARestart() throws Exception {
     AtomicReference<ReplicatedLog<EntryResult>> served = new AtomicReference<>();
     AtomicInteger dropped = new AtomicInteger();
     try (TestStore disk = open();
@@ -172,18 +172,18 @@ class ReplicaLifecycleTest {
         life.start(region);
         ReplicatedLog<EntryResult> log = Objects.requireNonNull(served.get());
         log.campaign();
-        await().atMost(PATIENCE).until(() -> log.leadership().leading());
+        await().atMost(TIMEOUT).until(() -> log.leadership().leading());
         breakInstall(disk);
         // An unreadable entry stops the log, like a failed installation.
         var unused = log.propose(new byte[] {99, 99, 99}, log.leadership().term());
 
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> disk.store()
                 .replica(REGION)
                 .filter(record -> record.state() == ReplicaRecord.State.EMPTY)
                 .isPresent());
-        await().atMost(PATIENCE).until(() -> raft.runs(GROUP) && life.has(REGION));
+        await().atMost(TIMEOUT).until(() -> raft.runs(GROUP) && life.has(REGION));
         assertThat(dropped).hasValue(1);
         assertThat(life.held()).containsEntry(REGION, 7L);
         assertThat(data(disk)).isEqualTo(1);
@@ -208,10 +208,10 @@ class ReplicaLifecycleTest {
             .isInstanceOf(RuntimeException.class);
         assertThat(disk.store().replica(REGION)).isEmpty();
         life.failed(machine);
-        await().atMost(PATIENCE).until(() -> served.get() != first);
+        await().atMost(TIMEOUT).until(() -> served.get() != first);
         ReplicatedLog<EntryResult> second = Objects.requireNonNull(served.get());
         second.campaign();
-        await().atMost(PATIENCE).until(() -> second.leadership().leading());
+        await().atMost(TIMEOUT).until(() -> second.leadership().leading());
         assertThat(dropped).hasValue(1);
         assertThat(data(disk)).isEqualTo(2);
       }
@@ -234,8 +234,8 @@ class ReplicaLifecycleTest {
               .isInstanceOf(RuntimeException.class);
           life.failed(machine);
           int restarts = Math.min(failure, MoveLimits.defaults().installRetries());
-          await().atMost(PATIENCE).untilAsserted(() -> assertThat(dropped).hasValue(restarts));
-          await().atMost(PATIENCE).until(() -> life.machine(REGION).isPresent());
+          await().atMost(TIMEOUT).untilAsserted(() -> assertThat(dropped).hasValue(restarts));
+          await().atMost(TIMEOUT).until(() -> life.machine(REGION).isPresent());
         }
       }
       assertThat(dropped).hasValue(MoveLimits.defaults().installRetries());
@@ -243,7 +243,7 @@ class ReplicaLifecycleTest {
   }
 
   @Test
-  void damageOutlivesARestartAndEndsOnlyWithTheProofThatTheRegionDoesWithout() {
+  void corruptionOutlivesARestartAndEndsOnlyWithTheProofThatTheRegionDoesWithout() {
     AtomicReference<ReplicatedLog<EntryResult>> served = new AtomicReference<>();
     Recorder recorder = new Recorder(served, new AtomicInteger());
     try (TestStore disk = open()) {
@@ -254,7 +254,7 @@ class ReplicaLifecycleTest {
         try (ReplicaLifecycle life = life(disk, raft, recorder)) {
           life.start(region);
           life.damaged(life.machine(REGION).orElseThrow(), "it differs");
-          await().atMost(PATIENCE).until(() -> !raft.runs(GROUP));
+          await().atMost(TIMEOUT).until(() -> !raft.runs(GROUP));
           assertThat(life.damaged().get(REGION))
               .isEqualTo(new DamagedReplicas.Damage(7, "it differs"));
         }
@@ -328,7 +328,7 @@ class ReplicaLifecycleTest {
   }
 
   private static RegionStateMachine.Parts parts() {
-    return new RegionStateMachine.Parts(ApplyHook.NONE, NoBirths.INSTANCE, Runnable::run);
+    return new RegionStateMachine.Parts(ApplyHook.NONE, NoSplitListener.INSTANCE, Runnable::run);
   }
 
   /** Creates the region with its log and one key, and a neighbour with one key. */
@@ -370,9 +370,9 @@ class ReplicaLifecycleTest {
   private void breakInstall(TestStore disk) throws Exception {
     Path files = Files.createDirectories(directory.resolve("files"));
     Files.writeString(files.resolve("data-1.sst"), "no such table");
-    try (RangeSnapshot coming = RangeSnapshot.of(disk.store(), REGION)) {
+    try (RangeSnapshot incoming = RangeSnapshot.of(disk.store(), REGION)) {
       assertThatThrownBy(() -> new SnapshotInstaller(disk.store(), disk.database())
-              .run(files, 7, Optional.of(RANGE), 9, 2, coming.description(), batch -> {}))
+              .run(files, 7, Optional.of(RANGE), 9, 2, incoming.description(), batch -> {}))
           .hasMessageContaining("installing region 7");
     }
     assertThat(disk.store().replica(REGION).orElseThrow().state())

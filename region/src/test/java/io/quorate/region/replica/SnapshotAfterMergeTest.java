@@ -16,7 +16,7 @@ import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Put;
 import io.quorate.region.merge.MergeListener;
 import io.quorate.region.serve.ApplyHook;
-import io.quorate.region.serve.NoBirths;
+import io.quorate.region.serve.NoSplitListener;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.storage.ApplySession;
 import io.quorate.region.storage.RangeSnapshot;
@@ -55,7 +55,7 @@ class SnapshotAfterMergeTest {
     }
   }
 
-  private static final class NoFate implements ReplicaStateMachine.LifecycleListener {
+  private static final class NoOutcome implements ReplicaStateMachine.LifecycleListener {
     @Override
     public void filled(ReplicaStateMachine machine) {}
 
@@ -86,8 +86,8 @@ class SnapshotAfterMergeTest {
         new RangeClaims(disk.store()),
         new SnapshotInstaller(disk.store(), disk.database()),
         new RegionStateMachine.Parts(
-            ApplyHook.NONE, NoBirths.INSTANCE, new Endings(), Runnable::run),
-        new NoFate());
+            ApplyHook.NONE, NoSplitListener.INSTANCE, new Endings(), Runnable::run),
+        new NoOutcome());
   }
 
   private static void put(RegionStore region, long index, long version, String key) {
@@ -178,7 +178,7 @@ class SnapshotAfterMergeTest {
    * region on its store, so the old snapshot is useless for it.
    */
   @Test
-  void aSnapshotFromBeforeTheMergeIsOfNoUseToAReplicaThatCameAfterIt() throws Exception {
+  void snapshotFromBeforeAMergeIsUselessForAReplicaAddedAfterIt() throws Exception {
     try (TestStore awake = open("awake");
         TestStore fresh = open("fresh")) {
       Neighbours both = neighbours(awake);
@@ -202,7 +202,7 @@ class SnapshotAfterMergeTest {
         ReplicaStateMachine receiver =
             new ReplicaStateMachine(shared(fresh), LEFT, newcomer, Optional.empty());
         assertThat(receiver.refusal(before.description()))
-            .hasValueSatisfying(why -> assertThat(why).contains("not yet a member"));
+            .hasValueSatisfying(reason -> assertThat(reason).contains("not yet a member"));
         try (RangeSnapshot after = RangeSnapshot.of(awake.store(), LEFT)) {
           assertThat(sender.suffices(after.description())).isTrue();
           assertThat(receiver.refusal(after.description())).isEmpty();

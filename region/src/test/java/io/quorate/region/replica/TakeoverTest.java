@@ -79,7 +79,7 @@ class TakeoverTest {
    * snapshot of the merged region replaced them. This deleted data of the snapshot.
    */
   @Test
-  void destructionDoesNotHitWhoeverHasTakenThePlace() throws Exception {
+  void destructionDoesNotAffectTheReplacingReplica() throws Exception {
     try (TestStore disk = open("store");
         TestStore awake = open("awake");
         RaftHost raft = raft(disk)) {
@@ -88,9 +88,9 @@ class TakeoverTest {
       try (RangeSnapshot whole = merged(awake);
           ReplicaLifecycle life = life(disk, raft, recorder)) {
         life.start(stale);
-        ReplicaStateMachine coming = machine(disk, new Deaf(), LEFT, Optional.empty());
-        assertThat(coming.refusal(whole.description())).isEmpty();
-        coming.install(write(whole), whole.index(), whole.term(), whole.description(), batch -> {
+        ReplicaStateMachine incoming = machine(disk, new Deaf(), LEFT, Optional.empty());
+        assertThat(incoming.refusal(whole.description())).isEmpty();
+        incoming.install(write(whole), whole.index(), whole.term(), whole.description(), batch -> {
           assertThat(life.destroyMerged(REGION, SELF.replica())).isTrue();
           assertThat(life.has(REGION)).isFalse();
         });
@@ -109,7 +109,7 @@ class TakeoverTest {
 
   /** The merged region ends after the snapshot was admitted, but before it is installed. */
   @Test
-  void andNobodyWaitsForOneThatIsGone() throws Exception {
+  void departedClientIsNotAwaited() throws Exception {
     try (TestStore disk = open("store");
         TestStore awake = open("awake");
         RaftHost raft = raft(disk)) {
@@ -139,14 +139,15 @@ class TakeoverTest {
    * The log of the ended region still runs here, but must not create a region in a range that belongs to another one.
    */
   @Test
-  void nothingIsCutOffFromARegionThatIsOver() throws Exception {
+  void removedRegionIsNotSplit() throws Exception {
     try (TestStore disk = open("store");
         TestStore awake = open("awake")) {
       RegionStore stale = disk.create(REGION.value(), RANGE);
       try (RangeSnapshot whole = merged(awake)) {
-        ReplicaStateMachine coming = machine(disk, new Deaf(), LEFT, Optional.empty());
-        assertThat(coming.refusal(whole.description())).isEmpty();
-        coming.install(write(whole), whole.index(), whole.term(), whole.description(), batch -> {});
+        ReplicaStateMachine incoming = machine(disk, new Deaf(), LEFT, Optional.empty());
+        assertThat(incoming.refusal(whole.description())).isEmpty();
+        incoming.install(
+            write(whole), whole.index(), whole.term(), whole.description(), batch -> {});
       }
       RegionChanges.SplitResult splitResult = stale
           .changes()
@@ -166,12 +167,12 @@ class TakeoverTest {
 
   /** A region that was split off in the meantime, and that the snapshot does not list, keeps its range. */
   @Test
-  void aSnapshotTakesNobodysPlaceThatItDoesNotKnow() throws Exception {
+  void snapshotDoesNotReplaceAnUnknownRegion() throws Exception {
     try (TestStore disk = open("store");
         TestStore awake = open("awake");
         RangeSnapshot whole = merged(awake)) {
-      RegionStore stranger = disk.create(9, KeyRange.of(Bytes.utf8("m"), Bytes.utf8("z")));
-      put(stranger, 2, "n");
+      RegionStore foreign = disk.create(9, KeyRange.of(Bytes.utf8("m"), Bytes.utf8("z")));
+      put(foreign, 2, "n");
       RegionStore stale =
           disk.create(REGION.value(), KeyRange.of(Bytes.utf8("k"), Bytes.utf8("m")));
       SnapshotInstaller install = new SnapshotInstaller(disk.store(), disk.database());
@@ -209,7 +210,7 @@ class TakeoverTest {
       assertThat(claims.claim(LEFT, KeyRange.of(Bytes.EMPTY, Bytes.utf8("q")), merges))
           .isEmpty();
       assertThat(claims.claim(new RegionId(9), right, merges))
-          .hasValueSatisfying(why -> assertThat(why).contains("overlaps region 6"));
+          .hasValueSatisfying(reason -> assertThat(reason).contains("overlaps region 6"));
       claims.release(LEFT);
       assertThat(claims.claim(new RegionId(9), right, merges)).isEmpty();
     }
@@ -220,7 +221,7 @@ class TakeoverTest {
    * replace it.
    */
   @Test
-  void aDamagedOneIsDestroyedFirst() throws Exception {
+  void corruptReplicaIsDestroyedFirst() throws Exception {
     try (TestStore disk = open("store");
         TestStore awake = open("awake");
         RangeSnapshot whole = merged(awake)) {
@@ -232,14 +233,14 @@ class TakeoverTest {
       Recorder recorder = new Recorder(new AtomicReference<>(), new AtomicInteger());
       try (RaftHost raft = raft(disk);
           ReplicaLifecycle life = life(disk, raft, recorder)) {
-        ReplicaStateMachine coming = machine(disk, new Deaf(), LEFT, Optional.empty());
-        assertThat(coming.refusal(whole.description()))
-            .hasValueSatisfying(why -> assertThat(why).contains("overlaps region 7"));
+        ReplicaStateMachine incoming = machine(disk, new Deaf(), LEFT, Optional.empty());
+        assertThat(incoming.refusal(whole.description()))
+            .hasValueSatisfying(reason -> assertThat(reason).contains("overlaps region 7"));
         assertThat(life.destroyMerged(REGION, SELF.replica() + 1))
             .as("another one")
             .isFalse();
         assertThat(life.destroyMerged(REGION, SELF.replica())).isTrue();
-        assertThat(coming.refusal(whole.description())).isEmpty();
+        assertThat(incoming.refusal(whole.description())).isEmpty();
       }
     }
   }

@@ -32,7 +32,7 @@ final class RegionScript {
 
   @ParameterizedTest
   @ValueSource(strings = {"mvcc.txt", "range.txt", "txn.txt", "refused.txt"})
-  void tells(String name) throws IOException {
+  void reports(String name) throws IOException {
     try (TestStore store = new TestStore(directory, SharedStoreConfig.defaults())) {
       region = store.create(1, KeyRange.ALL);
       Script.run(name, this::run);
@@ -60,7 +60,7 @@ final class RegionScript {
   private String apply(Command command) {
     Optional<Refusal> invalid = Validation.check(command);
     if (invalid.isPresent()) {
-      return Words.tell(new Outcome.Refused(invalid.get()));
+      return Words.describe(new Outcome.Refused(invalid.get()));
     }
     try (ApplySession session = region.begin()) {
       LoggedCommand loggedCommand = new LoggedCommand(++revision, 1, IdempotencyKey.NONE, command);
@@ -71,13 +71,13 @@ final class RegionScript {
               LogCommands.of(region.descriptor().epoch(), List.of(loggedCommand)))
           .get(0);
       session.commit();
-      return Words.tell(outcome);
+      return Words.describe(outcome);
     }
   }
 
   private String read(RangeQuery query) {
     Optional<Refusal> invalid = Validation.check(query);
-    return Words.tell(
+    return Words.describe(
         invalid.isPresent()
             ? new Outcome.Refused(invalid.get())
             : region.read(query, revision, 0, new MvccReader.Bounds(1 << 20, true)));

@@ -142,18 +142,18 @@ final class Words {
         value ? bytes(words[3]) : Bytes.EMPTY);
   }
 
-  static String tell(Outcome outcome) {
+  static String describe(Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
-      return "@" + done.revision() + " " + tell(done.result(), "");
+      return "@" + done.revision() + " " + describe(done.result(), "");
     }
     return outcome instanceof Outcome.Refused refused
         ? "refused " + refused.refusal().code() + ": " + refused.refusal().message()
         : outcome.toString();
   }
 
-  private static String tell(Result result, String indent) {
+  private static String describe(Result result, String indent) {
     if (result instanceof Result.PutDone put) {
-      return "put" + put.previous().map(kv -> ", was " + tell(kv)).orElse("");
+      return "put" + put.previous().map(kv -> ", was " + describe(kv)).orElse("");
     }
     if (result instanceof Result.Deleted deleted) {
       return "deleted " + deleted.deleted() + list(deleted.previous(), indent);
@@ -171,17 +171,17 @@ final class Words {
           .toString();
     }
     txn.results()
-        .forEach(inner -> out.append("\n  ").append(indent).append(tell(inner, indent + "  ")));
+        .forEach(inner -> out.append("\n  ").append(indent).append(describe(inner, indent + "  ")));
     return out.toString();
   }
 
   private static String list(List<KeyVersion> items, String indent) {
     StringBuilder out = new StringBuilder();
-    items.forEach(item -> out.append("\n  ").append(indent).append(tell(item)));
+    items.forEach(item -> out.append("\n  ").append(indent).append(describe(item)));
     return out.toString();
   }
 
-  private static String tell(KeyVersion item) {
+  private static String describe(KeyVersion item) {
     Version version = item.version();
     return item.key() + "=" + version.value() + " create " + version.createRevision() + " mod "
         + version.modRevision() + " version " + version.version();

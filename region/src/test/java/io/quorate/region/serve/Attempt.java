@@ -24,24 +24,24 @@ final class Attempt {
 
   /** Returns whether the data answered the request, rather than an error of the region. */
   boolean isDone() {
-    Response answer = response;
-    return answer != null && !answer.hasRegionError() && !answer.hasRefusal();
+    Response reply = response;
+    return reply != null && !reply.hasRegionError() && !reply.hasRefusal();
   }
 
   /** Returns whether the response guarantees that the request had no effect. */
   boolean isCertainlyNot() {
-    Response answer = response;
-    return answer != null
-        && (answer.hasRefusal()
-            || (answer.hasRegionError() && !answer.getRegionError().hasIndeterminate()));
+    Response reply = response;
+    return reply != null
+        && (reply.hasRefusal()
+            || (reply.hasRegionError() && !reply.getRegionError().hasIndeterminate()));
   }
 
-  Response answer() {
-    Response answer = response;
-    if (answer == null) {
+  Response response() {
+    Response reply = response;
+    if (reply == null) {
       throw new IllegalStateException("not answered: " + request);
     }
-    return answer;
+    return reply;
   }
 
   @Override

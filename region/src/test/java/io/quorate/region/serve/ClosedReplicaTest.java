@@ -25,24 +25,24 @@ class ClosedReplicaTest {
   Path directory;
 
   @Test
-  void requestsAtHandAreAnsweredOnce() {
+  void pendingRequestsCompleteOnce() {
     try (LoneRegion region = new LoneRegion(directory)) {
       region.put("before");
       region.log.commit();
-      region.answers.clear();
+      region.responses.clear();
       region.oracle.beSilent(true);
       region.get("a get waits for its barrier");
       region.put("a put waits for its revision");
       region.range(RangeRequest.newBuilder().setSerializable(true).setRevision(2));
       region.range(RangeRequest.newBuilder());
-      assertThat(region.answers).isEmpty();
+      assertThat(region.responses).isEmpty();
 
       region.host.close();
-      assertThat(region.answers).hasSize(4).allMatch(Response::hasRegionError);
+      assertThat(region.responses).hasSize(4).allMatch(Response::hasRegionError);
 
       region.log.endBarrier();
-      region.oracle.answerAll();
-      assertThat(region.answers).as("late answers are dropped").hasSize(4);
+      region.oracle.respondToAll();
+      assertThat(region.responses).as("late answers are dropped").hasSize(4);
     }
   }
 
@@ -52,8 +52,8 @@ class ClosedReplicaTest {
       region.put("proposed");
       assertThat(region.log.proposed()).hasSize(1);
       region.host.close();
-      assertThat(region.answers).hasSize(1);
-      assertThat(region.answers.get(0).getRegionError().hasIndeterminate()).isTrue();
+      assertThat(region.responses).hasSize(1);
+      assertThat(region.responses.get(0).getRegionError().hasIndeterminate()).isTrue();
     }
   }
 
@@ -90,14 +90,14 @@ class ClosedReplicaTest {
       region.oracle.beSilent(false);
       region.put("key");
       region.log.commit();
-      region.answers.clear();
+      region.responses.clear();
       region.host.post(() -> {
-        region.oracle.answerAll();
+        region.oracle.respondToAll();
         region.log.endBarrier();
         region.log.stopLeading();
       });
-      assertThat(region.answers).hasSize(1);
-      assertThat(region.answers.get(0).getRegionError().hasNotLeader()).isTrue();
+      assertThat(region.responses).hasSize(1);
+      assertThat(region.responses.get(0).getRegionError().hasNotLeader()).isTrue();
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /** An oracle that can delay its responses until the test releases them. Not thread-safe. */
 final class HeldBackOracle implements Oracle {
   private final Oracle inner = new CountingOracle();
-  private final List<Runnable> unanswered = new ArrayList<>();
+  private final List<Runnable> pendingRequests = new ArrayList<>();
   private boolean silent;
 
   /** Sets whether responses to later requests are delayed. */
@@ -20,18 +20,18 @@ final class HeldBackOracle implements Oracle {
   }
 
   /** Sends all delayed responses. */
-  void answerAll() {
-    List<Runnable> due = List.copyOf(unanswered);
-    unanswered.clear();
+  void respondToAll() {
+    List<Runnable> due = List.copyOf(pendingRequests);
+    pendingRequests.clear();
     due.forEach(Runnable::run);
   }
 
-  private <T> CompletableFuture<T> held(Supplier<CompletableFuture<T>> answer) {
+  private <T> CompletableFuture<T> held(Supplier<CompletableFuture<T>> response) {
     if (!silent) {
-      return answer.get();
+      return response.get();
     }
     CompletableFuture<T> later = new CompletableFuture<>();
-    unanswered.add(() -> later.complete(answer.get().join()));
+    pendingRequests.add(() -> later.complete(response.get().join()));
     return later;
   }
 

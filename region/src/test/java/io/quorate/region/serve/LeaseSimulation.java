@@ -52,12 +52,12 @@ class LeaseSimulation {
   static final SimDisks DISKS = new SimDisks();
 
   @Seeds(12)
-  void noKeyGoesEarlyAndNoneIsLeft(long seed) {
+  void keysExpireNeitherEarlyNorNever(long seed) {
     new Run(seed, false).play();
   }
 
   @Seeds(12)
-  void noKeyGoesEarlyAndNoneIsLeftWhereRegionsAreJoined(long seed) {
+  void keysExpireNeitherEarlyNorNeverAcrossMerges(long seed) {
     new Run(seed, true).play();
   }
 
@@ -87,8 +87,8 @@ class LeaseSimulation {
   private static final class Run {
     private final SimScheduler scheduler;
     private final SimOracle oracle;
-    private final SimTerritory land;
-    private final boolean calm;
+    private final SimRegions cluster;
+    private final boolean faultFree;
     private final List<Held> all = new ArrayList<>();
     private final Set<String> reaping = new HashSet<>();
     /** Leases that each store's disk has contained. */
@@ -103,53 +103,53 @@ class LeaseSimulation {
     Run(long seed, boolean merges) {
       this.merges = merges;
       scheduler = new SimScheduler(seed);
-      calm = scheduler.chance(0.25);
-      oracle = new SimOracle(scheduler, calm ? 0 : 0.03, 4 * MILLISECOND);
-      land = new SimTerritory(
+      faultFree = scheduler.chance(0.25);
+      oracle = new SimOracle(scheduler, faultFree ? 0 : 0.03, 4 * MILLISECOND);
+      cluster = new SimRegions(
           scheduler,
           oracle,
-          calm ? SimFaults.none() : SimFaults.bad(),
+          faultFree ? SimFaults.none() : SimFaults.bad(),
           DISKS.next(),
           RegionHostConfig.defaults());
-      past = new SimHistory(land, List.of());
+      past = new SimHistory(cluster, List.of());
     }
 
     void play() {
-      land.followers = true;
-      land.homes = this::register;
-      land.leases = LeaseConfig.defaults().withCheckpointEvery(Duration.ofSeconds(2));
+      cluster.followers = true;
+      cluster.ownerClient = this::register;
+      cluster.leases = LeaseConfig.defaults().withCheckpointEvery(Duration.ofSeconds(2));
       for (int store = 1; store <= 3; store++) {
-        land.crash(store);
-        land.start(store);
+        cluster.crash(store);
+        cluster.start(store);
       }
-      land.electMissing();
+      cluster.electMissing();
       scheduler.runFor(SECOND / 10);
       for (int i = 0; i < CLIENTS; i++) {
         scheduler.after(scheduler.pick(0, SECOND), this::lease);
       }
-      scheduler.after(SECOND / 10, this::cut);
+      scheduler.after(SECOND / 10, this::split);
       if (merges) {
         scheduler.after(SECOND, this::join);
       }
       scheduler.after(SECOND / 10, this::reap);
-      scheduler.after(SECOND / 10, this::look);
+      scheduler.after(SECOND / 10, this::poll);
       scheduler.after(SECOND / 10, this::read);
       if (scheduler.chance(0.5)) {
         scheduler.after(SECOND, this::forget);
       }
-      if (!calm) {
+      if (!faultFree) {
         scheduler.after(SECOND / 2, this::strike);
       }
       scheduler.runFor(20 * SECOND);
       over = true;
       // A revocation starts again whenever one of its many steps is lost.
-      for (int i = 0; i < 24 || (i < 120 && !land.leasesOnDisk(1).isEmpty()); i++) {
+      for (int i = 0; i < 24 || (i < 120 && !cluster.leasesOnDisk(1).isEmpty()); i++) {
         for (int store = 1; store <= 3; store++) {
-          if (!land.isUp(store)) {
-            land.start(store);
+          if (!cluster.isUp(store)) {
+            cluster.start(store);
           }
         }
-        land.electMissing();
+        cluster.electMissing();
         scheduler.runFor(SECOND);
       }
       check();
@@ -162,19 +162,19 @@ class LeaseSimulation {
         return;
       }
       long id = ByteBuffer.allocate(Long.BYTES)
-          .put(land.prefix.unsafeArray())
+          .put(cluster.prefix.unsafeArray())
           .putShort((short) scheduler.pick(0, 65535))
           .putShort((short) ++number)
           .getLong(0);
       Held held = new Held(id, scheduler.pick(2, 5));
       long sent = scheduler.nanos();
-      ask(
+      request(
           Request.newBuilder()
               .setLeaseGrant(LeaseGrantRequest.newBuilder().setId(id).setTtl(held.ttl)),
           LeaseRecord.key(id),
           sent + 3 * SECOND,
-          answer -> {
-            if (answer != null && answer.hasLease()) {
+          response -> {
+            if (response != null && response.hasLease()) {
               held.given = true;
               held.countedOn = sent + held.ttl * SECOND;
               all.add(held);
@@ -190,13 +190,13 @@ class LeaseSimulation {
       if (over || held.revokeSent || scheduler.nanos() >= held.countedOn) {
         return;
       }
-      Bytes key = land.prefix.concat(Bytes.wrap(ByteBuffer.allocate(12)
+      Bytes key = cluster.prefix.concat(Bytes.wrap(ByteBuffer.allocate(12)
           .putShort((short) scheduler.pick(0, 65535))
           .putLong(held.id)
           .putShort((short) held.tried.size())
           .array()));
       held.tried.add(key);
-      ask(
+      request(
           Request.newBuilder()
               .setPut(PutRequest.newBuilder()
                   .setKey(key.toByteString())
@@ -204,8 +204,8 @@ class LeaseSimulation {
                   .setLease(held.id)),
           key,
           scheduler.nanos() + SECOND,
-          answer -> {
-            if (answer != null && answer.hasPut()) {
+          response -> {
+            if (response != null && response.hasPut()) {
               held.keys.add(key);
             }
           });
@@ -221,15 +221,15 @@ class LeaseSimulation {
         return;
       }
       long sent = scheduler.nanos();
-      ask(
+      request(
           Request.newBuilder()
               .setLeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().addIds(held.id)),
           LeaseRecord.key(held.id),
           sent + SECOND,
-          answer -> {
-            if (answer != null
-                && answer.hasLeaseKeepAlive()
-                && answer.getLeaseKeepAlive().getTtls(0) > 0) {
+          response -> {
+            if (response != null
+                && response.hasLeaseKeepAlive()
+                && response.getLeaseKeepAlive().getTtls(0) > 0) {
               held.countedOn = Math.max(held.countedOn, sent + held.ttl * SECOND);
             }
             scheduler.after(
@@ -239,11 +239,11 @@ class LeaseSimulation {
 
     private void revoke(Held held) {
       held.revokeSent = true;
-      ask(
+      request(
           Request.newBuilder().setLeaseRevoke(LeaseRevokeRequest.newBuilder().setId(held.id)),
           LeaseRecord.key(held.id),
           scheduler.nanos() + 2 * SECOND,
-          answer -> held.gone |= answer != null && answer.hasLease());
+          response -> held.gone |= response != null && response.hasLease());
     }
 
     /**
@@ -262,19 +262,19 @@ class LeaseSimulation {
         return;
       }
       if (scheduler.chance(0.2)) {
-        askWhatIsLeft(held);
+        requestRemainingTtl(held);
       }
       Bytes key = held.keys.get(scheduler.random().nextInt(held.keys.size()));
       boolean goneBefore = held.gone;
-      ask(
+      request(
           Request.newBuilder().setGet(GetRequest.newBuilder().setKey(key.toByteString())),
           key,
           scheduler.nanos() + SECOND,
-          answer -> {
-            if (answer == null || !answer.hasGet()) {
+          response -> {
+            if (response == null || !response.hasGet()) {
               return;
             }
-            if (answer.getGet().hasKv()) {
+            if (response.getGet().hasKv()) {
               assertThat(goneBefore)
                   .as("GoneWithItsKeys: %s of %s", key, held.id)
                   .isFalse();
@@ -286,14 +286,14 @@ class LeaseSimulation {
           });
     }
 
-    private void askWhatIsLeft(Held held) {
-      ask(
+    private void requestRemainingTtl(Held held) {
+      request(
           Request.newBuilder()
               .setLeaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setId(held.id)),
           LeaseRecord.key(held.id),
           scheduler.nanos() + SECOND,
-          answer -> {
-            if (answer != null && answer.getLeaseTimeToLive().getTtl() < 0) {
+          response -> {
+            if (response != null && response.getLeaseTimeToLive().getTtl() < 0) {
               assertThat(held.revokeSent || scheduler.nanos() >= held.countedOn)
                   .as("NeverEarly: lease %s", held.id)
                   .isTrue();
@@ -303,14 +303,14 @@ class LeaseSimulation {
     }
 
     /** Checks that no disk shows the end of a lease before the time until which its client may rely on it. */
-    private void look() {
+    private void poll() {
       if (over) {
         return;
       }
-      scheduler.after(SECOND / 4, this::look);
+      scheduler.after(SECOND / 4, this::poll);
       for (int store = 1; store <= 3; store++) {
         Set<Long> live = new HashSet<>();
-        for (LeaseRecord lease : land.leasesOnDisk(store)) {
+        for (LeaseRecord lease : cluster.leasesOnDisk(store)) {
           if (!lease.revoking()) {
             live.add(lease.id());
           }
@@ -332,22 +332,22 @@ class LeaseSimulation {
     private CompletableFuture<Optional<LeaseOwnerClient.Registered>> register(
         long lease, KeyRange range) {
       CompletableFuture<Optional<LeaseOwnerClient.Registered>> done = new CompletableFuture<>();
-      ask(
+      request(
           Request.newBuilder()
               .setLeaseRegister(
                   LeaseRegisterRequest.newBuilder().setId(lease).setRange(Wire.range(range))),
           LeaseRecord.key(lease),
           scheduler.nanos() + SECOND,
-          answer -> {
-            if (answer == null) {
+          response -> {
+            if (response == null) {
               done.completeExceptionally(new IllegalStateException("no answer"));
-            } else if (answer.hasRefusal()) {
+            } else if (response.hasRefusal()) {
               done.complete(Optional.empty());
             } else {
               done.complete(Optional.of(new LeaseOwnerClient.Registered(
-                  answer.getLease().getGrantRevision(),
-                  answer.getRevision(),
-                  Wire.range(answer.getLease().getRanges(0)))));
+                  response.getLease().getGrantRevision(),
+                  response.getRevision(),
+                  Wire.range(response.getLease().getRanges(0)))));
             }
           });
       return done;
@@ -355,11 +355,11 @@ class LeaseSimulation {
 
     private void reap() {
       for (int store = 1; store <= 3; store++) {
-        for (RegionHost host : land.hosts(store)) {
+        for (RegionHost host : cluster.hosts(store)) {
           for (LeaseRecord lease : host.revoking()) {
             String name = store + "/" + lease.id() + "/" + lease.grantRevision();
             if (reaping.add(name)) {
-              strip(lease, 0, lease.ranges().ranges().get(0).start(), done -> {
+              deleteKeys(lease, 0, lease.ranges().ranges().get(0).start(), done -> {
                 if (done) {
                   host.finishRevoke(lease.id(), lease.grantRevision());
                 }
@@ -372,8 +372,8 @@ class LeaseSimulation {
       scheduler.after(SECOND / 10, this::reap);
     }
 
-    private void strip(LeaseRecord lease, int range, Bytes at, Consumer<Boolean> done) {
-      ask(
+    private void deleteKeys(LeaseRecord lease, int range, Bytes at, Consumer<Boolean> done) {
+      request(
           Request.newBuilder()
               .setLeaseStrip(LeaseStripRequest.newBuilder()
                   .setAt(at.toByteString())
@@ -381,17 +381,18 @@ class LeaseSimulation {
                   .setGrantRevision(lease.grantRevision())),
           at,
           scheduler.nanos() + SECOND,
-          answer -> {
-            if (answer == null || !answer.hasLease()) {
+          response -> {
+            if (response == null || !response.hasLease()) {
               done.accept(false);
               return;
             }
-            Bytes next = Wire.range(answer.getLease().getRanges(0)).end();
-            KeyRange asked = lease.ranges().ranges().get(range);
-            if (KeyRange.compareEnds(next, asked.end()) < 0) {
-              strip(lease, range, next, done);
+            Bytes next = Wire.range(response.getLease().getRanges(0)).end();
+            KeyRange requestedRange = lease.ranges().ranges().get(range);
+            if (KeyRange.compareEnds(next, requestedRange.end()) < 0) {
+              deleteKeys(lease, range, next, done);
             } else if (range + 1 < lease.ranges().ranges().size()) {
-              strip(lease, range + 1, lease.ranges().ranges().get(range + 1).start(), done);
+              deleteKeys(
+                  lease, range + 1, lease.ranges().ranges().get(range + 1).start(), done);
             } else {
               done.accept(true);
             }
@@ -404,38 +405,40 @@ class LeaseSimulation {
      * Sends the request until the data answers it or the time has ended; the response is null then. Sometimes sends it
      * twice or late.
      */
-    private void ask(
+    private void request(
         Request.Builder body, Bytes key, long until, Consumer<@Nullable Response> done) {
       if (scheduler.nanos() >= until) {
         done.accept(null);
         return;
       }
       RegionDescriptor region = owner(key);
-      int leader = land.leaderStore(region.id());
+      int leader = cluster.leaderStore(region.id());
       int store = leader != 0 && scheduler.chance(0.9) ? leader : (int) scheduler.pick(1, 3);
       Request request = body.setRequestId(++sequence)
           .setRegionId(region.id().value())
           .setEpoch(Wire.epoch(region.epoch()))
           .setTimeoutMs((int) scheduler.pick(100, 1500))
           .build();
-      boolean[] heard = {false};
-      Consumer<@Nullable Response> once = answer -> {
-        if (!heard[0]) {
-          heard[0] = true;
-          if (answer == null || answer.hasRegionError()) {
-            scheduler.after(scheduler.pick(0, 30 * MILLISECOND), () -> ask(body, key, until, done));
+      boolean[] received = {false};
+      Consumer<@Nullable Response> once = response -> {
+        if (!received[0]) {
+          received[0] = true;
+          if (response == null || response.hasRegionError()) {
+            scheduler.after(
+                scheduler.pick(0, 30 * MILLISECOND), () -> request(body, key, until, done));
           } else {
-            done.accept(answer);
+            done.accept(response);
           }
         }
       };
       // A late put may name a lease that its client has given up. Then only the lease's end is
       // checked.
-      int times = !calm && !request.hasLeaseGrant() && scheduler.chance(0.1) ? 2 : 1;
+      int times = !faultFree && !request.hasLeaseGrant() && scheduler.chance(0.1) ? 2 : 1;
       for (int i = 0; i < times; i++) {
         scheduler.after(
             delay() + i * scheduler.pick(0, SECOND),
-            () -> land.host(store, region.id())
+            () -> cluster
+                .host(store, region.id())
                 .ifPresentOrElse(
                     host -> host.handle(
                         new RegionRequest(request, "", 0, 77),
@@ -450,30 +453,30 @@ class LeaseSimulation {
     }
 
     private RegionDescriptor owner(Bytes key) {
-      return land.freshest(key);
+      return cluster.freshest(key);
     }
 
     // ---------------------------------------------------------------- faults
 
-    private void cut() {
-      if (over || land.splits - land.merges >= 10) {
+    private void split() {
+      if (over || cluster.splits - cluster.merges >= 10) {
         return;
       }
       Bytes key = anyKey();
-      land.cut(owner(key).id(), List.of(key));
-      scheduler.after(scheduler.pick(SECOND / 10, 3 * SECOND), this::cut);
+      cluster.cut(owner(key).id(), List.of(key));
+      scheduler.after(scheduler.pick(SECOND / 10, 3 * SECOND), this::split);
     }
 
     private void join() {
       if (over) {
         return;
       }
-      land.join(owner(anyKey()).id());
+      cluster.join(owner(anyKey()).id());
       scheduler.after(scheduler.pick(SECOND / 10, SECOND), this::join);
     }
 
     private Bytes anyKey() {
-      return land.prefix.concat(Bytes.wrap(ByteBuffer.allocate(Short.BYTES)
+      return cluster.prefix.concat(Bytes.wrap(ByteBuffer.allocate(Short.BYTES)
           .putShort((short) scheduler.pick(1, 65535))
           .array()));
     }
@@ -483,7 +486,7 @@ class LeaseSimulation {
       if (over) {
         return;
       }
-      past.compact(scheduler.pick(land.compacted, oracle.revision()));
+      past.compact(scheduler.pick(cluster.compacted, oracle.revision()));
       past.clean();
       scheduler.after(scheduler.pick(10 * MILLISECOND, SECOND), this::forget);
     }
@@ -492,25 +495,25 @@ class LeaseSimulation {
       if (over) {
         return;
       }
-      long lot = scheduler.pick(0, 9);
-      if (lot < 4) {
-        land.group(owner(anyKey()).id()).electAny();
-      } else if (lot < 5) {
+      long draw = scheduler.pick(0, 9);
+      if (draw < 4) {
+        cluster.group(owner(anyKey()).id()).electAny();
+      } else if (draw < 5) {
         oracle.failOver();
       } else {
         int victim = (int) scheduler.pick(1, 3);
-        if (land.isUp(1) && land.isUp(2) && land.isUp(3)) {
-          land.crash(victim);
+        if (cluster.isUp(1) && cluster.isUp(2) && cluster.isUp(3)) {
+          cluster.crash(victim);
           // The disk may have lost grants.
           seen.get(victim - 1).clear();
           scheduler.after(scheduler.pick(0, SECOND), () -> {
-            if (!land.isUp(victim)) {
-              land.start(victim);
+            if (!cluster.isUp(victim)) {
+              cluster.start(victim);
             }
           });
         }
       }
-      scheduler.after(SECOND / 10, land::electMissing);
+      scheduler.after(SECOND / 10, cluster::electMissing);
       scheduler.after(scheduler.pick(10 * MILLISECOND, 2 * SECOND), this::strike);
     }
 
@@ -518,17 +521,17 @@ class LeaseSimulation {
 
     private void check() {
       for (int store = 1; store <= 3; store++) {
-        land.checkTiling(store);
-        assertThat(land.sums(store)).as("ReplicasAreEqual").isEqualTo(land.sums(1));
-        assertThat(land.leasesOnDisk(store)).as("AllEnd on store %s", store).isEmpty();
+        cluster.checkTiling(store);
+        assertThat(cluster.sums(store)).as("ReplicasAreEqual").isEqualTo(cluster.sums(1));
+        assertThat(cluster.leasesOnDisk(store)).as("AllEnd on store %s", store).isEmpty();
       }
       int keys = all.stream().mapToInt(held -> held.keys.size()).sum();
       List<Bytes> tried = all.stream().flatMap(held -> held.tried.stream()).toList();
-      assertThat(land.live(1, tried)).as("NoKeyIsLeft").isEmpty();
+      assertThat(cluster.live(1, tried)).as("NoKeyIsLeft").isEmpty();
       assertThat(all).as("leases").isNotEmpty();
-      if (calm) {
+      if (faultFree) {
         assertThat(keys).as("keys under leases").isGreaterThan(20);
-        assertThat(land.merges > 0).as("Liveness: regions joined").isEqualTo(merges);
+        assertThat(cluster.merges > 0).as("Liveness: regions joined").isEqualTo(merges);
       }
     }
   }

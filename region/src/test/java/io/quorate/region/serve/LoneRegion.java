@@ -38,7 +38,7 @@ final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;
   final RegionHost host;
   final HeldBackOracle oracle = new HeldBackOracle();
-  final List<Response> answers = new ArrayList<>();
+  final List<Response> responses = new ArrayList<>();
   /** Current time of the region's clock. */
   long nanos;
   /** Tasks that the region has scheduled with a delay. */
@@ -86,7 +86,7 @@ final class LoneRegion implements AutoCloseable {
   }
 
   private void handle(Request.Builder request) {
-    host.handle(new RegionRequest(request.build(), "", 0, 1), answers::add);
+    host.handle(new RegionRequest(request.build(), "", 0, 1), responses::add);
   }
 
   private StoreServices around() {
@@ -110,7 +110,7 @@ final class LoneRegion implements AutoCloseable {
           }
         },
         new SharedLeaseContext(LeaseConfig.defaults(), 0),
-        new ResolvedRevisionLoop(new CountingOracle(), SimTerritory.noFollowers()),
+        new ResolvedRevisionLoop(new CountingOracle(), SimRegions.noFollowers()),
         new SpaceGate(),
         new BatchCounter());
   }

@@ -62,22 +62,22 @@ class LongRangeTest {
   }
 
   @Test
-  void shortReadsAreAnsweredWhileALongOneGoesOn() {
+  void shortReadsCompleteDuringALongOne() {
     begin(RangeRequest.newBuilder().setCountOnly(true));
-    assertThat(region.answers).isEmpty();
+    assertThat(region.responses).isEmpty();
     assertThat(slices).hasSize(1);
 
     begin(RangeRequest.newBuilder().setLimit(10).setSkipCount(true));
-    assertThat(region.answers).hasSize(1);
-    assertThat(region.answers.get(0).getRange().getKvsCount()).isEqualTo(10);
+    assertThat(region.responses).hasSize(1);
+    assertThat(region.responses.get(0).getRange().getKvsCount()).isEqualTo(10);
 
     int needed = 0;
     for (; !slices.isEmpty(); needed++) {
       slices.remove().run();
     }
     assertThat(needed).isGreaterThan(1);
-    assertThat(region.answers).hasSize(2);
-    assertThat(region.answers.get(1).getRange().getCount()).isEqualTo(KEYS);
+    assertThat(region.responses).hasSize(2);
+    assertThat(region.responses.get(1).getRange().getCount()).isEqualTo(KEYS);
   }
 
   @Test
@@ -86,9 +86,9 @@ class LongRangeTest {
     region.nanos += 61_000_000_000L;
     slices.remove().run();
     assertThat(slices).isEmpty();
-    assertThat(region.answers)
+    assertThat(region.responses)
         .singleElement()
-        .matches(answer -> answer.getRegionError().hasDeadlineExceeded());
+        .matches(response -> response.getRegionError().hasDeadlineExceeded());
   }
 
   @Test
@@ -97,7 +97,7 @@ class LongRangeTest {
       throw new RejectedExecutionException();
     };
     begin(RangeRequest.newBuilder().setCountOnly(true));
-    assertThat(region.answers)
+    assertThat(region.responses)
         .singleElement()
         .extracting(Response::getRegionError)
         .matches(error -> error.hasServerBusy());

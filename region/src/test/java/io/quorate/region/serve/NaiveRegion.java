@@ -96,9 +96,9 @@ final class NaiveRegion {
   private static DeleteRangeResponse delete(
       DeleteRangeRequest delete, NavigableMap<Bytes, KeyValue> state) {
     KeyRange range = Wire.range(delete.getRange());
-    List<Bytes> doomed = state.keySet().stream().filter(range::contains).toList();
-    doomed.forEach(state::remove);
-    return DeleteRangeResponse.newBuilder().setDeleted(doomed.size()).build();
+    List<Bytes> toDelete = state.keySet().stream().filter(range::contains).toList();
+    toDelete.forEach(state::remove);
+    return DeleteRangeResponse.newBuilder().setDeleted(toDelete.size()).build();
   }
 
   private static RangeResponse range(RangeRequest request, NavigableMap<Bytes, KeyValue> state) {

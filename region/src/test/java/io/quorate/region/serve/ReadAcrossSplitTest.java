@@ -13,30 +13,30 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads that were admitted before a split of their region, while their ReadIndex completes after it. */
 class ReadAcrossSplitTest {
-  private static final Bytes CUT = Bytes.utf8("m");
+  private static final Bytes SPLIT_KEY = Bytes.utf8("m");
 
   @TempDir
   Path directory;
 
   @Test
-  void getOfAKeyThatWasCutOffMeanwhileIsNotAnswered() {
+  void getOfAKeyMovedByASplitIsRefused() {
     try (LoneRegion region = new LoneRegion(directory)) {
       region.get("cut off");
       region.get("stays");
-      assertThat(region.answers).isEmpty();
+      assertThat(region.responses).isEmpty();
       assertThat(region.log.waiting()).isPositive();
       region.log.apply(ControlCodec.encode(new Split(
           region.host.descriptor().epoch(),
-          List.of(new Split.NewRegion(CUT, new RegionId(2), List.of(21L))))));
-      assertThat(region.host.descriptor().range().start()).isEqualTo(CUT);
+          List.of(new Split.NewRegion(SPLIT_KEY, new RegionId(2), List.of(21L))))));
+      assertThat(region.host.descriptor().range().start()).isEqualTo(SPLIT_KEY);
       while (region.log.waiting() > 0) {
         region.log.endBarrier();
       }
 
       // The new region may already have written the key, which only its leader knows.
-      assertThat(region.answers).hasSize(2);
-      assertThat(region.answers.get(0).getRegionError().hasEpochMismatch()).isTrue();
-      assertThat(region.answers.get(1).hasGet()).isTrue();
+      assertThat(region.responses).hasSize(2);
+      assertThat(region.responses.get(0).getRegionError().hasEpochMismatch()).isTrue();
+      assertThat(region.responses.get(1).hasGet()).isTrue();
     }
   }
 }

@@ -25,7 +25,7 @@ class RegionHostSimulation {
   static final SimDisks DISKS = new SimDisks();
 
   @Seeds(60)
-  void aHealthyRegionAnswersEverythingOnce(long seed) {
+  void healthyRegionRespondsOnceToEachRequest(long seed) {
     SimScheduler scheduler = new SimScheduler(seed);
     SimRegion region = new SimRegion(
         scheduler,
@@ -114,9 +114,9 @@ class RegionHostSimulation {
     region.scheduler.runFor(SECOND);
     assertThat(shown).hasSize(region.stores());
     for (Attempt one : shown) {
-      assertThat(one.answer().getRange())
+      assertThat(one.response().getRange())
           .as("ReplicasAreEqual")
-          .isEqualTo(shown.get(0).answer().getRange());
+          .isEqualTo(shown.get(0).response().getRange());
     }
   }
 
@@ -143,11 +143,11 @@ class RegionHostSimulation {
       if (over) {
         return;
       }
-      int lot = (int) scheduler.pick(0, 9);
+      int draw = (int) scheduler.pick(0, 9);
       List<Integer> running = region.runningStores();
-      if (lot < 4) {
+      if (draw < 4) {
         region.group.electAny();
-      } else if (lot < 6) {
+      } else if (draw < 6) {
         oracle.failOver();
       } else if (running.size() == region.stores()) {
         int victim = running.get(scheduler.random().nextInt(running.size()));

@@ -46,9 +46,9 @@ final class RegionInvariants {
   void check() {
     revisionsIncreaseInLogOrder();
     refusedNeverTakesEffect();
-    nothingHappensAfterTheAnswer();
+    nothingHappensAfterTheResponse();
     ackedWritesSurvive();
-    answersAreSnapshots();
+    responsesAreSnapshots();
     revisionsAgreeWithRealTime();
     getsAreLinearizable();
   }
@@ -63,15 +63,15 @@ final class RegionInvariants {
         if (effect.result().outcomes().get(i) instanceof Outcome.Done outcome) {
           if (outcome.revision() != command.revision()) {
             // The response repeats that of an earlier execution.
-            assertThat(expected.get(command.name().sequence()))
+            assertThat(expected.get(command.idempotencyKey().sequence()))
                 .as("RepeatsHearOfTheFirst")
                 .containsKey(outcome.revision());
             continue;
           }
           assertThat(outcome.revision()).as("RevisionsIncrease").isGreaterThan(last);
           last = outcome.revision();
-          if (command.name().isNamed()) {
-            replay(command.name().sequence(), last);
+          if (command.idempotencyKey().isPresent()) {
+            replay(command.idempotencyKey().sequence(), last);
           }
         }
       }
@@ -94,26 +94,26 @@ final class RegionInvariants {
   }
 
   /** A response to a client is final, although older attempts may reach the log later. */
-  private void nothingHappensAfterTheAnswer() {
+  private void nothingHappensAfterTheResponse() {
     for (Attempt attempt : attempts) {
       Long effect = changed.get(attempt.request.getSequence());
       if (attempt.isWrite() && attempt.isDone() && effect != null) {
         assertThat(effect)
             .as("NothingHappensAfterTheAnswer: %s", attempt)
-            .isEqualTo(attempt.answer().getRevision());
+            .isEqualTo(attempt.response().getRevision());
       }
     }
   }
 
   private void refusedNeverTakesEffect() {
-    Map<Long, Boolean> doubtful = new HashMap<>();
+    Map<Long, Boolean> outcomeUnknown = new HashMap<>();
     for (Attempt attempt : attempts) {
-      boolean told = attempt.isCertainlyNot();
-      doubtful.merge(attempt.request.getSequence(), !told, Boolean::logicalOr);
+      boolean reported = attempt.isCertainlyNot();
+      outcomeUnknown.merge(attempt.request.getSequence(), !reported, Boolean::logicalOr);
     }
     for (Attempt attempt : attempts) {
-      boolean forGood = attempt.response != null && attempt.answer().hasRefusal();
-      if (forGood || !doubtful.getOrDefault(attempt.request.getSequence(), true)) {
+      boolean forGood = attempt.response != null && attempt.response().hasRefusal();
+      if (forGood || !outcomeUnknown.getOrDefault(attempt.request.getSequence(), true)) {
         assertThat(forGood ? changed : done)
             .as("RefusedNeverTakesEffect: %s", attempt)
             .doesNotContainKey(attempt.request.getSequence());
@@ -126,13 +126,13 @@ final class RegionInvariants {
       if (attempt.isDone() && attempt.request.hasPut()) {
         assertThat(done.get(attempt.request.getSequence()))
             .as("AckedWritesSurvive: %s", attempt)
-            .isEqualTo(attempt.answer().getRevision());
+            .isEqualTo(attempt.response().getRevision());
       }
     }
   }
 
   /** Every response equals the model's: at the log position of a write, or at the revision of any other request. */
-  private void answersAreSnapshots() {
+  private void responsesAreSnapshots() {
     for (Attempt attempt : attempts) {
       if (!attempt.isDone() || attempt.request.hasGet()) {
         continue;
@@ -141,14 +141,14 @@ final class RegionInvariants {
       @Nullable
       Response right = expected
           .getOrDefault(request.getSequence(), Map.of())
-          .get(attempt.answer().getRevision());
+          .get(attempt.response().getRevision());
       if (right == null) {
-        right = model.read(request, attempt.answer().getRevision());
+        right = model.read(request, attempt.response().getRevision());
       }
       if (right != null) {
         right = right.toBuilder().setRequestId(request.getRequestId()).build();
       }
-      assertThat(attempt.answer()).as("AnswersAreSnapshots: %s", attempt).isEqualTo(right);
+      assertThat(attempt.response()).as("AnswersAreSnapshots: %s", attempt).isEqualTo(right);
     }
   }
 
@@ -168,10 +168,10 @@ final class RegionInvariants {
     long past = 0;
     for (Attempt attempt : numbered) {
       while (at < byEnd.size() && byEnd.get(at).end < attempt.start) {
-        past = Math.max(past, byEnd.get(at++).answer().getRevision());
+        past = Math.max(past, byEnd.get(at++).response().getRevision());
       }
       boolean wrote = done.containsKey(attempt.request.getSequence());
-      assertThat(attempt.answer().getRevision())
+      assertThat(attempt.response().getRevision())
           .as("RevisionsAgreeWithRealTime: %s", attempt)
           .isGreaterThanOrEqualTo(wrote ? past + 1 : past);
     }
@@ -204,7 +204,7 @@ final class RegionInvariants {
               least, other.request.hasGet() ? placed.getOrDefault(other, 0L) : shown(other, key));
         }
       }
-      KeyValue seen = get.answer().getGet().getKv();
+      KeyValue seen = get.response().getGet().getKv();
       Long from = versions.floorKey(least);
       Long place = null;
       for (Map.Entry<Long, KeyValue> version : versions.tailMap(from, true).entrySet()) {
@@ -233,7 +233,7 @@ final class RegionInvariants {
     if (!wrote && (stale || !keys(attempt).intersects(Footprint.of(key)))) {
       return 0;
     }
-    return attempt.answer().getRevision();
+    return attempt.response().getRevision();
   }
 
   private TouchedKeys keys(Attempt attempt) {

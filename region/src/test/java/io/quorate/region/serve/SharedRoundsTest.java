@@ -19,7 +19,7 @@ class SharedRoundsTest {
   Path directory;
 
   @Test
-  void whatComesWhileMuchIsUnderWayGoesTogether() {
+  void requestsAreBatchedWhileManyAreInFlight() {
     try (LoneRegion region = new LoneRegion(directory)) {
       for (int i = 0; i < 23; i++) {
         region.put("key " + i);
@@ -36,12 +36,12 @@ class SharedRoundsTest {
       region.log.commit();
       assertThat(region.log.proposed()).containsExactly(1, 1, 1, 20, 2);
       region.log.commit();
-      assertThat(region.answers).hasSize(25).allMatch(Response::hasPut);
+      assertThat(region.responses).hasSize(25).allMatch(Response::hasPut);
     }
   }
 
   @Test
-  void whoWasJustAnsweredIsWaitedFor() {
+  void recentlyServedClientIsAwaited() {
     try (LoneRegion region = new LoneRegion(directory)) {
       putAll(region, 20);
       region.nanos += MILLISECOND;
@@ -60,7 +60,7 @@ class SharedRoundsTest {
   }
 
   @Test
-  void nobodyIsWaitedForLongerThanAnEntryTakes() {
+  void waitNeverExceedsTheDurationOfAnEntry() {
     try (LoneRegion region = new LoneRegion(directory)) {
       putAll(region, 20);
       for (int i = 0; i < 3; i++) {
@@ -92,9 +92,9 @@ class SharedRoundsTest {
       rangeAll(region, 20);
       assertThat(region.log.waiting()).isEqualTo(1);
       region.log.endBarrier();
-      assertThat(region.answers).hasSize(10);
+      assertThat(region.responses).hasSize(10);
       region.log.endBarrier();
-      assertThat(region.answers).hasSize(30).allMatch(Response::hasRange);
+      assertThat(region.responses).hasSize(30).allMatch(Response::hasRange);
     }
   }
 
@@ -112,12 +112,12 @@ class SharedRoundsTest {
       region.get("c");
       assertThat(region.log.waiting()).isEqualTo(2);
       region.log.endBarrier();
-      assertThat(region.answers).hasSize(1);
+      assertThat(region.responses).hasSize(1);
       // The third round starts now, in parallel with the second.
       assertThat(region.log.waiting()).isEqualTo(2);
       region.log.endBarrier();
       region.log.endBarrier();
-      assertThat(region.answers).hasSize(3);
+      assertThat(region.responses).hasSize(3);
     }
   }
 }

@@ -82,9 +82,9 @@ final class SimClients {
   }
 
   private void again(Request.Builder body, Attempt last, int repeats, Runnable then) {
-    boolean known = last.isDone() || (last.response != null && last.answer().hasRefusal());
-    boolean doubtful = body.getRepeated() || !last.isCertainlyNot();
-    if (stopped || !last.isWrite() || known || !doubtful || repeats == REPEATS_MAX) {
+    boolean known = last.isDone() || (last.response != null && last.response().hasRefusal());
+    boolean outcomeUnknown = body.getRepeated() || !last.isCertainlyNot();
+    if (stopped || !last.isWrite() || known || !outcomeUnknown || repeats == REPEATS_MAX) {
       then.run();
     } else {
       attempt(body.setRepeated(true), target(), last.start, repeats + 1, then);
@@ -92,8 +92,8 @@ final class SimClients {
   }
 
   private Attempt attempt(Request.Builder body, int store, long start, int repeats, Runnable then) {
-    int patience = (int) scheduler.pick(20, 1500);
-    Request request = body.setRequestId(++requests).setTimeoutMs(patience).build();
+    int timeout = (int) scheduler.pick(20, 1500);
+    Request request = body.setRequestId(++requests).setTimeoutMs(timeout).build();
     Attempt attempt = new Attempt(request, start);
     attempts.add(attempt);
     boolean[] gone = {false};
@@ -124,7 +124,7 @@ final class SimClients {
                 }))));
     // A client may time out although the replica would still respond.
     boolean patient = !attempt.isWrite() || scheduler.chance(0.8);
-    long waits = patient ? 3_000_000_000L : scheduler.pick(1, patience) * 1_000_000L;
+    long waits = patient ? 3_000_000_000L : scheduler.pick(1, timeout) * 1_000_000L;
     scheduler.after(waits, once);
     return attempt;
   }
@@ -160,30 +160,30 @@ final class SimClients {
   }
 
   private Request.Builder draw() {
-    int lot = (int) scheduler.pick(0, 99);
-    if (lot < 35) {
+    int draw = (int) scheduler.pick(0, 99);
+    if (draw < 35) {
       return put();
     }
-    if (lot < 50) {
+    if (draw < 50) {
       return Request.newBuilder().setGet(GetRequest.newBuilder().setKey(key().toByteString()));
     }
-    if (lot < 72) {
-      return Request.newBuilder().setRange(range(lot));
+    if (draw < 72) {
+      return Request.newBuilder().setRange(range(draw));
     }
-    if (lot < 82) {
-      KeyRange doomed = scheduler.chance(0.7) ? KeyRange.single(key()) : range();
+    if (draw < 82) {
+      KeyRange toDelete = scheduler.chance(0.7) ? KeyRange.single(key()) : range();
       return Request.newBuilder()
-          .setDeleteRange(DeleteRangeRequest.newBuilder().setRange(Wire.range(doomed)));
+          .setDeleteRange(DeleteRangeRequest.newBuilder().setRange(Wire.range(toDelete)));
     }
     return Request.newBuilder().setTxn(txn());
   }
 
-  private RangeRequest.Builder range(int lot) {
+  private RangeRequest.Builder range(int draw) {
     RangeRequest.Builder body = RangeRequest.newBuilder()
         .setRange(Wire.range(scheduler.chance(0.4) ? KeyRange.single(key()) : range()));
-    if (lot < 55) {
+    if (draw < 55) {
       body.setSerializable(true);
-    } else if (lot < 60) {
+    } else if (draw < 60) {
       body.setRevision(scheduler.pick(1, newestSeen + 3));
     }
     return body;

@@ -18,7 +18,7 @@ final class SimHistory {
   private static final long MILLISECOND = 1_000_000;
   private static final int RECORDS_PER_STEP = 40;
 
-  private final SimTerritory land;
+  private final SimRegions cluster;
   private final List<Bytes> keys;
   /** Changes in order. Each is recorded while the version before it still exists. */
   private final TreeSet<Seen> all = new TreeSet<>(Comparator.comparingLong(Seen::revision)
@@ -31,8 +31,8 @@ final class SimHistory {
   /**
    * @param keys keys that the simulation writes
    */
-  SimHistory(SimTerritory land, List<Bytes> keys) {
-    this.land = land;
+  SimHistory(SimRegions cluster, List<Bytes> keys) {
+    this.cluster = cluster;
     this.keys = List.copyOf(keys);
   }
 
@@ -44,24 +44,24 @@ final class SimHistory {
 
   /** Allows the removal of versions below the revision. */
   void compact(long revision) {
-    land.compacted = Math.max(land.compacted, revision);
-    for (int store = 1; store <= land.stores(); store++) {
-      land.hosts(store).forEach(host -> host.advanceFloor(land.compacted));
+    cluster.compacted = Math.max(cluster.compacted, revision);
+    for (int store = 1; store <= cluster.stores(); store++) {
+      cluster.hosts(store).forEach(host -> host.advanceGcSafePoint(cluster.compacted));
     }
   }
 
   /** Starts garbage collection on each replica where it is not in progress. */
   void clean() {
-    for (int store = 1; store <= land.stores(); store++) {
+    for (int store = 1; store <= cluster.stores(); store++) {
       remember(store);
-      for (RegionHost host : land.hosts(store)) {
+      for (RegionHost host : cluster.hosts(store)) {
         clean(store, host);
       }
     }
   }
 
   private void clean(int store, RegionHost host) {
-    String name = store + "/" + land.life(store) + "/" + host.descriptor().id();
+    String name = store + "/" + cluster.life(store) + "/" + host.descriptor().id();
     if (busy.add(name)) {
       host.history()
           .clean()
@@ -70,9 +70,9 @@ final class SimHistory {
   }
 
   private void step(GcPass pass, String name, int store) {
-    int life = land.life(store);
-    land.scheduler.after(land.scheduler.pick(0, 20 * MILLISECOND), () -> {
-      if (land.life(store) != life) {
+    int life = cluster.life(store);
+    cluster.scheduler.after(cluster.scheduler.pick(0, 20 * MILLISECOND), () -> {
+      if (cluster.life(store) != life) {
         return;
       }
       long before = pass.removed();
@@ -87,8 +87,8 @@ final class SimHistory {
   }
 
   private void remember(int store) {
-    for (RegionDescriptor region : land.onDisk(store)) {
-      remember(land.open(store, region.id()));
+    for (RegionDescriptor region : cluster.onDisk(store)) {
+      remember(cluster.open(store, region.id()));
     }
   }
 

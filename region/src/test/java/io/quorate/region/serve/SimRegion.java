@@ -118,9 +118,9 @@ final class SimRegion {
     RegionStateMachine machine = new RegionStateMachine(
         shared(store).open(descriptor.id()),
         new RegionStateMachine.Parts(
-            ApplyHook.NONE, NoBirths.INSTANCE, disk.untilCrash(scheduler)));
+            ApplyHook.NONE, NoSplitListener.INSTANCE, disk.untilCrash(scheduler)));
     int life = lives.merge(store, 1, Integer::sum);
-    SimOracle.Port port = oracle.port(machine.lastStamp());
+    SimOracle.Port port = oracle.port(machine.lastRevision());
     StoreServices around = new StoreServices(
         config,
         MoveLimits.defaults(),
@@ -133,7 +133,7 @@ final class SimRegion {
         scheduler::after,
         new Listener(),
         new SharedLeaseContext(LeaseConfig.defaults(), scheduler.nanos()),
-        new ResolvedRevisionLoop(port, SimTerritory.noFollowers()),
+        new ResolvedRevisionLoop(port, SimRegions.noFollowers()),
         new SpaceGate(),
         new BatchCounter());
     RegionHost host =

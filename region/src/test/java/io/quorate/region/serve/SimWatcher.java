@@ -26,7 +26,7 @@ final class SimWatcher {
   /** A received event. The value of a deletion is empty, and so is a missing previous value. */
   record Seen(long revision, int sub, Bytes key, boolean delete, Bytes value, Bytes previous) {}
 
-  private final SimTerritory land;
+  private final SimRegions cluster;
   private final Function<Bytes, RegionDescriptor> routes;
   final KeyRange range;
   final long start;
@@ -45,13 +45,13 @@ final class SimWatcher {
    * @param anyReplica whether any replica may serve the watch
    */
   SimWatcher(
-      SimTerritory land,
+      SimRegions cluster,
       Function<Bytes, RegionDescriptor> routes,
       KeyRange range,
       long start,
       boolean previous,
       boolean anyReplica) {
-    this.land = land;
+    this.cluster = cluster;
     this.routes = routes;
     this.range = range;
     this.start = start;
@@ -89,7 +89,7 @@ final class SimWatcher {
       if (part.compacted) {
         continue;
       }
-      if (land.life(part.store) != part.life) {
+      if (cluster.life(part.store) != part.life) {
         part.reopen();
       } else if (!part.ended) {
         part.connection.progress(part.id);
@@ -136,14 +136,14 @@ final class SimWatcher {
       this.first = newest == null ? frontier + 1 : newest.revision();
       this.firstSub = newest == null ? 0 : newest.sub() + 1;
       this.frontier = frontier;
-      int leader = land.leaderStore(region.id());
-      this.store = !anyReplica && leader != 0 && land.scheduler.chance(0.9)
+      int leader = cluster.leaderStore(region.id());
+      this.store = !anyReplica && leader != 0 && cluster.scheduler.chance(0.9)
           ? leader
-          : (int) land.scheduler.pick(1, land.stores());
-      this.life = land.life(store);
-      this.connection = land.connect(store, this);
-      land.scheduler.after(
-          land.scheduler.pick(1000, 3_000_000),
+          : (int) cluster.scheduler.pick(1, cluster.stores());
+      this.life = cluster.life(store);
+      this.connection = cluster.connect(store, this);
+      cluster.scheduler.after(
+          cluster.scheduler.pick(1000, 3_000_000),
           () -> connection.create(
               new WatchSpec(
                   id,
@@ -162,21 +162,21 @@ final class SimWatcher {
 
     @Override
     public boolean ready() {
-      return !land.scheduler.chance(laziness);
+      return !cluster.scheduler.chance(laziness);
     }
 
     @Override
     public void send(WatchResponse message) {
       // The last messages of a crashed process are lost.
-      if (land.life(store) == life) {
-        hear(message);
+      if (cluster.life(store) == life) {
+        receive(message);
       }
     }
 
     @Override
     public void flush() {}
 
-    private void hear(WatchResponse message) {
+    private void receive(WatchResponse message) {
       if (ended) {
         return;
       }
@@ -184,14 +184,14 @@ final class SimWatcher {
       if (message.hasRefused() && message.getRefused().getCode() == RefusalCode.COMPACTED) {
         assertThat(message.getRefused().getCompacted())
             .as("RefusedOnlyBelowCompacted")
-            .isBetween(frontier + 2, land.compacted);
+            .isBetween(frontier + 2, cluster.compacted);
         ended = true;
         compacted = true;
         return;
       }
       if (message.getEndCase() != WatchResponse.EndCase.END_NOT_SET) {
         assertThat(message.hasRefused()).as("NeverRefused: %s", message).isFalse();
-        land.scheduler.after(land.scheduler.pick(1000, 30_000_000), this::reopen);
+        cluster.scheduler.after(cluster.scheduler.pick(1000, 30_000_000), this::reopen);
         ended = true;
         return;
       }

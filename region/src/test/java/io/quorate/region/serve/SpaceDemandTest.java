@@ -43,7 +43,7 @@ class SpaceDemandTest {
   }
 
   @Test
-  void whatAddsDataNeedsSpace() {
+  void requestsThatAddDataNeedSpace() {
     assertThat(List.of(
             PUT,
             new Restore(List.of()),
@@ -57,7 +57,7 @@ class SpaceDemandTest {
   }
 
   @Test
-  void whatDeletesOrEndsPasses() {
+  void deletesAndReleasesNeedNoSpace() {
     assertThat(List.of(
             DELETE,
             new LeaseOwnerCommand.Revoke(7, 5, 1),

@@ -39,12 +39,12 @@ class SplitSimulation {
   static final SimDisks DISKS = new SimDisks();
 
   @Seeds(100)
-  void nothingIsLostOrServedTwiceWhileRegionsAreCut(long seed) {
+  void nothingIsLostOrServedTwiceAcrossSplits(long seed) {
     new Run(seed, false).play();
   }
 
   @Seeds(200)
-  void nothingIsLostOrServedTwiceWhileRegionsAreCutAndMerged(long seed) {
+  void nothingIsLostOrServedTwiceAcrossSplitsAndMerges(long seed) {
     new Run(seed, true).play();
   }
 
@@ -52,32 +52,32 @@ class SplitSimulation {
   private static final class Run {
     private final SimScheduler scheduler;
     private final SimOracle oracle;
-    private final SimTerritory land;
+    private final SimRegions cluster;
     private final List<Attempt> attempts = new ArrayList<>();
     private final Map<String, Attempt> writers = new HashMap<>();
-    private final boolean calm;
+    private final boolean faultFree;
     private long sequence;
     private boolean over;
     private final boolean merges;
     /** Region map that all clients share. It is as outdated as the last response that corrected it. */
-    private final Map<Bytes, RegionDescriptor> believed = new TreeMap<>();
+    private final Map<Bytes, RegionDescriptor> reported = new TreeMap<>();
 
     Run(long seed, boolean merges) {
       this.merges = merges;
       scheduler = new SimScheduler(seed);
-      calm = scheduler.chance(0.25);
-      oracle = new SimOracle(scheduler, calm ? 0 : 0.03, 4 * MILLISECOND);
-      land = new SimTerritory(
+      faultFree = scheduler.chance(0.25);
+      oracle = new SimOracle(scheduler, faultFree ? 0 : 0.03, 4 * MILLISECOND);
+      cluster = new SimRegions(
           scheduler,
           oracle,
-          calm ? SimFaults.none() : SimFaults.bad(),
+          faultFree ? SimFaults.none() : SimFaults.bad(),
           DISKS.next(),
           RegionHostConfig.defaults());
     }
 
     void play() {
-      land.electMissing();
-      believe(land.first);
+      cluster.electMissing();
+      believe(cluster.first);
       scheduler.runFor(SECOND / 10);
       for (int i = 0; i < 8; i++) {
         scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> next(60));
@@ -86,20 +86,20 @@ class SplitSimulation {
       if (merges) {
         scheduler.after(scheduler.pick(0, SECOND / 10), this::join);
       }
-      if (!calm) {
+      if (!faultFree) {
         scheduler.after(scheduler.pick(0, SECOND / 10), this::strike);
       }
       scheduler.runFor(4 * SECOND);
       over = true;
       scheduler.runFor(4 * SECOND);
-      for (int store = 1; store <= land.stores(); store++) {
-        if (!land.isUp(store)) {
-          land.start(store);
+      for (int store = 1; store <= cluster.stores(); store++) {
+        if (!cluster.isUp(store)) {
+          cluster.start(store);
         }
       }
-      land.electMissing();
+      cluster.electMissing();
       scheduler.runFor(SECOND);
-      land.electMissing();
+      cluster.electMissing();
       scheduler.runFor(SECOND);
       check();
     }
@@ -108,8 +108,8 @@ class SplitSimulation {
       if (over) {
         return;
       }
-      List<RegionDescriptor> known = List.copyOf(believed.values());
-      land.join(known.get(scheduler.random().nextInt(known.size())).id());
+      List<RegionDescriptor> known = List.copyOf(reported.values());
+      cluster.join(known.get(scheduler.random().nextInt(known.size())).id());
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 8), this::join);
     }
 
@@ -117,7 +117,7 @@ class SplitSimulation {
       if (over) {
         return;
       }
-      List<RegionDescriptor> known = List.copyOf(believed.values());
+      List<RegionDescriptor> known = List.copyOf(reported.values());
       RegionDescriptor target = known.get(scheduler.random().nextInt(known.size()));
       List<Bytes> keys = new ArrayList<>();
       long cuts = scheduler.pick(1, 3);
@@ -125,7 +125,7 @@ class SplitSimulation {
         keys.add(key());
       }
       keys.sort(Comparator.naturalOrder());
-      land.cut(target.id(), keys);
+      cluster.cut(target.id(), keys);
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::cut);
     }
 
@@ -133,49 +133,49 @@ class SplitSimulation {
       if (over) {
         return;
       }
-      long lot = scheduler.pick(0, 9);
-      if (lot < 3) {
-        List<RegionDescriptor> known = List.copyOf(believed.values());
-        land.group(known.get(scheduler.random().nextInt(known.size())).id()).electAny();
-      } else if (lot < 5) {
+      long draw = scheduler.pick(0, 9);
+      if (draw < 3) {
+        List<RegionDescriptor> known = List.copyOf(reported.values());
+        cluster.group(known.get(scheduler.random().nextInt(known.size())).id()).electAny();
+      } else if (draw < 5) {
         oracle.failOver();
       } else {
-        int victim = (int) scheduler.pick(1, land.stores());
-        boolean all = land.isUp(1) && land.isUp(2) && land.isUp(3);
+        int victim = (int) scheduler.pick(1, cluster.stores());
+        boolean all = cluster.isUp(1) && cluster.isUp(2) && cluster.isUp(3);
         if (all) {
-          land.crash(victim);
-          scheduler.after(scheduler.pick(0, SECOND / 2), () -> land.start(victim));
+          cluster.crash(victim);
+          scheduler.after(scheduler.pick(0, SECOND / 2), () -> cluster.start(victim));
         }
       }
-      scheduler.after(SECOND / 10, land::electMissing);
+      scheduler.after(SECOND / 10, cluster::electMissing);
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::strike);
     }
 
     private Bytes key() {
-      return land.prefix.concat(Bytes.utf8("k" + (10 + scheduler.pick(0, KEYS - 1))));
+      return cluster.prefix.concat(Bytes.utf8("k" + (10 + scheduler.pick(0, KEYS - 1))));
     }
 
     private void believe(RegionDescriptor region) {
-      for (RegionDescriptor old : List.copyOf(believed.values())) {
+      for (RegionDescriptor old : List.copyOf(reported.values())) {
         if (old.range().overlaps(region.range())
             && old.epoch().version() > region.epoch().version()) {
           return;
         }
       }
-      believed.values().removeIf(old -> old.range().overlaps(region.range()));
-      believed.put(region.range().start(), region);
+      reported.values().removeIf(old -> old.range().overlaps(region.range()));
+      reported.put(region.range().start(), region);
     }
 
     private RegionDescriptor find(Bytes key) {
-      for (RegionDescriptor region : believed.values()) {
+      for (RegionDescriptor region : reported.values()) {
         if (region.range().contains(key)) {
           return region;
         }
       }
       // The map has a gap. Search the newest region on all stores.
       RegionDescriptor best = null;
-      for (int store = 1; store <= land.stores(); store++) {
-        for (RegionDescriptor region : land.onDisk(store)) {
+      for (int store = 1; store <= cluster.stores(); store++) {
+        for (RegionDescriptor region : cluster.onDisk(store)) {
           if (region.range().contains(key)
               && (best == null || region.epoch().version() > best.epoch().version())) {
             best = region;
@@ -202,9 +202,9 @@ class SplitSimulation {
           .setRegionId(region.id().value())
           .setEpoch(Wire.epoch(region.epoch()))
           .setTimeoutMs((int) scheduler.pick(20, 1500));
-      int leader = land.leaderStore(region.id());
+      int leader = cluster.leaderStore(region.id());
       int store =
-          leader != 0 && scheduler.chance(0.9) ? leader : (int) scheduler.pick(1, land.stores());
+          leader != 0 && scheduler.chance(0.9) ? leader : (int) scheduler.pick(1, cluster.stores());
       Attempt attempt = new Attempt(body.build(), scheduler.nanos());
       attempts.add(attempt);
       if (attempt.request.hasPut()) {
@@ -219,17 +219,20 @@ class SplitSimulation {
       };
       scheduler.after(
           delay(),
-          () -> land.host(store, region.id())
+          () -> cluster
+              .host(store, region.id())
               .ifPresentOrElse(
                   host -> host.handle(
                       new RegionRequest(attempt.request, "", 0, 77),
                       response -> scheduler.after(delay(), () -> {
-                        answered(attempt, response);
+                        onResponse(attempt, response);
                         once.run();
                       })),
                   () -> scheduler.after(delay(), () -> {
                     // Update the map as PD would, from the possibly outdated state of any store.
-                    land.onDisk((int) scheduler.pick(1, land.stores())).forEach(this::believe);
+                    cluster
+                        .onDisk((int) scheduler.pick(1, cluster.stores()))
+                        .forEach(this::believe);
                     once.run();
                   })));
       scheduler.after(2 * SECOND, once);
@@ -239,7 +242,7 @@ class SplitSimulation {
       return scheduler.pick(1000, 3 * MILLISECOND);
     }
 
-    private void answered(Attempt attempt, Response response) {
+    private void onResponse(Attempt attempt, Response response) {
       assertThat(attempt.response).as("AnsweredOnce").isNull();
       attempt.response = response;
       attempt.end = scheduler.nanos();
@@ -253,68 +256,68 @@ class SplitSimulation {
     }
 
     private Request.Builder draw(Bytes key, RegionDescriptor region, long id) {
-      long lot = scheduler.pick(0, 9);
-      if (lot < 5) {
+      long draw = scheduler.pick(0, 9);
+      if (draw < 5) {
         return Request.newBuilder()
             .setPut(PutRequest.newBuilder()
                 .setKey(key.toByteString())
                 .setValue(ByteString.copyFromUtf8("v" + id)));
       }
-      if (lot < 7) {
+      if (draw < 7) {
         return Request.newBuilder().setGet(GetRequest.newBuilder().setKey(key.toByteString()));
       }
-      KeyRange range = lot == 7 ? KeyRange.single(key) : region.range();
+      KeyRange range = draw == 7 ? KeyRange.single(key) : region.range();
       return Request.newBuilder().setRange(RangeRequest.newBuilder().setRange(Wire.range(range)));
     }
 
     // ---------------------------------------------------------------- checks
 
     private void check() {
-      for (int store = 1; store <= land.stores(); store++) {
-        land.checkTiling(store);
-        assertThat(land.onDisk(store)).as("StoresSplitAlike").isEqualTo(land.onDisk(1));
-        assertThat(land.sums(store)).as("ReplicasAreEqual").isEqualTo(land.sums(1));
+      for (int store = 1; store <= cluster.stores(); store++) {
+        cluster.checkTiling(store);
+        assertThat(cluster.onDisk(store)).as("StoresSplitAlike").isEqualTo(cluster.onDisk(1));
+        assertThat(cluster.sums(store)).as("ReplicasAreEqual").isEqualTo(cluster.sums(1));
       }
       Map<Bytes, List<Seen>> byKey = new HashMap<>();
       for (Attempt attempt : attempts) {
         if (attempt.isDone()) {
-          note(attempt, byKey);
+          record(attempt, byKey);
         }
       }
       byKey.forEach(this::revisionsAgreeWithRealTime);
-      assertThat(land.isMerging()).as("EveryMergeEnds").isFalse();
-      if (calm && merges) {
-        assertThat(land.merges).as("Liveness").isPositive();
+      assertThat(cluster.isMerging()).as("EveryMergeEnds").isFalse();
+      if (faultFree && merges) {
+        assertThat(cluster.merges).as("Liveness").isPositive();
       }
-      if (calm) {
+      if (faultFree) {
         long done = attempts.stream().filter(Attempt::isDone).count();
         assertThat(done).as("Liveness").isGreaterThan(attempts.size() / 2);
-        assertThat(land.splits).as("Liveness").isPositive();
+        assertThat(cluster.splits).as("Liveness").isPositive();
       }
     }
 
     /** A state of a key that an attempt wrote or read; revision 0 if the key did not exist. */
     private record Seen(long start, long end, long revision, boolean wrote) {}
 
-    private void note(Attempt attempt, Map<Bytes, List<Seen>> to) {
+    private void record(Attempt attempt, Map<Bytes, List<Seen>> to) {
       Request request = attempt.request;
-      Response answer = attempt.answer();
+      Response response = attempt.response();
       if (request.hasPut()) {
-        add(to, Bytes.of(request.getPut().getKey()), attempt, answer.getRevision(), true);
+        add(to, Bytes.of(request.getPut().getKey()), attempt, response.getRevision(), true);
       } else if (request.hasGet()) {
-        KeyValue kv = answer.getGet().getKv();
+        KeyValue kv = response.getGet().getKv();
         known(kv);
         add(to, Bytes.of(request.getGet().getKey()), attempt, kv.getModRevision(), false);
       } else {
         Map<Bytes, KeyValue> found = new HashMap<>();
-        answer.getRange().getKvsList().forEach(kv -> found.put(Bytes.of(kv.getKey()), kv));
+        response.getRange().getKvsList().forEach(kv -> found.put(Bytes.of(kv.getKey()), kv));
         KeyRange range = Wire.range(request.getRange().getRange());
         for (int i = 10; i < 10 + KEYS; i++) {
-          Bytes key = land.prefix.concat(Bytes.utf8("k" + i));
+          Bytes key = cluster.prefix.concat(Bytes.utf8("k" + i));
           if (range.contains(key)) {
             KeyValue kv = found.getOrDefault(key, KeyValue.getDefaultInstance());
             known(kv);
-            assertThat(kv.getModRevision()).isLessThanOrEqualTo(answer.getRevision());
+            assertThat(kv.getModRevision()).isLessThanOrEqualTo(response.getRevision());
             add(to, key, attempt, kv.getModRevision(), false);
           }
         }

@@ -51,7 +51,7 @@ class WatchSimulation {
   }
 
   @Seeds(60)
-  void everyWatcherGetsTheHistoryOrHearsThatItIsGone(long seed) {
+  void everyWatcherGetsTheHistoryOrACompactionError(long seed) {
     new Run(seed, seed % 2 == 0, true).play();
   }
 
@@ -59,9 +59,9 @@ class WatchSimulation {
   private static final class Run {
     private final SimScheduler scheduler;
     private final SimOracle oracle;
-    private final SimTerritory land;
+    private final SimRegions cluster;
     private final List<SimWatcher> watchers = new ArrayList<>();
-    private final boolean calm;
+    private final boolean faultFree;
     private long sequence;
     private final boolean merges;
     private final boolean forgets;
@@ -76,21 +76,21 @@ class WatchSimulation {
       this.merges = merges;
       this.forgets = forgets;
       scheduler = new SimScheduler(seed);
-      calm = scheduler.chance(0.2);
-      oracle = new SimOracle(scheduler, calm ? 0 : 0.03, 4 * MILLISECOND);
-      land = new SimTerritory(
+      faultFree = scheduler.chance(0.2);
+      oracle = new SimOracle(scheduler, faultFree ? 0 : 0.03, 4 * MILLISECOND);
+      cluster = new SimRegions(
           scheduler,
           oracle,
-          calm ? SimFaults.none() : SimFaults.bad(),
+          faultFree ? SimFaults.none() : SimFaults.bad(),
           DISKS.next(),
           RegionHostConfig.defaults());
       past = new SimHistory(
-          land, IntStream.range(10, 10 + KEYS).mapToObj(this::key).toList());
+          cluster, IntStream.range(10, 10 + KEYS).mapToObj(this::key).toList());
     }
 
     void play() {
-      land.followers = true;
-      land.electMissing();
+      cluster.followers = true;
+      cluster.electMissing();
       scheduler.runFor(SECOND / 10);
       for (int i = 0; i < 5; i++) {
         scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> write(80));
@@ -105,7 +105,7 @@ class WatchSimulation {
       if (forgets) {
         scheduler.after(scheduler.pick(0, SECOND), this::forget);
       }
-      if (!calm) {
+      if (!faultFree) {
         scheduler.after(scheduler.pick(0, SECOND / 10), this::strike);
       }
       scheduler.after(0, this::tick);
@@ -113,19 +113,19 @@ class WatchSimulation {
       over = true;
       watchers.forEach(watcher -> watcher.laziness = 0);
       scheduler.runFor(SECOND);
-      for (int store = 1; store <= land.stores(); store++) {
-        if (!land.isUp(store)) {
-          land.start(store);
+      for (int store = 1; store <= cluster.stores(); store++) {
+        if (!cluster.isUp(store)) {
+          cluster.start(store);
         }
       }
       for (int i = 0; i < 8; i++) {
-        land.electMissing();
+        cluster.electMissing();
         scheduler.runFor(SECOND);
       }
       // Some ReadIndex and oracle requests still fail. A resolved revision may need several
       // attempts, but not infinitely many.
-      for (int i = 0; i < 30 && (isBehind() || land.isMerging()); i++) {
-        land.electMissing();
+      for (int i = 0; i < 30 && (isBehind() || cluster.isMerging()); i++) {
+        cluster.electMissing();
         scheduler.runFor(SECOND);
       }
       check();
@@ -141,13 +141,14 @@ class WatchSimulation {
     }
 
     private void watch() {
-      long lot = scheduler.pick(0, 2);
-      KeyRange range =
-          lot == 0 ? KeyRange.single(key()) : lot == 1 ? land.first.range() : between(key(), key());
+      long draw = scheduler.pick(0, 2);
+      KeyRange range = draw == 0
+          ? KeyRange.single(key())
+          : draw == 1 ? cluster.first.range() : between(key(), key());
       // Start at the beginning, somewhere in the past, or in the future.
       long start = scheduler.pick(1, oracle.revision() + 10);
       SimWatcher watcher = new SimWatcher(
-          land, this::find, range, start, scheduler.chance(0.5), scheduler.chance(0.5));
+          cluster, this::find, range, start, scheduler.chance(0.5), scheduler.chance(0.5));
       watcher.laziness = scheduler.chance(0.5) ? 0 : 0.8;
       watchers.add(watcher);
     }
@@ -169,7 +170,7 @@ class WatchSimulation {
         keys.add(key());
       }
       keys.sort(Comparator.naturalOrder());
-      land.cut(target.id(), keys);
+      cluster.cut(target.id(), keys);
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 3), this::cut);
     }
 
@@ -177,7 +178,7 @@ class WatchSimulation {
       if (over) {
         return;
       }
-      land.join(find(key()).id());
+      cluster.join(find(key()).id());
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 8), this::join);
     }
 
@@ -185,7 +186,7 @@ class WatchSimulation {
       if (over) {
         return;
       }
-      past.compact(scheduler.pick(land.compacted, (land.compacted + oracle.revision()) / 2));
+      past.compact(scheduler.pick(cluster.compacted, (cluster.compacted + oracle.revision()) / 2));
       past.clean();
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 3), this::forget);
     }
@@ -194,19 +195,19 @@ class WatchSimulation {
       if (over) {
         return;
       }
-      long lot = scheduler.pick(0, 9);
-      if (lot < 4) {
-        land.group(find(key()).id()).electAny();
-      } else if (lot < 6) {
+      long draw = scheduler.pick(0, 9);
+      if (draw < 4) {
+        cluster.group(find(key()).id()).electAny();
+      } else if (draw < 6) {
         oracle.failOver();
       } else {
-        int victim = (int) scheduler.pick(1, land.stores());
-        if (land.isUp(1) && land.isUp(2) && land.isUp(3)) {
-          land.crash(victim);
-          scheduler.after(scheduler.pick(0, SECOND / 2), () -> land.start(victim));
+        int victim = (int) scheduler.pick(1, cluster.stores());
+        if (cluster.isUp(1) && cluster.isUp(2) && cluster.isUp(3)) {
+          cluster.crash(victim);
+          scheduler.after(scheduler.pick(0, SECOND / 2), () -> cluster.start(victim));
         }
       }
-      scheduler.after(SECOND / 10, land::electMissing);
+      scheduler.after(SECOND / 10, cluster::electMissing);
       scheduler.after(scheduler.pick(MILLISECOND, SECOND / 4), this::strike);
     }
 
@@ -215,12 +216,12 @@ class WatchSimulation {
     }
 
     private Bytes key(int number) {
-      return land.prefix.concat(Bytes.utf8("k" + number));
+      return cluster.prefix.concat(Bytes.utf8("k" + number));
     }
 
     /** Returns the newest known region that contains the key. */
     private RegionDescriptor find(Bytes key) {
-      return land.freshest(key);
+      return cluster.freshest(key);
     }
 
     private void write(int left) {
@@ -236,21 +237,22 @@ class WatchSimulation {
           .setEpoch(Wire.epoch(region.epoch()))
           .setTimeoutMs((int) scheduler.pick(20, 1000))
           .build();
-      int leader = land.leaderStore(region.id());
+      int leader = cluster.leaderStore(region.id());
       if (leader != 0) {
-        land.host(leader, region.id())
+        cluster
+            .host(leader, region.id())
             .ifPresent(host -> host.handle(new RegionRequest(request, "", 0, 7), response -> {}));
       }
       scheduler.after(scheduler.pick(0, 40 * MILLISECOND), () -> write(left - 1));
     }
 
     private Request.Builder draw(Bytes key, RegionDescriptor region, long id) {
-      long lot = scheduler.pick(0, 9);
-      if (lot < 5) {
+      long draw = scheduler.pick(0, 9);
+      if (draw < 5) {
         return Request.newBuilder().setPut(put(key, id));
       }
-      if (lot < 7) {
-        KeyRange range = lot == 5 ? KeyRange.single(key) : region.range();
+      if (draw < 7) {
+        KeyRange range = draw == 5 ? KeyRange.single(key) : region.range();
         return Request.newBuilder()
             .setDeleteRange(DeleteRangeRequest.newBuilder().setRange(Wire.range(range)));
       }
@@ -275,8 +277,8 @@ class WatchSimulation {
 
     private void check() {
       List<Seen> history = past.all();
-      for (RegionDescriptor region : land.onDisk(1)) {
-        notesAgreeWithData(land.open(1, region.id()));
+      for (RegionDescriptor region : cluster.onDisk(1)) {
+        changeIndexAgreesWithData(cluster.open(1, region.id()));
       }
       for (SimWatcher watcher : watchers) {
         assertThat(watcher.frontier())
@@ -285,20 +287,20 @@ class WatchSimulation {
         List<Seen> expected = history.stream()
             .filter(one -> one.revision() >= watcher.start && watcher.range.contains(one.key()))
             .filter(one -> one.revision() <= watcher.frontier(one.key()))
-            .map(one -> asTold(one, watcher))
+            .map(one -> asDelivered(one, watcher))
             .toList();
         List<Seen> got = watcher.seen.stream()
-            .map(one -> asTold(one, watcher))
+            .map(one -> asDelivered(one, watcher))
             .sorted(Comparator.comparingLong(Seen::revision).thenComparingInt(Seen::sub))
             .toList();
         assertThat(got)
             .as("CompleteOrderedOnce %s from %s", watcher.range, watcher.start)
             .isEqualTo(expected);
       }
-      if (calm) {
+      if (faultFree) {
         assertThat(history.size()).as("Liveness").isGreaterThan(200);
-        assertThat(land.splits).as("Liveness").isPositive();
-        assertThat(land.merges > 0).as("Liveness: regions joined").isEqualTo(merges);
+        assertThat(cluster.splits).as("Liveness").isPositive();
+        assertThat(cluster.merges > 0).as("Liveness: regions joined").isEqualTo(merges);
         if (forgets) {
           letThePastGo();
         }
@@ -320,32 +322,32 @@ class WatchSimulation {
     /**
      * Returns the event as the watcher must receive it. If the previous version may be removed already, it is omitted.
      */
-    private Seen asTold(Seen one, SimWatcher watcher) {
-      return watcher.previous && one.revision() > land.compacted
+    private Seen asDelivered(Seen one, SimWatcher watcher) {
+      return watcher.previous && one.revision() > cluster.compacted
           ? one
           : new Seen(one.revision(), one.sub(), one.key(), one.delete(), one.value(), Bytes.EMPTY);
     }
 
     /** Checks that the change index and the versions contain the same changes, if the store's index is complete. */
-    private static void notesAgreeWithData(RegionStore region) {
+    private static void changeIndexAgreesWithData(RegionStore region) {
       KeyRange range = region.descriptor().range();
-      ChangeRevision floor = ChangeRevision.endOf(Math.max(0, region.floor() - 1));
-      List<NotedChange> noted = new ArrayList<>();
-      var notes = region.changeReader().changes(floor, region.lastStamp());
+      ChangeRevision gcSafePoint = ChangeRevision.endOf(Math.max(0, region.gcSafePoint() - 1));
+      List<NotedChange> recorded = new ArrayList<>();
+      var notes = region.changeReader().changes(gcSafePoint, region.lastRevision());
       if (notes.isEmpty()) {
         return;
       }
       try (var scan = notes.get()) {
         for (NotedChange change = scan.next(); change != null; change = scan.next()) {
           if (range.contains(change.key())) {
-            noted.add(change);
+            recorded.add(change);
           }
         }
       }
       ChangeReader.Sweep sweep =
-          region.changeReader().sweep(range, floor, region.lastStamp(), 1_000_000);
+          region.changeReader().sweep(range, gcSafePoint, region.lastRevision(), 1_000_000);
       assertThat(sweep.all()).isTrue();
-      assertThat(noted).as("NotesAgreeWithData").isEqualTo(sweep.changes());
+      assertThat(recorded).as("NotesAgreeWithData").isEqualTo(sweep.changes());
     }
   }
 }

@@ -31,19 +31,19 @@ final class SplitKeysTest {
   }
 
   @Test
-  void whatFitsIsNotCut() {
+  void regionWithinTheLimitIsNotSplit() {
     assertThat(SplitKeys.bySize(data(999, 1, 100), LIMITS)).isEmpty();
     assertThat(SplitKeys.bySize(data(0, 0, 0), LIMITS)).isEmpty();
   }
 
   @Test
-  void whatJustDoesNotFitIsHalved() {
+  void slightlyOversizedRegionIsHalved() {
     assertThat(SplitKeys.bySize(data(500, 1, 200), LIMITS)).containsExactly(key(250));
     assertThat(SplitKeys.bySize(data(1000, 1, 10), LIMITS)).containsExactly(key(500));
   }
 
   @Test
-  void whatIsFarTooLargeIsCutIntoPartsThatFit() {
+  void oversizedRegionIsSplitIntoPartsWithinTheLimit() {
     List<Bytes> keys = SplitKeys.bySize(data(5000, 1, 100), LIMITS);
     assertThat(keys).hasSize(7).isSorted().doesNotHaveDuplicates();
     assertThat(keys.get(0)).isBetween(key(620), key(640));
@@ -58,7 +58,7 @@ final class SplitKeysTest {
   }
 
   @Test
-  void oneKeyWithManyVersionsIsNeverCut() {
+  void oneKeyWithManyVersionsIsNeverSplit() {
     KeySizeHistogram one = data(1, 5000, 100);
     assertThat(SplitKeys.bySize(one, LIMITS)).isEmpty();
     assertThat(SplitKeys.middle(one)).isEmpty();
@@ -73,18 +73,18 @@ final class SplitKeysTest {
   }
 
   @Test
-  void aHotRegionIsCutWhereItsLoadHalvesAndLittleLiesAcross() {
+  void hotRegionSplitsAtTheLoadMedianWithFewCrossingRequests() {
     List<KeyRange> samples = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       samples.add(KeyRange.single(key(i)));
     }
     samples.add(KeyRange.of(key(40), key(55)));
-    Bytes cut = LoadSplit.choose(KeyRange.ALL, samples).orElseThrow();
-    assertThat(cut).isBetween(key(38), key(62));
+    Bytes splitKey = LoadSplit.choose(KeyRange.ALL, samples).orElseThrow();
+    assertThat(splitKey).isBetween(key(38), key(62));
   }
 
   @Test
-  void oneHotKeyOrRangesOverAllAreNotCut() {
+  void singleHotKeyOrFullRangesDoNotCauseASplit() {
     List<KeyRange> one = new ArrayList<>();
     List<KeyRange> wide = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
@@ -96,13 +96,13 @@ final class SplitKeysTest {
   }
 
   @Test
-  void onlyARegionThatStaysHotIsCut() {
+  void onlyARegionThatStaysHotIsSplit() {
     LoadSample sample = new LoadSample(1);
     LoadHistory history = new LoadHistory();
     Optional<Bytes> key = Optional.empty();
-    for (int look = 1; look <= 2 * LoadHistory.LOOKS; look++) {
+    for (int check = 1; check <= 2 * LoadHistory.HOT_CHECKS; check++) {
       // One check in the middle finds the region cool, so the count starts again.
-      int requests = look == LoadHistory.LOOKS ? 10 : 300;
+      int requests = check == LoadHistory.HOT_CHECKS ? 10 : 300;
       for (int i = 0; i < requests; i++) {
         int place = sample.note(10);
         if (place >= 0) {
@@ -110,12 +110,12 @@ final class SplitKeysTest {
         }
       }
       key = history.look(KeyRange.ALL, sample.take(), 1.0, LIMITS);
-      assertThat(key.isPresent()).isEqualTo(look == 2 * LoadHistory.LOOKS);
+      assertThat(key.isPresent()).isEqualTo(check == 2 * LoadHistory.HOT_CHECKS);
     }
     assertThat(key.orElseThrow()).isBetween(key(75), key(225));
   }
 
-  private static Optional<Bytes> look(LoadHistory history, int requests) {
+  private static Optional<Bytes> check(LoadHistory history, int requests) {
     List<KeyRange> samples = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       samples.add(KeyRange.single(key(i)));
@@ -123,10 +123,10 @@ final class SplitKeysTest {
     return history.look(KeyRange.ALL, new LoadSample.Window(requests, 0, samples), 1.0, LIMITS);
   }
 
-  private static int looksUntilSplit(LoadHistory history, int requests) {
-    for (int look = 1; look <= 5 * LoadHistory.LOOKS; look++) {
-      if (look(history, requests).isPresent()) {
-        return look;
+  private static int checksUntilSplit(LoadHistory history, int requests) {
+    for (int check = 1; check <= 5 * LoadHistory.HOT_CHECKS; check++) {
+      if (check(history, requests).isPresent()) {
+        return check;
       }
     }
     return 0;
@@ -135,30 +135,30 @@ final class SplitKeysTest {
   @Test
   void aPartIsSplitAgainOnlyIfTheLastSplitRaisedTheThroughput() {
     LoadHistory whole = new LoadHistory();
-    assertThat(looksUntilSplit(whole, 400)).isEqualTo(LoadHistory.LOOKS);
-    assertThat(looksUntilSplit(whole.afterSplit(), 200)).isZero();
-    assertThat(looksUntilSplit(whole.afterSplit(), 300)).isEqualTo(LoadHistory.LOOKS);
+    assertThat(checksUntilSplit(whole, 400)).isEqualTo(LoadHistory.HOT_CHECKS);
+    assertThat(checksUntilSplit(whole.afterSplit(), 200)).isZero();
+    assertThat(checksUntilSplit(whole.afterSplit(), 300)).isEqualTo(LoadHistory.HOT_CHECKS);
   }
 
   @Test
   void regionWhoseSplitWasUndoneIsSplitAgainOnlyWithMoreLoad() {
     LoadHistory whole = new LoadHistory();
-    assertThat(looksUntilSplit(whole, 400)).isEqualTo(LoadHistory.LOOKS);
+    assertThat(checksUntilSplit(whole, 400)).isEqualTo(LoadHistory.HOT_CHECKS);
     LoadHistory part = whole.afterSplit();
     KeyRange half = KeyRange.of(key(10), key(20));
     part.look(half, new LoadSample.Window(200, 0, List.of()), 1.0, LIMITS);
-    assertThat(looksUntilSplit(part, 400)).isZero();
-    assertThat(looksUntilSplit(part, 600)).isPositive();
+    assertThat(checksUntilSplit(part, 400)).isZero();
+    assertThat(checksUntilSplit(part, 600)).isPositive();
   }
 
   @Test
-  void anotherLoadAfterAQuietTimeIsJudgedAnew() {
+  void newLoadAfterAnIdlePeriodIsEvaluatedAgain() {
     LoadHistory whole = new LoadHistory();
-    assertThat(looksUntilSplit(whole, 400)).isEqualTo(LoadHistory.LOOKS);
+    assertThat(checksUntilSplit(whole, 400)).isEqualTo(LoadHistory.HOT_CHECKS);
     LoadHistory part = whole.afterSplit();
-    assertThat(looksUntilSplit(part, 200)).isZero();
-    assertThat(look(part, 10)).isEmpty();
-    assertThat(looksUntilSplit(part, 200)).isEqualTo(LoadHistory.LOOKS);
+    assertThat(checksUntilSplit(part, 200)).isZero();
+    assertThat(check(part, 10)).isEmpty();
+    assertThat(checksUntilSplit(part, 200)).isEqualTo(LoadHistory.HOT_CHECKS);
   }
 
   @Test

@@ -83,7 +83,7 @@ final class CopiedChangesProperties {
   private static final class Copy {
     final RegionStore region;
     long index = 1;
-    long stamp = 10_000;
+    long revision = 10_000;
 
     Copy(RegionStore region) {
       this.region = region;
@@ -92,7 +92,7 @@ final class CopiedChangesProperties {
     void add(List<KeyVersion> versions) {
       try (ApplySession session = region.begin()) {
         LoggedCommand command =
-            new LoggedCommand(++stamp, 1, IdempotencyKey.NONE, new Restore(versions, true));
+            new LoggedCommand(++revision, 1, IdempotencyKey.NONE, new Restore(versions, true));
         assertThat(session.apply(
                 ++index, 1, LogCommands.of(region.descriptor().epoch(), List.of(command))))
             .singleElement()
@@ -163,7 +163,7 @@ final class CopiedChangesProperties {
     List<String> found = new ArrayList<>();
     try (ChangeScan scan = region
         .changeReader()
-        .changes(ChangeRevision.endOf(after), region.lastStamp())
+        .changes(ChangeRevision.endOf(after), region.lastRevision())
         .orElseThrow()) {
       for (NotedChange change = scan.next(); change != null; change = scan.next()) {
         found.add(change.key() + "@" + change.revision());

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class EtcdModel {
   private final RegionDescriptor descriptor;
   private NavigableMap<Bytes, List<Version>> history = new TreeMap<>();
-  private long lastStamp;
-  private long floor;
+  private long lastRevision;
+  private long gcSafePoint;
   private int sub;
 
   EtcdModel(RegionDescriptor descriptor) {
@@ -42,10 +42,10 @@ final class EtcdModel {
   }
 
   /** Returns the model of a part of the range. */
-  EtcdModel cut(RegionDescriptor part) {
+  EtcdModel split(RegionDescriptor part) {
     EtcdModel cut = new EtcdModel(part);
-    cut.floor = floor;
-    cut.lastStamp = lastStamp;
+    cut.gcSafePoint = gcSafePoint;
+    cut.lastRevision = lastRevision;
     history.forEach((key, versions) -> {
       if (part.range().contains(key)) {
         cut.history.put(key, new ArrayList<>(versions));
@@ -59,27 +59,27 @@ final class EtcdModel {
     EtcdModel joined = new EtcdModel(whole);
     joined.history.putAll(history);
     joined.history.putAll(right.history);
-    joined.lastStamp = Math.max(lastStamp, right.lastStamp);
-    joined.floor = Math.max(floor, right.floor);
+    joined.lastRevision = Math.max(lastRevision, right.lastRevision);
+    joined.gcSafePoint = Math.max(gcSafePoint, right.gcSafePoint);
     return joined;
   }
 
   /** Raises the GC safe point: reads below it are refused. */
-  void raiseFloor(long to) {
-    floor = Math.max(floor, to);
+  void raiseGcSafePoint(long to) {
+    gcSafePoint = Math.max(gcSafePoint, to);
   }
 
-  long lastStamp() {
-    return lastStamp;
+  long lastRevision() {
+    return lastRevision;
   }
 
   /** Records a command that has used the revision without a change. */
-  void judged(long stamp) {
-    lastStamp = Math.max(lastStamp, stamp);
+  void evaluated(long revision) {
+    lastRevision = Math.max(lastRevision, revision);
   }
 
-  long floor() {
-    return floor;
+  long gcSafePoint() {
+    return gcSafePoint;
   }
 
   /** Returns the versions of a key that must remain after garbage collection, oldest first. */
@@ -87,8 +87,8 @@ final class EtcdModel {
     List<Version> all = history.getOrDefault(key, List.of());
     List<Version> kept = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
-      boolean hidden = i + 1 < all.size() && all.get(i + 1).modRevision() < floor;
-      boolean watched = all.get(i).modRevision() >= floor;
+      boolean hidden = i + 1 < all.size() && all.get(i + 1).modRevision() < gcSafePoint;
+      boolean watched = all.get(i).modRevision() >= gcSafePoint;
       if (watched || (!hidden && all.get(i).isLive())) {
         kept.add(all.get(i));
       }
@@ -106,8 +106,8 @@ final class EtcdModel {
         || !loggedCommand.command().touches().stream().allMatch(this::isInside)) {
       return new Outcome.EpochMismatch(descriptor);
     }
-    if (loggedCommand.revision() <= lastStamp) {
-      return new Outcome.RevisionTooLow(lastStamp);
+    if (loggedCommand.revision() <= lastRevision) {
+      return new Outcome.RevisionTooLow(lastRevision);
     }
     long revision = loggedCommand.revision();
     NavigableMap<Bytes, List<Version>> before = copy();
@@ -117,7 +117,7 @@ final class EtcdModel {
     }
     sub = 0;
     Result result = run(loggedCommand.command(), before, revision);
-    lastStamp = revision;
+    lastRevision = revision;
     return new Outcome.Done(revision, result);
   }
 
@@ -167,8 +167,8 @@ final class EtcdModel {
       if (read.query().revision() >= revision) {
         return Optional.of(Refusal.FUTURE_REVISION);
       }
-      return read.query().revision() > 0 && read.query().revision() < floor
-          ? Optional.of(Refusal.compacted(floor))
+      return read.query().revision() > 0 && read.query().revision() < gcSafePoint
+          ? Optional.of(Refusal.compacted(gcSafePoint))
           : Optional.empty();
     }
     if (operation instanceof Txn txn) {
@@ -231,11 +231,11 @@ final class EtcdModel {
           .map(version -> new KeyVersion(put.key(), version)));
     }
     if (operation instanceof DeleteRange delete) {
-      List<KeyVersion> doomed = liveIn(history, delete.range(), Long.MAX_VALUE);
-      for (KeyVersion item : doomed) {
+      List<KeyVersion> toDelete = liveIn(history, delete.range(), Long.MAX_VALUE);
+      for (KeyVersion item : toDelete) {
         write(item.key(), new Version(revision, sub++, 0, 0, 0, Bytes.EMPTY));
       }
-      return new Result.Deleted(doomed.size(), delete.previous() ? doomed : List.of());
+      return new Result.Deleted(toDelete.size(), delete.previous() ? toDelete : List.of());
     }
     if (operation instanceof Read read) {
       long at = read.query().revision() == 0 ? Long.MAX_VALUE : read.query().revision();

@@ -27,7 +27,7 @@ final class KeyCountsProperties {
   private static final LongAdder KNOWN = new LongAdder();
 
   @AfterAll
-  static void blocksHaveAnswered() {
+  static void blocksWereUsed() {
     assertThat(KNOWN.sum()).isGreaterThan(100);
   }
 
@@ -40,7 +40,7 @@ final class KeyCountsProperties {
     final Map<KeyCounts.Measurement, Integer> walks = new HashMap<>();
     List<Mutation> unnoted = List.of();
     long revision = 1;
-    long noted = 1;
+    long recorded = 1;
     /** A transaction's revision and key: its write comes after later ones of other keys. */
     long late;
 
@@ -69,8 +69,8 @@ final class KeyCountsProperties {
 
     void write() {
       if (!unnoted.isEmpty()) {
-        noted = revision;
-        counts.applied(unnoted, noted);
+        recorded = revision;
+        counts.applied(unnoted, recorded);
         unnoted = List.of();
         releasing = 0;
         return;
@@ -96,13 +96,13 @@ final class KeyCountsProperties {
     private Mutation mutation(int number, long at) {
       Bytes key = key(number);
       Version newest = versions(stored.size(), Long.MAX_VALUE).getOrDefault(key, Version.NONE);
-      Mutation made = new Mutation(
+      Mutation created = new Mutation(
           key,
           newest.isLive() && random.nextInt(2) == 0
               ? Version.tombstone(at, 0)
               : Version.over(newest, at, 0, 0, Bytes.EMPTY));
-      stored.add(made);
-      return made;
+      stored.add(created);
+      return created;
     }
 
     void measure() {
@@ -119,7 +119,7 @@ final class KeyCountsProperties {
       }
       KeyRange range = KeyRange.of(key(random.nextInt(KEYS)), Bytes.EMPTY);
       if (walks.size() < 3
-          && counts.first(range, noted) instanceof KeyCounts.Measurement measurement) {
+          && counts.first(range, recorded) instanceof KeyCounts.Measurement measurement) {
         walks.put(measurement, -1);
       }
     }
@@ -142,7 +142,7 @@ final class KeyCountsProperties {
 
     void check() {
       long locked = late + releasing;
-      long most = locked == 0 ? noted : Math.min(noted, locked - 1);
+      long most = locked == 0 ? recorded : Math.min(recorded, locked - 1);
       long asOf = most - random.nextInt((int) Math.min(most, 4));
       Bytes from = key(random.nextInt(KEYS));
       Bytes to = random.nextBoolean() ? Bytes.EMPTY : key(KEYS - 1);

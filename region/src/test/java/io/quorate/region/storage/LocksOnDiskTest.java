@@ -44,7 +44,7 @@ import org.rocksdb.WriteBatch;
 final class LocksOnDiskTest {
   private static final TxnId TXN = new TxnId(1, 2);
   private static final Bytes A = Bytes.utf8("a");
-  private static final Bytes CUT = Bytes.utf8("m");
+  private static final Bytes SPLIT_KEY = Bytes.utf8("m");
   private static final Bytes X = Bytes.utf8("x");
   private static final KeyRange READ = KeyRange.of(Bytes.utf8("d"), Bytes.utf8("t"));
   private static final RegionId CHILD = new RegionId(8);
@@ -137,7 +137,7 @@ final class LocksOnDiskTest {
   }
 
   @Test
-  void othersAreKeptFromWhatIsLocked() {
+  void lockedKeysBlockOtherRequests() {
     prewrite();
     assertThat(refused(apply(region, 7, put(A, "late")))).isEqualTo(RefusalCode.LOCKED);
     assertThat(refused(apply(region, 8, put(Bytes.utf8("e"), "into what was read"))))
@@ -148,24 +148,24 @@ final class LocksOnDiskTest {
     assertThat(region.read(all, 5, 0, BOUNDS)).isInstanceOf(Outcome.Done.class);
     assertThat(region.begin(all, 9, 0, BOUNDS, List.of(TXN)).finish())
         .isInstanceOf(Outcome.Done.class);
-    assertThat(region.obstacle(A, List.of())).isPresent();
-    assertThat(region.obstacle(Bytes.utf8("e"), List.of())).isEmpty();
+    assertThat(region.lockConflict(A, List.of())).isPresent();
+    assertThat(region.lockConflict(Bytes.utf8("e"), List.of())).isEmpty();
   }
 
   @Test
-  void theFloorStaysBelowWhatALockLeavesOpen() {
+  void gcSafePointStaysBelowUnresolvedLocks() {
     prewrite();
     assertThat(apply(region, 20, put(Bytes.utf8("b"), "1"))).isInstanceOf(Outcome.Done.class);
-    region.changes().advanceFloor(++index, 1, new AdvanceGcSafePoint(20));
-    assertThat(region.floor()).isEqualTo(5);
+    region.changes().advanceGcSafePoint(++index, 1, new AdvanceGcSafePoint(20));
+    assertThat(region.gcSafePoint()).isEqualTo(5);
     assertThat(apply(region, 0, commit(6))).isInstanceOf(Outcome.Done.class);
     assertThat(apply(region, 0, resolve(6, KeyRange.ALL))).isInstanceOf(Outcome.Done.class);
-    region.changes().advanceFloor(++index, 1, new AdvanceGcSafePoint(20));
-    assertThat(region.floor()).isEqualTo(20);
+    region.changes().advanceGcSafePoint(++index, 1, new AdvanceGcSafePoint(20));
+    assertThat(region.gcSafePoint()).isEqualTo(20);
   }
 
   @Test
-  void aCutDividesLocksAndAMergeUnitesThem() {
+  void splitDividesLocksAndMergeUnitesThem() {
     prewrite();
     LockTable whole = region.locks();
     RegionStore child = cut();
@@ -193,15 +193,16 @@ final class LocksOnDiskTest {
   }
 
   private void sameParts(LockTable whole, RegionStore child) {
-    sameLocks(child.locks(), whole, KeyRange.of(Bytes.EMPTY, CUT));
+    sameLocks(child.locks(), whole, KeyRange.of(Bytes.EMPTY, SPLIT_KEY));
     assertThat(region.locks().part(KeyRange.ALL))
-        .isEqualTo(whole.part(KeyRange.of(CUT, Bytes.EMPTY)));
+        .isEqualTo(whole.part(KeyRange.of(SPLIT_KEY, Bytes.EMPTY)));
     assertThat(child.locks().allReads())
         .singleElement()
-        .satisfies(lock -> assertThat(lock.range()).isEqualTo(KeyRange.of(READ.start(), CUT)));
+        .satisfies(
+            lock -> assertThat(lock.range()).isEqualTo(KeyRange.of(READ.start(), SPLIT_KEY)));
     assertThat(region.locks().allReads())
         .singleElement()
-        .satisfies(lock -> assertThat(lock.range()).isEqualTo(KeyRange.of(CUT, READ.end())));
+        .satisfies(lock -> assertThat(lock.range()).isEqualTo(KeyRange.of(SPLIT_KEY, READ.end())));
   }
 
   private RegionStore cut() {
@@ -210,7 +211,8 @@ final class LocksOnDiskTest {
         .split(
             ++index,
             1,
-            new Split(RegionEpoch.FIRST, List.of(new Split.NewRegion(CUT, CHILD, List.of(81L)))),
+            new Split(
+                RegionEpoch.FIRST, List.of(new Split.NewRegion(SPLIT_KEY, CHILD, List.of(81L)))),
             new Seeds());
     assertThat(splitResult.born()).hasSize(1);
     return splitResult.born().get(0);

@@ -102,14 +102,14 @@ final class MergeWriteTest {
   }
 
   @Test
-  void oneRegionGoesOnAboveAllThatBothHadWritten() {
+  void mergedRegionContinuesAboveTheRevisionsOfBoth() {
     long before = right.readMark();
     merge();
 
     assertThat(left.descriptor().range()).isEqualTo(KeyRange.of(Bytes.EMPTY, Bytes.utf8("t")));
     assertThat(left.descriptor().epoch()).isEqualTo(new RegionEpoch(2, 1));
     assertThat(left.newest(N).modRevision()).isEqualTo(9);
-    assertThat(left.lastStamp()).isEqualTo(9);
+    assertThat(left.lastRevision()).isEqualTo(9);
     assertThat(put(left, 5, 8, 2, N)).isEqualTo(new Outcome.RevisionTooLow(9));
     assertThat(put(left, 6, 10, 1, A)).isInstanceOf(Outcome.EpochMismatch.class);
     assertThat(put(left, 7, 11, 2, N)).isInstanceOf(Outcome.Done.class);
@@ -132,7 +132,7 @@ final class MergeWriteTest {
     assertThat(disk.store().tombstone(RIGHT).orElseThrow().replica()).isEqualTo(Long.MAX_VALUE);
     RegionStore again = disk.store().open(LEFT);
     assertThat(again.newest(N).modRevision()).isEqualTo(9);
-    assertThat(again.lastStamp()).isEqualTo(9);
+    assertThat(again.lastRevision()).isEqualTo(9);
     assertThat(again.mergeState().hasEnded(RIGHT, 1)).isTrue();
     Lineage lineage =
         Lineage.decode(Objects.requireNonNull(disk.store().readMeta(RegionMeta.LINEAGE, LEFT)));
@@ -146,7 +146,7 @@ final class MergeWriteTest {
   }
 
   @Test
-  void aCrashBeforeTheCommitLeavesTwoRegionsAndTheCommitStillComes() {
+  void crashBeforeCommitLeavesTwoRegionsAndTheMergeStillCommits() {
     prepare(left, right);
     freeze(right);
     disk.reopen();
@@ -155,7 +155,7 @@ final class MergeWriteTest {
     right = disk.store().open(RIGHT);
     assertThat(left.mergeState().isPending(3)).isTrue();
     assertThat(right.mergeState().isFrozenFor(LEFT, 3)).isTrue();
-    assertThat(right.shape().frozen()).isTrue();
+    assertThat(right.epochState().frozen()).isTrue();
     assertThat(put(right, 4, 20, 1, N)).isInstanceOf(Outcome.EpochMismatch.class);
     assertThat(left.changes().merge(4, 1, new MergeStep.Commit(3)))
         .isInstanceOf(Outcome.Merge.class);
@@ -235,7 +235,7 @@ final class MergeWriteTest {
   }
 
   @Test
-  void neitherIsCutOrMergedTwiceWhileItLasts() {
+  void mergingRegionsAreNotSplitOrMergedAgain() {
     prepare(left, right);
     freeze(right);
     for (RegionStore region : List.of(left, right)) {
@@ -254,14 +254,14 @@ final class MergeWriteTest {
 
   @Test
   void callsFromBeforeTheRangeGrewAreSentAway() {
-    assertThat(left.shape().grownAt()).isEqualTo(1);
+    assertThat(left.epochState().grownAt()).isEqualTo(1);
     merge();
-    assertThat(left.shape().grownAt()).isEqualTo(2);
+    assertThat(left.epochState().grownAt()).isEqualTo(2);
   }
 
   @ParameterizedTest
   @EnumSource(SnapshotInstaller.Step.class)
-  void aSnapshotTakesThePlaceOfBothHoweverItIsCutShort(SnapshotInstaller.Step crashAfter)
+  void interruptedSnapshotStillReplacesBothRegions(SnapshotInstaller.Step crashAfter)
       throws Exception {
     try (TestStore behind = open("behind")) {
       RegionStore oldLeft = behind.create(LEFT.value(), LOW);
@@ -314,7 +314,7 @@ final class MergeWriteTest {
   }
 
   @Test
-  void whatIsKnownOfMergesIsWrittenWhole() {
+  void mergeRecordsAreWrittenCompletely() {
     merge();
     RegionDescriptor whole = left.descriptor();
     MergeState known = left.mergeState();

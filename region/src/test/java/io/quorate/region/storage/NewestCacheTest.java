@@ -78,7 +78,7 @@ final class NewestCacheTest {
   }
 
   @Test
-  void whatIsFilledInLaterCountsToo() {
+  void laterWritesAreCountedToo() {
     NewestCache cache = new NewestCache(200_000);
     for (int i = 0; i < 500; i++) {
       cache.written(key(i), version(i + 1, 1000));
@@ -93,7 +93,7 @@ final class NewestCacheTest {
    * an older version.
    */
   @Test
-  void nobodySeesWhatWasBeforeAFinishedWrite() throws Exception {
+  void readsNeverMissACompletedWrite() throws Exception {
     int keys = 64;
     AtomicReferenceArray<Version> stored = new AtomicReferenceArray<>(keys);
     IntStream.range(0, keys).forEach(i -> stored.set(i, version(0, 0)));

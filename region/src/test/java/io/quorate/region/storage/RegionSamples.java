@@ -244,9 +244,10 @@ final class RegionSamples {
         new Registration(1, 2, 3, new KeyRanges(SPANS)),
         Registration::encode,
         Registration::decode);
-    written("dedupe", () -> DedupeStore.mark(1, null));
+    written("dedupe", () -> DedupeStore.encodeRecord(1, null));
     written(
-        "dedupe-refused", () -> DedupeStore.mark(1, new Refusal(RefusalCode.COMPACTED, "text", 2)));
+        "dedupe-refused",
+        () -> DedupeStore.encodeRecord(1, new Refusal(RefusalCode.COMPACTED, "text", 2)));
   }
 
   private void regionRecords() {
@@ -296,7 +297,7 @@ final class RegionSamples {
     written("key-of-dedupe", () -> DedupeStore.place(KEY, REQUEST));
     written(
         "key-of-read-lock", () -> LockCodec.suffix(new ReadLock(RANGE, HOLDER)).toByteArray());
-    written("key-of-lease", () -> LeaseColumnFamily.home(1));
+    written("key-of-lease", () -> LeaseColumnFamily.ownedLease(1));
     written("key-of-leased-key", () -> LeaseColumnFamily.key(1, KEY));
     written("key-of-lease-registration", () -> LeaseColumnFamily.registration(LEFT, 1));
     written("key-of-region-record", () -> RegionMeta.key(RegionMeta.MERGE, LEFT));

@@ -79,9 +79,10 @@ final class RegionStoreProperties {
 
     LoggedCommand draw() {
       revision += 1 + random.nextInt(3);
-      long stamp = random.nextInt(25) == 0 ? revision - random.nextInt(6) : revision;
+      long writeRevision = random.nextInt(25) == 0 ? revision - random.nextInt(6) : revision;
       long epoch = random.nextInt(40) == 0 ? 2 : 1;
-      return new LoggedCommand(stamp, epoch, IdempotencyKey.NONE, commands.command(stamp));
+      return new LoggedCommand(
+          writeRevision, epoch, IdempotencyKey.NONE, commands.command(writeRevision));
     }
 
     void restart() {
@@ -141,7 +142,7 @@ final class RegionStoreProperties {
   }
 
   @Seeds(2000)
-  void commandsDoWhatTheNaiveModelSays(long seed) {
+  void commandsMatchTheNaiveModel(long seed) {
     World world = new World(seed, seed % 2 == 0 ? cached : uncached);
     for (int i = 0; i < 6; i++) {
       world.step(1 + world.random.nextInt(3));
@@ -203,7 +204,7 @@ final class RegionStoreProperties {
     RangeQuery whole = RangeQuery.of(drawn.region.descriptor().range());
     assertThat(drawn.region.read(whole, drawn.revision, 0, BOUNDS))
         .isEqualTo(apart.read(whole, drawn.revision, 0, BOUNDS));
-    assertThat(drawn.region.lastStamp()).isEqualTo(apart.lastStamp());
+    assertThat(drawn.region.lastRevision()).isEqualTo(apart.lastRevision());
   }
 
   private static LogCommands entry(RegionStore region, List<LoggedCommand> commands) {
@@ -215,12 +216,13 @@ final class RegionStoreProperties {
     World world = new World(seed, cached);
     for (int i = 0; i < 15; i++) {
       world.step(1);
-      long stamp = world.revision + 1;
-      var command = world.commands.command(stamp);
+      long revision = world.revision + 1;
+      var command = world.commands.command(revision);
       var foreseen = world.region.tryReadOnly(command, world.revision);
-      Outcome real = world.model.apply(new LoggedCommand(stamp, 1, IdempotencyKey.NONE, command));
+      Outcome real =
+          world.model.apply(new LoggedCommand(revision, 1, IdempotencyKey.NONE, command));
       try (ApplySession session = world.region.begin()) {
-        LoggedCommand loggedCommand = new LoggedCommand(stamp, 1, IdempotencyKey.NONE, command);
+        LoggedCommand loggedCommand = new LoggedCommand(revision, 1, IdempotencyKey.NONE, command);
         long next = world.region.appliedIndex() + 1;
         assertThat(session.apply(next, 1, entry(world.region, List.of(loggedCommand))))
             .containsExactly(real);
@@ -229,7 +231,7 @@ final class RegionStoreProperties {
         foreseen.ifPresent(outcome -> assertThat(result(outcome)).isEqualTo(result(real)));
         session.commit();
       }
-      world.revision = stamp;
+      world.revision = revision;
     }
   }
 
@@ -243,11 +245,11 @@ final class RegionStoreProperties {
       World world = new World(seed, store);
       for (int i = 0; i < 4; i++) {
         world.step(5);
-        long stamp = world.region.lastStamp();
+        long revision = world.region.lastRevision();
         store.reopen();
         RegionId id = world.region.descriptor().id();
         world.region = store.store().open(id);
-        assertThat(world.region.lastStamp()).isEqualTo(stamp);
+        assertThat(world.region.lastRevision()).isEqualTo(revision);
         assertThat(store.store().regions()).containsExactly(world.region.descriptor());
         world.checkReads();
         for (Map.Entry<Bytes, List<Version>> key : world.model.history().entrySet()) {

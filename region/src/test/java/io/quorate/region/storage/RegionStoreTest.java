@@ -71,7 +71,7 @@ final class RegionStoreTest {
   }
 
   @Test
-  void aDamagedVersionIsNeverServed() throws RocksDBException {
+  void aCorruptVersionIsNeverServed() throws RocksDBException {
     overwrite("data", VersionKey.encode(Keyspace.USER, KEY, 5, 0, false), 12);
     region = store.store().open(new RegionId(7));
     assertThatThrownBy(() -> region.newest(KEY))
@@ -80,7 +80,7 @@ final class RegionStoreTest {
   }
 
   @Test
-  void aRegionWithADamagedPositionDoesNotOpen() throws RocksDBException {
+  void aRegionWithACorruptPositionDoesNotOpen() throws RocksDBException {
     overwrite("meta", RegionMeta.key(RegionMeta.APPLIED, new RegionId(7)), 1);
     assertThatThrownBy(() -> store.store().open(new RegionId(7)))
         .isInstanceOf(CorruptDataException.class)
@@ -163,7 +163,7 @@ final class RegionStoreTest {
     }
     assertThat(region.newest(KEY).value()).isEqualTo(Bytes.utf8("value"));
     assertThat(region.appliedIndex()).isEqualTo(2);
-    assertThat(region.lastStamp()).isEqualTo(5);
+    assertThat(region.lastRevision()).isEqualTo(5);
   }
 
   @Test
@@ -198,7 +198,7 @@ final class RegionStoreTest {
    * before the cache was updated.
    */
   @Test
-  void whatIsNotedIsFoundAlsoBeforeTheCacheHoldsIt() {
+  void recordedEntryIsFoundBeforeItIsCached() {
     assertThat(region.newest(KEY).modRevision()).isEqualTo(5);
     try (SharedStore another = SharedStore.on(store.database(), SharedStoreConfig.defaults())) {
       put(another.open(new RegionId(7)), 3, 9, "new");
@@ -206,9 +206,9 @@ final class RegionStoreTest {
     assertThat(region.newest(KEY).modRevision())
         .as("the cache knows nothing of it")
         .isEqualTo(5);
-    NotedChange noted = new NotedChange(new ChangeRevision(9, 0), KEY, false);
-    assertThat(region.noted(noted).modRevision()).isEqualTo(9);
-    assertThat(region.noted(noted).value()).isEqualTo(Bytes.utf8("new"));
+    NotedChange recorded = new NotedChange(new ChangeRevision(9, 0), KEY, false);
+    assertThat(region.indexedVersion(recorded).modRevision()).isEqualTo(9);
+    assertThat(region.indexedVersion(recorded).value()).isEqualTo(Bytes.utf8("new"));
   }
 
   @Test

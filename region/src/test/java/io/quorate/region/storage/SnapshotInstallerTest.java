@@ -55,7 +55,7 @@ class SnapshotInstallerTest {
         assertThat(installed.newest(Bytes.utf8("k1")).value()).isEqualTo(Bytes.utf8("old"));
         assertThat(installed.newest(Bytes.utf8("k2")).isLive()).isFalse();
         assertThat(installed.appliedIndex()).isEqualTo(2);
-        assertThat(installed.lastStamp()).isEqualTo(region.lastStamp() - 2);
+        assertThat(installed.lastRevision()).isEqualTo(region.lastRevision() - 2);
       }
       pinned.close();
     }
@@ -114,7 +114,7 @@ class SnapshotInstallerTest {
   }
 
   @Test
-  void whoReadsDuringAnInstallIsToldThatItWasNotTheRegion() throws Exception {
+  void readDuringASnapshotInstallFails() throws Exception {
     try (TestStore from = open("from");
         TestStore to = open("to")) {
       RegionStore region = from.create(7, RANGE);
@@ -145,7 +145,7 @@ class SnapshotInstallerTest {
   }
 
   @Test
-  void readersOfARetiredReplicaAreToldAndLeaveNothingInMemory() {
+  void readersOfARetiredReplicaFailAndReleaseTheirMemory() {
     Bytes key = Bytes.utf8("k1");
     try (TestStore store = open("from")) {
       RegionStore region = store.create(7, RANGE);

@@ -30,7 +30,7 @@ final class SplitWriteTest {
   private static final RegionId PARENT = new RegionId(7);
   private static final RegionId CHILD = new RegionId(8);
   private static final Bytes LOW = Bytes.utf8("a");
-  private static final Bytes CUT = Bytes.utf8("m");
+  private static final Bytes SPLIT_KEY = Bytes.utf8("m");
   private static final Bytes HIGH = Bytes.utf8("x");
 
   @TempDir
@@ -89,7 +89,8 @@ final class SplitWriteTest {
   }
 
   private static Split split() {
-    return new Split(RegionEpoch.FIRST, List.of(new Split.NewRegion(CUT, CHILD, List.of(81L))));
+    return new Split(
+        RegionEpoch.FIRST, List.of(new Split.NewRegion(SPLIT_KEY, CHILD, List.of(81L))));
   }
 
   private RegionStore cut() {
@@ -112,10 +113,10 @@ final class SplitWriteTest {
   }
 
   @Test
-  void theChildGoesOnAboveTheParentsStampsFromASeededBase() {
+  void childContinuesAboveTheParentsRevisionsFromASeededBase() {
     RegionStore child = cut();
 
-    assertThat(child.lastStamp()).isEqualTo(6);
+    assertThat(child.lastRevision()).isEqualTo(6);
     assertThat(put(child, 6, 6, 2, LOW)).isEqualTo(new Outcome.RevisionTooLow(6));
     assertThat(child.appliedIndex()).isEqualTo(6);
     GroupSeed seed = log.seeded.get(0);
@@ -125,7 +126,7 @@ final class SplitWriteTest {
   }
 
   @Test
-  void readersHearOfASplitThatTakesDataAwayAndOfNoOther() {
+  void readersDetectOnlySplitsThatRemoveTheirData() {
     long before = parent.readMark();
     cut();
     assertThat(parent.isWholeSince(before)).isTrue();
@@ -146,17 +147,17 @@ final class SplitWriteTest {
   }
 
   @Test
-  void aRestartFindsBothPartsAndDoesNotCutAgain() {
+  void restartFindsBothRegionsAndDoesNotSplitAgain() {
     cut();
     store.reopen();
 
     parent = store.store().open(PARENT);
     RegionStore child = store.store().open(CHILD);
     assertThat(parent.appliedIndex()).isEqualTo(4);
-    assertThat(parent.descriptor().range()).isEqualTo(KeyRange.of(CUT, Bytes.EMPTY));
-    assertThat(child.descriptor().range()).isEqualTo(KeyRange.of(Bytes.EMPTY, CUT));
+    assertThat(parent.descriptor().range()).isEqualTo(KeyRange.of(SPLIT_KEY, Bytes.EMPTY));
+    assertThat(child.descriptor().range()).isEqualTo(KeyRange.of(Bytes.EMPTY, SPLIT_KEY));
     assertThat(child.appliedIndex()).isEqualTo(Split.BASE_INDEX);
-    assertThat(child.lastStamp()).isEqualTo(6);
+    assertThat(child.lastRevision()).isEqualTo(6);
     assertThat(parent.changes().split(4, 2, split(), log).outcome())
         .isEqualTo(new Outcome.EpochMismatch(parent.descriptor()));
     assertThat(store.store().regions()).hasSize(2);
@@ -172,7 +173,7 @@ final class SplitWriteTest {
   }
 
   @Test
-  void aLineageIsBoundedAndSaysFromWhereItIsComplete() {
+  void lineageIsBoundedAndReportsWhereItIsComplete() {
     Lineage lineage = Lineage.NONE;
     for (int i = 1; i <= Lineage.MAX_ANCESTORS + 2; i++) {
       lineage = lineage.ofChild(new RegionId(i), 10L * i, 0);
@@ -196,7 +197,7 @@ final class SplitWriteTest {
               new Split(
                   other.descriptor().epoch(),
                   List.of(new Split.NewRegion(
-                      elsewhere ? CUT : Bytes.utf8("n"),
+                      elsewhere ? SPLIT_KEY : Bytes.utf8("n"),
                       new RegionId(elsewhere ? 8 : 9),
                       List.of(81L)))),
               log);
@@ -212,7 +213,7 @@ final class SplitWriteTest {
   }
 
   @Test
-  void aChildWithDataBeforeItsParentWasCutIsABrokenInvariant() {
+  void childWithDataBeforeTheSplitViolatesAnInvariant() {
     store.create(CHILD.value(), KeyRange.single(LOW));
     assertThatThrownBy(() -> parent.changes().split(4, 2, split(), log))
         .isInstanceOf(IllegalStateException.class)
@@ -226,7 +227,7 @@ final class SplitWriteTest {
         parent.sequence(),
         key -> parent.descriptor().range().contains(key),
         parent.counts(),
-        parent::floor);
+        parent::gcSafePoint);
     cut();
     store.store().cache().forget(KeyRange.ALL);
 
@@ -237,7 +238,7 @@ final class SplitWriteTest {
   }
 
   @Test
-  void sumsDifferWhereDataDoesAndNotByWhatCleaningMayRemove() {
+  void checksumsDependOnDataButNotOnGc() {
     RegionChecksum.Sum before = sum(3, 0);
     assertThat(sum(3, 0)).isEqualTo(before);
     put(parent, 4, 7, 1, LOW);

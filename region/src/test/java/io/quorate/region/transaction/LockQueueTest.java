@@ -15,7 +15,7 @@ final class LockQueueTest {
   private static final Bytes B = Bytes.utf8("b");
   private static final TxnId HOLDER = new TxnId(9, 9);
   private static final long TURN = 40;
-  private static final long PATIENCE = 200;
+  private static final long TIMEOUT = 200;
 
   private final LockTable locks = new LockTable();
   private final LockQueue<String> queue = new LockQueue<>(TURN);
@@ -30,7 +30,7 @@ final class LockQueueTest {
 
   private void add(String name, Bytes key, long since, boolean writes) {
     queue.add(new LockQueue.Waiter<>(
-        KeyRange.single(key), txn(since), writes, since, since > 0, PATIENCE, name));
+        KeyRange.single(key), txn(since), writes, since, since > 0, TIMEOUT, name));
   }
 
   private List<String> due(long now) {
@@ -55,7 +55,7 @@ final class LockQueueTest {
   }
 
   @Test
-  void theOldestGoesFirstAndTheNextAfterItHasLockedAndReleased() {
+  void oldestWaiterLocksFirstAndTheNextAfterItsRelease() {
     lock(A, HOLDER);
     add("young", A, 30);
     add("old", A, 10);
@@ -79,7 +79,7 @@ final class LockQueueTest {
   }
 
   @Test
-  void aTurnKeepsOthersAwayUntilItIsGivenBack() {
+  void reservationBlocksOthersUntilReleased() {
     add("one", A, 10);
     add("other", A, 20);
     assertThat(due(0)).containsExactly("one");
@@ -95,7 +95,7 @@ final class LockQueueTest {
   }
 
   @Test
-  void whoReadsAKeySharesItsTurnButDoesNotOvertakeAnOlderWriter() {
+  void readersShareAReservationButDoNotOvertakeAnOlderWriter() {
     add("reads", A, 10, false);
     add("reads, too", A, 20, false);
     add("writes", A, 30);
@@ -110,7 +110,7 @@ final class LockQueueTest {
   }
 
   @Test
-  void whoLocksNothingIsServedWithAllOthers() {
+  void nonLockingRequestsShareABatchWithOthers() {
     lock(A, HOLDER);
     add("old", A, 10);
     add("put", A, 0);
@@ -120,16 +120,16 @@ final class LockQueueTest {
   }
 
   @Test
-  void patienceHasAnEnd() {
+  void timeoutHasAnEnd() {
     lock(A, HOLDER);
     add("one", A, 10);
-    assertThat(due(PATIENCE - 1)).isEmpty();
-    assertThat(due(PATIENCE)).containsExactly("one in vain");
+    assertThat(due(TIMEOUT - 1)).isEmpty();
+    assertThat(due(TIMEOUT)).containsExactly("one in vain");
     assertThat(queue.isIdle()).isTrue();
   }
 
   @Test
-  void onesOwnLocksAndForReadersThoseOfReadersAreNotInTheWay() {
+  void ownLocksAndSharedReadLocksDoNotConflict() {
     lock(A, txn(10));
     add("own", A, 10);
     assertThat(due(0)).containsExactly("own");
@@ -144,16 +144,16 @@ final class LockQueueTest {
   }
 
   @Test
-  void thereIsRoomForSoMany() {
+  void capacityIsLimited() {
     lock(A, HOLDER);
     for (int i = 0; i < LockQueue.MAX_WAITING; i++) {
       add("number " + i, A, 10 + i);
     }
-    assertThat(queue.add(new LockQueue.Waiter<>(
-            KeyRange.single(A), HOLDER, true, 5, true, PATIENCE, "one more")))
+    assertThat(queue.add(
+            new LockQueue.Waiter<>(KeyRange.single(A), HOLDER, true, 5, true, TIMEOUT, "one more")))
         .isFalse();
     assertThat(queue.size()).isEqualTo(LockQueue.MAX_WAITING);
-    assertThat(due(PATIENCE)).hasSize(LockQueue.MAX_WAITING);
+    assertThat(due(TIMEOUT)).hasSize(LockQueue.MAX_WAITING);
     assertThat(queue.size()).isZero();
   }
 }

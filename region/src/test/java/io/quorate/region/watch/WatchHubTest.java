@@ -66,7 +66,7 @@ class WatchHubTest {
   private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
   private final WatchFactory watchFactory = new WatchFactory(SMALL, metrics);
   private final ArrayDeque<Runnable> turns = new ArrayDeque<>();
-  private final List<WatchResponse> heard = new ArrayList<>();
+  private final List<WatchResponse> observed = new ArrayList<>();
   private boolean ready = true;
   private long compacted;
   private Runnable whileReading = () -> {};
@@ -89,7 +89,7 @@ class WatchHubTest {
 
           @Override
           public void send(WatchResponse message) {
-            heard.add(message);
+            observed.add(message);
           }
 
           @Override
@@ -103,7 +103,7 @@ class WatchHubTest {
         ticket -> {
           if (ticket.epochVersion() != store.descriptor().epoch().version()
               || !ticket.admit(hub, () -> wants++)) {
-            ticket.turnAway(new RegionError.EpochMismatch(List.of(store.descriptor()), "moved"));
+            ticket.reject(new RegionError.EpochMismatch(List.of(store.descriptor()), "moved"));
           }
         });
   }
@@ -128,12 +128,12 @@ class WatchHubTest {
           LogCommands.of(
               store.descriptor().epoch(),
               List.of(new LoggedCommand(
-                  LoggedCommand.needsStamp(command) ? revision : 0,
+                  LoggedCommand.needsRevision(command) ? revision : 0,
                   store.descriptor().epoch().version(),
                   IdempotencyKey.NONE,
                   command))));
       List<Mutation> written = session.mutations();
-      session.commit(() -> hub.applied(store.appliedIndex(), store.lastStamp(), written));
+      session.commit(() -> hub.applied(store.appliedIndex(), store.lastRevision(), written));
       if (session.changesLocks()) {
         hub.unlocked();
       }
@@ -160,7 +160,7 @@ class WatchHubTest {
   }
 
   @Test
-  void whatIsBehindALockIsToldAfterWhatTheLockWasFor() {
+  void eventsBehindALockFollowItsCommit() {
     watch(1, KeyRange.ALL, 1);
     watch(2, KeyRange.single(Bytes.utf8("c")), 1);
     long first = put("a", "1");
@@ -168,33 +168,33 @@ class WatchHubTest {
     long at = revision;
     long after = put("c", "1");
     turn();
-    assertThat(told(1)).containsExactly("put " + first + " a=1<");
-    assertThat(told(2)).as("no lock in its range").containsExactly("put " + after + " c=1<");
+    assertThat(reported(1)).containsExactly("put " + first + " a=1<");
+    assertThat(reported(2)).as("no lock in its range").containsExactly("put " + after + " c=1<");
     assertThat(last().getResolved()).isLessThanOrEqualTo(after);
 
     commit("b", at);
     turn();
-    assertThat(told(1))
+    assertThat(reported(1))
         .containsExactly(
             "put " + first + " a=1<", "put " + at + " b=txn<", "put " + after + " c=1<");
   }
 
   @Test
-  void whoComesWhileALockStandsReadsUpToItAndGoesOnAfterIt() {
+  void newWatcherReadsUpToALockAndContinuesAfterIt() {
     long first = put("a", "1");
     prewrite("b");
     long at = revision;
     long after = put("c", "1");
     watch(1, KeyRange.ALL, 1);
-    assertThat(told(1)).containsExactly("put " + first + " a=1<");
+    assertThat(reported(1)).containsExactly("put " + first + " a=1<");
     long more = put("d", "1");
     turn();
-    assertThat(told(1)).hasSize(1);
+    assertThat(reported(1)).hasSize(1);
     assertThat(turns).isEmpty();
 
     commit("b", at);
     turn();
-    assertThat(told(1))
+    assertThat(reported(1))
         .containsExactly(
             "put " + first + " a=1<",
             "put " + at + " b=txn<",
@@ -204,7 +204,7 @@ class WatchHubTest {
 
   /** The read from disk finds the event, and apply reports it again. */
   @Test
-  void whatIsCommittedWhileItIsReadIsToldOnce() {
+  void changeCommittedDuringCatchUpIsDeliveredOnce() {
     long first = put("a", "1");
     prewrite("b");
     long at = revision;
@@ -219,13 +219,13 @@ class WatchHubTest {
     watch(1, KeyRange.ALL, 1);
     turn();
     assertThat(readings[0]).isGreaterThanOrEqualTo(2);
-    assertThat(told(1))
+    assertThat(reported(1))
         .containsExactly(
             "put " + first + " a=1<", "put " + at + " b=txn<", "put " + after + " c=1<");
   }
 
   @Test
-  void moreBehindALockThanTheQueueHoldsIsReadOnceItIsGone() {
+  void queueOverflowBehindALockIsReadAfterItsRelease() {
     watch(1, KeyRange.ALL, 1);
     prewrite("b");
     long at = revision;
@@ -235,11 +235,11 @@ class WatchHubTest {
       expected.add("put " + written + " k" + i + "=some value that takes room<");
       turn();
     }
-    assertThat(told(1)).isEmpty();
+    assertThat(reported(1)).isEmpty();
 
     commit("b", at);
     turn();
-    assertThat(told(1)).isEqualTo(expected);
+    assertThat(reported(1)).isEqualTo(expected);
   }
 
   @Test
@@ -248,11 +248,11 @@ class WatchHubTest {
     prewrite("b");
     long after = put("c", "1");
     turn();
-    assertThat(told(1)).isEmpty();
+    assertThat(reported(1)).isEmpty();
 
     apply(new PrimaryTxnCommand.RollBack(TXN, 10, Bytes.utf8("b"), List.of()));
     turn();
-    assertThat(told(1)).containsExactly("put " + after + " c=1<");
+    assertThat(reported(1)).containsExactly("put " + after + " c=1<");
   }
 
   private long put(String key, String value) {
@@ -268,16 +268,16 @@ class WatchHubTest {
   }
 
   /** Returns the events that a watch has received, as text. */
-  private List<String> told(long id) {
-    List<String> told = new ArrayList<>();
-    for (WatchResponse response : heard) {
+  private List<String> reported(long id) {
+    List<String> reported = new ArrayList<>();
+    for (WatchResponse response : observed) {
       if (response.getWatchId() == id) {
         for (ByteString bytes : response.getEventsList()) {
-          told.add(text(bytes));
+          reported.add(text(bytes));
         }
       }
     }
-    return told;
+    return reported;
   }
 
   private static String text(ByteString bytes) {
@@ -297,19 +297,19 @@ class WatchHubTest {
   }
 
   private WatchResponse last() {
-    return heard.get(heard.size() - 1);
+    return observed.get(observed.size() - 1);
   }
 
   @Test
-  void aWatcherIsToldThatItWasMadeThenWhatIsApplied() {
+  void watcherReceivesCreatedAndThenAppliedChanges() {
     watch(1, KeyRange.single(Bytes.utf8("a")), 1);
-    assertThat(heard).hasSize(1);
-    assertThat(heard.get(0).getCreated()).isTrue();
+    assertThat(observed).hasSize(1);
+    assertThat(observed.get(0).getCreated()).isTrue();
     put("a", "1");
     put("b", "1");
     apply(new DeleteRange(KeyRange.ALL, false));
     turn();
-    assertThat(told(1)).containsExactly("put 12 a=1<", "del 16 a=<1");
+    assertThat(reported(1)).containsExactly("put 12 a=1<", "del 16 a=<1");
     assertThat(last().getResolved()).isEqualTo(16);
   }
 
@@ -320,14 +320,14 @@ class WatchHubTest {
     put("b", "3");
     watch(1, KeyRange.ALL, 14);
     watch(2, KeyRange.ALL, 20);
-    assertThat(told(1)).containsExactly("put 14 a=2<1", "put 16 b=3<");
+    assertThat(reported(1)).containsExactly("put 14 a=2<1", "put 16 b=3<");
     put("a", "4");
     turn();
-    assertThat(told(2)).isEmpty();
+    assertThat(reported(2)).isEmpty();
     put("a", "5");
     turn();
-    assertThat(told(1)).endsWith("put 18 a=4<2", "put 20 a=5<4");
-    assertThat(told(2)).containsExactly("put 20 a=5<4");
+    assertThat(reported(1)).endsWith("put 18 a=4<2", "put 20 a=5<4");
+    assertThat(reported(2)).containsExactly("put 20 a=5<4");
   }
 
   @Test
@@ -339,18 +339,18 @@ class WatchHubTest {
       expected.add("put " + put("key" + i, "value") + " key" + i + "=value<");
       turn();
     }
-    assertThat(told(1)).isEmpty();
+    assertThat(reported(1)).isEmpty();
     ready = true;
     connection.wake();
     turn();
-    assertThat(told(1)).isEqualTo(expected);
+    assertThat(reported(1)).isEqualTo(expected);
     put("last", "one");
     turn();
-    assertThat(told(1)).hasSize(41);
+    assertThat(reported(1)).hasSize(41);
   }
 
   @Test
-  void whoWasToldThatNothingHappenedReadsOnFromThereIfHisQueueGoes() {
+  void watcherResumesFromItsLastProgressWhenItsQueueIsDropped() {
     watch(1, KeyRange.single(Bytes.utf8("rare")), 1);
     put("a", "1");
     long resolved = put("a", "2");
@@ -368,11 +368,11 @@ class WatchHubTest {
     ready = true;
     connection.wake();
     turn();
-    assertThat(told(1)).hasSize(40);
+    assertThat(reported(1)).hasSize(40);
   }
 
   @Test
-  void aRevisionComesInOneResponseOrSaysThatItGoesOn() {
+  void revisionArrivesInOneResponseOrAsMarkedFragments() {
     watch(1, KeyRange.ALL, 1);
     List<Operation> puts = new ArrayList<>();
     for (int i = 10; i < 40; i++) {
@@ -380,9 +380,9 @@ class WatchHubTest {
     }
     apply(new Txn(List.of(), puts, List.of()));
     turn();
-    assertThat(told(1)).hasSize(30);
+    assertThat(reported(1)).hasSize(30);
     List<WatchResponse> pieces =
-        heard.stream().filter(response -> response.getEventsCount() > 0).toList();
+        observed.stream().filter(response -> response.getEventsCount() > 0).toList();
     assertThat(pieces.size()).isGreaterThan(1);
     for (WatchResponse piece : pieces.subList(0, pieces.size() - 1)) {
       assertThat(piece.getFragment()).isTrue();
@@ -401,7 +401,7 @@ class WatchHubTest {
     assertThat(last().getRefused().getCode()).isEqualTo(RefusalCode.COMPACTED);
     assertThat(last().getRefused().getCompacted()).isEqualTo(14);
     watch(2, KeyRange.ALL, 14);
-    assertThat(told(2)).containsExactly("put 14 a=2<1");
+    assertThat(reported(2)).containsExactly("put 14 a=2<1");
     // A resumed watch has missed nothing if nothing was written since.
     compacted = 100;
     connection.create(
@@ -415,25 +415,27 @@ class WatchHubTest {
 
   /** As in etcd, all events at the compacted revision are available, including deletions. */
   @Test
-  void atTheFloorItselfAWatchIsToldOfAllThatHappenedThen() {
+  void watchAtTheGcSafePointReceivesAllEventsOfThatRevision() {
     put("a", "1");
     put("b", "1");
-    long floor = apply(new DeleteRange(KeyRange.ALL, false));
+    long gcSafePoint = apply(new DeleteRange(KeyRange.ALL, false));
     put("c", "1");
-    store.changes().advanceFloor(store.appliedIndex() + 1, 1, new AdvanceGcSafePoint(floor));
-    assertThat(store.floor()).isEqualTo(floor);
+    store
+        .changes()
+        .advanceGcSafePoint(store.appliedIndex() + 1, 1, new AdvanceGcSafePoint(gcSafePoint));
+    assertThat(store.gcSafePoint()).isEqualTo(gcSafePoint);
     GcPass pass = store.clean().orElseThrow();
     assertThat(pass.step(1000)).isTrue();
     assertThat(pass.removed()).isZero();
-    watch(1, KeyRange.ALL, floor);
-    assertThat(told(1)).containsExactly("del 16 a=<", "del 16 b=<", "put 18 c=1<");
-    watch(2, KeyRange.ALL, floor - 1);
-    assertThat(last().getRefused().getCompacted()).isEqualTo(floor);
+    watch(1, KeyRange.ALL, gcSafePoint);
+    assertThat(reported(1)).containsExactly("del 16 a=<", "del 16 b=<", "put 18 c=1<");
+    watch(2, KeyRange.ALL, gcSafePoint - 1);
+    assertThat(last().getRefused().getCompacted()).isEqualTo(gcSafePoint);
     // When the safe point rises further, nothing remains of the deleted keys.
     store
         .changes()
-        .advanceFloor(store.appliedIndex() + 1, 1, new AdvanceGcSafePoint(Long.MAX_VALUE));
-    assertThat(store.floor()).isEqualTo(19);
+        .advanceGcSafePoint(store.appliedIndex() + 1, 1, new AdvanceGcSafePoint(Long.MAX_VALUE));
+    assertThat(store.gcSafePoint()).isEqualTo(19);
     pass = store.clean().orElseThrow();
     assertThat(pass.step(1000)).isTrue();
     assertThat(pass.removed()).isEqualTo(4);
@@ -442,11 +444,11 @@ class WatchHubTest {
   }
 
   @Test
-  void progressIsToldWhenAskedForAndNotBeforeWhatWasApplied() {
+  void requestedProgressFollowsAppliedEvents() {
     watch(1, KeyRange.ALL, 1);
     connection.progress(1);
     assertThat(wants).isEqualTo(1);
-    assertThat(hub.isAsked()).isTrue();
+    assertThat(hub.needsResolvedRevision()).isTrue();
     long version = store.descriptor().epoch().version();
     hub.resolved(new ResolvedRevision(version + 1, 99, 5, 0));
     turn();
@@ -457,17 +459,17 @@ class WatchHubTest {
     assertThat(last().getResolved()).isNotEqualTo(12);
     put("a", "1");
     turn();
-    assertThat(told(1)).hasSize(1);
+    assertThat(reported(1)).hasSize(1);
     assertThat(last().getResolved()).isEqualTo(12);
-    assertThat(hub.isAsked()).isFalse();
-    int before = heard.size();
+    assertThat(hub.needsResolvedRevision()).isFalse();
+    int before = observed.size();
     hub.resolved(new ResolvedRevision(version, 50, 2, 12));
     turn();
-    assertThat(heard).as("nobody asked").hasSize(before);
+    assertThat(observed).as("nobody asked").hasSize(before);
   }
 
   @Test
-  void whoseRangeIsCutOffMovesAndTheOthersStay() {
+  void onlyWatchersOfASplitOffRangeMove() {
     put("a", "1");
     put("x", "1");
     watch(1, KeyRange.single(Bytes.utf8("a")), 1);
@@ -477,8 +479,8 @@ class WatchHubTest {
     hub.reshaped(new RegionError.EpochMismatch(List.of(store.descriptor()), "cut"));
     put("x", "2");
     turn();
-    assertThat(told(2)).endsWith("put 16 x=2<1");
-    assertThat(heard.stream()
+    assertThat(reported(2)).endsWith("put 16 x=2<1");
+    assertThat(observed.stream()
             .filter(WatchResponse::hasMoved)
             .map(WatchResponse::getWatchId)
             .toList())
@@ -496,7 +498,7 @@ class WatchHubTest {
    * them back any more.
    */
   @Test
-  void aLockOnWhatIsCutOffHoldsBackUntilTheWatcherHasGone() {
+  void lockOnASplitOffRangeBlocksProgressUntilTheWatcherMoves() {
     prewrite("b");
     long at = revision;
     watch(1, KeyRange.ALL, 1);
@@ -512,9 +514,10 @@ class WatchHubTest {
     turn();
     hub.reshaped(new RegionError.EpochMismatch(List.of(store.descriptor()), "cut"));
     turn();
-    assertThat(told(1)).isEmpty();
+    assertThat(reported(1)).isEmpty();
     assertThat(last().hasMoved()).isTrue();
-    assertThat(heard).allSatisfy(response -> assertThat(response.getResolved()).isLessThan(at));
+    assertThat(observed)
+        .allSatisfy(response -> assertThat(response.getResolved()).isLessThan(at));
   }
 
   private RegionStore cut(String at) {
@@ -529,7 +532,7 @@ class WatchHubTest {
   }
 
   @Test
-  void withoutItsAncestorsNotesTheDataAreSwept() {
+  void withoutTheAncestorsChangeIndexTheDataIsScanned() {
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       expected.add("put " + put("a" + i % 3, "v" + i) + " a" + i % 3 + "=v" + i + "<"
@@ -539,7 +542,7 @@ class WatchHubTest {
     watch(1, store.descriptor().range(), 1);
     expected.add("put " + put("a0", "new") + " a0=new<v18");
     turn();
-    assertThat(told(1)).isEqualTo(expected);
+    assertThat(reported(1)).isEqualTo(expected);
   }
 
   /** Continues with the left part of a split, on a store that no longer has the parent. */
@@ -576,9 +579,9 @@ class WatchHubTest {
     List<String> expected = putScattered();
     loseChangeIndex();
     watch(1, store.descriptor().range(), 1);
-    assertThat(told(1)).isEqualTo(expected);
+    assertThat(reported(1)).isEqualTo(expected);
     assertThat(fullScans()).isEqualTo(1);
-    assertThat(heard.stream().takeWhile(response -> response.getEventsCount() == 0))
+    assertThat(observed.stream().takeWhile(response -> response.getEventsCount() == 0))
         .hasSize(600 / SMALL.sweepChanges());
   }
 
@@ -596,12 +599,12 @@ class WatchHubTest {
           store.descriptor().epoch().version());
       turns.remove().run();
       // The client drops all but the first ten responses.
-      heard.subList(Math.min(10, heard.size()), heard.size()).clear();
-      received.addAll(told(id));
+      observed.subList(Math.min(10, observed.size()), observed.size()).clear();
+      received.addAll(reported(id));
       next = Math.max(next, last().getResolved() + 1);
       connection.cancel(id);
       turn();
-      heard.clear();
+      observed.clear();
     }
     assertThat(received).isEqualTo(expected);
     assertThat(fullScans()).isEqualTo(1);
@@ -616,7 +619,7 @@ class WatchHubTest {
       throw new AssertionError(reason);
     });
     watch(1, store.descriptor().range(), 1);
-    assertThat(told(1)).isEmpty();
+    assertThat(reported(1)).isEmpty();
     assertThat(last().getMoved().toString()).contains("temporary files");
     assertThat(spool.used()).isZero();
   }
@@ -632,9 +635,9 @@ class WatchHubTest {
     watch(2, KeyRange.ALL, deleted);
     List<String> expected =
         keys.stream().map(key -> "del " + deleted + " " + key + "=<" + large).toList();
-    assertThat(told(1)).as("live").isEqualTo(expected);
-    assertThat(told(2)).as("from disk").isEqualTo(expected);
-    assertThat(heard).allMatch(response -> response.getEventsCount() <= 1);
+    assertThat(reported(1)).as("live").isEqualTo(expected);
+    assertThat(reported(2)).as("from disk").isEqualTo(expected);
+    assertThat(observed).allMatch(response -> response.getEventsCount() <= 1);
 
     connection.create(
         new WatchSpec(3, KeyRange.ALL, deleted, false, false, true, false),
@@ -642,12 +645,12 @@ class WatchHubTest {
         new RegionId(1),
         store.descriptor().epoch().version());
     turn();
-    assertThat(told(3)).as("from a sub-revision").isEqualTo(expected.subList(3, 5));
+    assertThat(reported(3)).as("from a sub-revision").isEqualTo(expected.subList(3, 5));
     assertThat(last().getResolved()).isEqualTo(deleted);
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void invalidInputIsRefused() {
     watch(1, KeyRange.of(Bytes.utf8("b"), Bytes.utf8("a")), 1);
     assertThat(last().getRefused().getCode()).isEqualTo(RefusalCode.INVALID_ARGUMENT);
     watch(1, KeyRange.ALL, 0);
@@ -669,11 +672,11 @@ class WatchHubTest {
       watch(id, KeyRange.ALL, 1);
     }
     assertThat(last().getMoved().hasServerBusy()).as("one too many").isTrue();
-    int before = heard.size();
+    int before = observed.size();
     connection.close();
     put("a", "1");
     turn();
-    assertThat(heard).hasSize(before);
+    assertThat(observed).hasSize(before);
   }
 
   /** A store without other replicas. */

@@ -88,7 +88,7 @@ final class RequestsTest {
   }
 
   @Test
-  void whatCannotBeGrantedIsRefusedBeforeTheLog() {
+  void invalidGrantIsRefusedBeforeTheLog() {
     assertThat(refused(put(ByteString.EMPTY, 1))).isEqualTo(RefusalCode.KEY_NOT_PROVIDED);
     assertThat(refused(put(KEY, 1_600_000))).isEqualTo(RefusalCode.REQUEST_TOO_LARGE);
     assertThat(refused(Request.getDefaultInstance())).isEqualTo(RefusalCode.INVALID_ARGUMENT);
@@ -113,7 +113,7 @@ final class RequestsTest {
   }
 
   @Test
-  void outcomesBecomeAnswers() {
+  void outcomesBecomeResponses() {
     KeyVersion kv = new KeyVersion(BYTES, new Version(4, 0, 3, 2, 0, Bytes.utf8("v")));
     Outcome done = new Outcome.Done(
         9,
@@ -138,7 +138,7 @@ final class RequestsTest {
   }
 
   @Test
-  void refusalsKeepTheirTextAndARestampIsNoAnswer() {
+  void refusalsKeepTheirTextAndARevisionRetryIsNoResponse() {
     Response response = Responses.of(new Outcome.Refused(Refusal.compacted(7))).build();
     assertThat(response.getRefusal().getCompacted()).isEqualTo(7);
     assertThat(response.getRefusal().getMessage())

@@ -92,14 +92,14 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     busy = true;
     if (request.method().equals(HttpMethod.OPTIONS)) {
       // Preflight request of a browser. The response consists of the headers.
-      answer(ctx, HttpResponseStatus.OK, JSON, "");
+      respond(ctx, HttpResponseStatus.OK, JSON, "");
       return;
     }
     Optional<MethodDescriptor<Message, Object>> method = JsonRoutes.ofEtcd().find(request.path());
     if (method.isEmpty()) {
       page(ctx, request);
     } else if (!request.method().equals(HttpMethod.POST)) {
-      answer(
+      respond(
           ctx,
           HttpResponseStatus.METHOD_NOT_ALLOWED,
           JSON,
@@ -118,7 +118,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     Optional<CompletableFuture<HttpPages.Page>> page =
         reads ? pages.find(request.path(), request.target().parameters()) : Optional.empty();
     if (page.isEmpty()) {
-      answer(
+      respond(
           ctx,
           HttpResponseStatus.NOT_FOUND,
           JSON,
@@ -128,9 +128,9 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     var unused = page.get()
         .whenComplete((found, failure) -> ctx.executor().execute(() -> {
           if (failure == null) {
-            answer(ctx, HttpResponseStatus.valueOf(found.status()), found.type(), found.body());
+            respond(ctx, HttpResponseStatus.valueOf(found.status()), found.type(), found.body());
           } else {
-            answer(
+            respond(
                 ctx,
                 HttpResponseStatus.SERVICE_UNAVAILABLE,
                 JSON,
@@ -140,7 +140,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
         }));
   }
 
-  private void answer(
+  private void respond(
       ChannelHandlerContext ctx, HttpResponseStatus status, String type, String text) {
     ByteBuf body = ByteBufUtil.writeUtf8(ctx.alloc(), text);
     DefaultFullHttpResponse response =

@@ -21,7 +21,7 @@ final class HttpDrain extends ChannelDuplexHandler {
   /** A client that is about to use its idle connection could not tell whether its request was executed. */
   private static final long LINGER_MILLIS = 500;
 
-  private int unanswered;
+  private int pendingRequests;
   private boolean draining;
   private boolean lingered;
 
@@ -48,7 +48,7 @@ final class HttpDrain extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    unanswered += message instanceof HttpRequest ? 1 : 0;
+    pendingRequests += message instanceof HttpRequest ? 1 : 0;
     ctx.fireChannelRead(message);
   }
 
@@ -56,20 +56,20 @@ final class HttpDrain extends ChannelDuplexHandler {
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     boolean informs = message instanceof HttpResponse response
         && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
-    if (draining && unanswered == 1 && !informs && message instanceof HttpResponse response) {
+    if (draining && pendingRequests == 1 && !informs && message instanceof HttpResponse response) {
       HttpUtil.setKeepAlive(response, false);
     }
     ChannelFuture written = ctx.write(message, promise.unvoid());
     if (message instanceof LastHttpContent && !informs) {
       var unused = written.addListener(done -> {
-        unanswered--;
+        pendingRequests--;
         closeIfIdle(ctx);
       });
     }
   }
 
   private void closeIfIdle(ChannelHandlerContext ctx) {
-    if (lingered && unanswered == 0) {
+    if (lingered && pendingRequests == 0) {
       var unused = ctx.close();
     }
   }

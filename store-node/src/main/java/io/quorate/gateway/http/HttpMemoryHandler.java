@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class HttpMemoryHandler extends ChannelDuplexHandler {
   private final RequestMemory memory;
   private final MemoryPool requests;
-  private final MemoryPool answers;
+  private final MemoryPool responseMemory;
   /** Sizes of the requests without a response, in their order. */
-  private final Deque<Long> unanswered = new ArrayDeque<>();
+  private final Deque<Long> pendingRequests = new ArrayDeque<>();
   /** Size of the request that is being received. */
   private long arriving;
 
@@ -41,7 +41,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
   HttpMemoryHandler(RequestMemory memory) {
     this.memory = memory;
     this.requests = memory.pool(Part.CALLS);
-    this.answers = memory.pool(Part.ANSWERS);
+    this.responseMemory = memory.pool(Part.ANSWERS);
   }
 
   @Override
@@ -59,7 +59,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
       return;
     }
     if (message instanceof LastHttpContent) {
-      unanswered.add(arriving);
+      pendingRequests.add(arriving);
       arriving = 0;
     }
     ctx.fireChannelRead(message);
@@ -69,10 +69,10 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     refused = true;
     Status why = Status.RESOURCE_EXHAUSTED.withDescription(requests.exhausted().getMessage());
     var body = ByteBufUtil.writeUtf8(ctx.alloc(), HttpErrors.body(why).toString());
-    var answer = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpErrors.status(why), body);
-    answer.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-    answer.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
-    var unused = ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+    var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpErrors.status(why), body);
+    response.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
+    var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
   @Override
@@ -80,14 +80,14 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     ChannelPromise written = promise;
     if (message instanceof HttpContent content && content.content().isReadable()) {
       int bytes = content.content().readableBytes();
-      answers.add(bytes);
+      responseMemory.add(bytes);
       written = promise.unvoid();
-      var unused = written.addListener(done -> answers.release(bytes));
+      var unused = written.addListener(done -> responseMemory.release(bytes));
     }
     boolean informs = message instanceof HttpResponse response
         && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
-    if (message instanceof LastHttpContent && !informs && !unanswered.isEmpty()) {
-      requests.release(unanswered.remove());
+    if (message instanceof LastHttpContent && !informs && !pendingRequests.isEmpty()) {
+      requests.release(pendingRequests.remove());
     }
     var unused = ctx.write(message, written);
   }
@@ -102,7 +102,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
       unread = UnreadAnswerTimeout.start(
           0,
           memory.patience(),
-          () -> answers.isContended() || memory.pool(Part.RANGES).isContended(),
+          () -> responseMemory.isContended() || memory.pool(Part.RANGES).isContended(),
           () -> {
             var unused = ctx.close();
           });
@@ -115,8 +115,8 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     if (unread != null) {
       unread.close();
     }
-    unanswered.forEach(requests::release);
-    unanswered.clear();
+    pendingRequests.forEach(requests::release);
+    pendingRequests.clear();
     requests.release(arriving);
     arriving = 0;
     ctx.fireChannelInactive();

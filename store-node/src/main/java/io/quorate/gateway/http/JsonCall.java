@@ -61,8 +61,8 @@ final class JsonCall {
   private boolean writingLarge;
 
   private @Nullable Status pendingStatus;
-  private boolean begun;
-  private boolean starved;
+  private boolean started;
+  private boolean awaitingDemand;
   private boolean over;
 
   /**
@@ -166,19 +166,19 @@ final class JsonCall {
   /** Continues when the connection is writable again. */
   void onWritable() {
 
-    if (starved && call != null) {
-      starved = false;
+    if (awaitingDemand && call != null) {
+      awaitingDemand = false;
       call.request(1);
     }
   }
 
-  void cancel(String why) {
+  void cancel(String reason) {
     over = true;
     if (single instanceof LargeMessage large) {
       large.close();
     }
     if (call != null) {
-      call.cancel(why, null);
+      call.cancel(reason, null);
     }
   }
 
@@ -220,7 +220,7 @@ final class JsonCall {
     if (http.channel().isWritable() && call != null) {
       call.request(1);
     } else {
-      starved = true;
+      awaitingDemand = true;
     }
   }
 
@@ -258,8 +258,8 @@ final class JsonCall {
   }
 
   private void begin() {
-    if (!begun) {
-      begun = true;
+    if (!started) {
+      started = true;
       HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
       head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
       head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
@@ -285,7 +285,7 @@ final class JsonCall {
     }
     over = true;
 
-    if (begun) {
+    if (started) {
       if (!status.isOk()) {
         var unused = http.write(new DefaultHttpContent(text(HttpErrors.line(status) + "\n")));
       }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.http;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -39,13 +40,18 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
   private volatile Runnable onReady = () -> {};
 
   // Guarded by this.
+  @GuardedBy("this")
   private final Deque<Runnable> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private boolean writing;
 
   /** The large message that waits until gRPC has written the messages before it. */
+  @GuardedBy("this")
   private @Nullable LargeMessage next;
 
   /** Size of the messages that were passed to gRPC since it had last written everything. */
+  @GuardedBy("this")
   private long queuedBytes;
 
   private LargeMessageCall(
@@ -145,6 +151,7 @@ public final class LargeMessageCall<Q, A> extends SimpleForwardingServerCall<Q, 
     }
   }
 
+  @GuardedBy("this")
   private void beginIfWritten() {
     LargeMessage message = next;
     if (message != null && super.isReady()) {

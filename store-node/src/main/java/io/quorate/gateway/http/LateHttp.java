@@ -41,10 +41,10 @@ public final class LateHttp implements Supplier<ChannelHandler> {
   private static final class NotYet extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-      DefaultFullHttpResponse answer =
+      DefaultFullHttpResponse response =
           new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.SERVICE_UNAVAILABLE);
-      answer.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
-      var unused = ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+      response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
+      var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
   }
 }

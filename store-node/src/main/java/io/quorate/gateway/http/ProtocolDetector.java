@@ -108,7 +108,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ProtocolNegotiationEvent transport) {
       begun = transport;
-    } else if (event instanceof SslHandshakeCompletionEvent shaken && !shaken.isSuccess()) {
+    } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
       var unused = ctx.close();
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.large;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -66,9 +67,16 @@ public final class LargeMessage implements AutoCloseable {
   private volatile boolean detached;
 
   // Guarded by this.
+  @GuardedBy("this")
   private long reserved;
+
+  @GuardedBy("this")
   private long inTransit;
+
+  @GuardedBy("this")
   private boolean closed;
+
+  @GuardedBy("this")
   private @Nullable UnreadAnswerTimeout unread;
 
   /**

@@ -78,7 +78,7 @@ public final class EncodedRange implements AutoCloseable {
     private byte[] piece = new byte[0];
     private int at;
 
-    EncodedRange answer() {
+    EncodedRange response() {
       return EncodedRange.this;
     }
 

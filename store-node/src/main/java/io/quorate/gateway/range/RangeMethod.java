@@ -20,27 +20,27 @@ import java.io.InputStream;
  */
 @Deprecated
 public final class RangeMethod {
-  private static final Marshaller<Object> ANSWERS = new Marshaller<>() {
+  private static final Marshaller<Object> RESPONSES = new Marshaller<>() {
     @Override
-    public InputStream stream(Object answer) {
-      return answer instanceof EncodedRange encoded
+    public InputStream stream(Object response) {
+      return response instanceof EncodedRange encoded
           ? encoded.stream()
-          : KVGrpc.getRangeMethod().streamResponse((RangeResponse) answer);
+          : KVGrpc.getRangeMethod().streamResponse((RangeResponse) response);
     }
 
     /** Called only for in-process calls, which receive an encoded response unchanged. */
     @Override
     public Object parse(InputStream stream) {
       if (stream instanceof EncodedRange.Stream encoded) {
-        encoded.answer().detach();
-        return encoded.answer();
+        encoded.response().detach();
+        return encoded.response();
       }
       return KVGrpc.getRangeMethod().parseResponse(stream);
     }
   };
 
   private static final MethodDescriptor<RangeRequest, Object> METHOD =
-      KVGrpc.getRangeMethod().toBuilder(KVGrpc.getRangeMethod().getRequestMarshaller(), ANSWERS)
+      KVGrpc.getRangeMethod().toBuilder(KVGrpc.getRangeMethod().getRequestMarshaller(), RESPONSES)
           .build();
 
   private RangeMethod() {}

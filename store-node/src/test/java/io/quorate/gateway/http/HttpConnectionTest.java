@@ -17,19 +17,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests an HTTP/1.1 connection without a network. */
 class HttpConnectionTest {
-  private final ManagedChannel nobody =
+  private final ManagedChannel anonymous =
       InProcessChannelBuilder.forName("nobody").build();
   private final CompletableFuture<HttpPages.Page> page = new CompletableFuture<>();
   private final EmbeddedChannel connection = new EmbeddedChannel(
-      new HttpConnection(nobody, path -> Optional.of(page), RequestMemory.ofHeap()));
+      new HttpConnection(anonymous, path -> Optional.of(page), RequestMemory.ofHeap()));
 
   @AfterEach
   void close() {
     var unused = connection.finishAndReleaseAll();
-    nobody.shutdownNow();
+    anonymous.shutdownNow();
   }
 
-  private void ask() {
+  private void request() {
     connection.writeInbound(
         new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/health"));
   }
@@ -39,14 +39,14 @@ class HttpConnectionTest {
   }
 
   @Test
-  void whoAsksNothingIsCutOff() {
+  void clientWithoutRequestsIsDisconnected() {
     passTime();
     assertThat(connection.isOpen()).isFalse();
   }
 
   @Test
-  void whoWaitsForAnAnswerIsNotCutOffUntilHeHasIt() {
-    ask();
+  void clientAwaitingAResponseIsNotDisconnected() {
+    request();
     passTime();
     assertThat(connection.isOpen()).isTrue();
     page.complete(new HttpPages.Page(200, "text/plain", "well"));

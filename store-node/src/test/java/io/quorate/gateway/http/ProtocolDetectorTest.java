@@ -24,7 +24,7 @@ class ProtocolDetectorTest {
         (connection, serveHttp) -> Attributes.EMPTY));
   }
 
-  private static void say(EmbeddedChannel connection, String bytes) {
+  private static void send(EmbeddedChannel connection, String bytes) {
     connection.writeInbound(Unpooled.copiedBuffer(bytes, US_ASCII));
   }
 
@@ -33,22 +33,22 @@ class ProtocolDetectorTest {
    * seconds after its end.
    */
   @Test
-  void whatIsFoundOutNeedsNoTimer() {
+  void knownResultNeedsNoTimer() {
     EmbeddedChannel connection = connection();
     assertThat(connection.runScheduledPendingTasks()).isPositive();
-    say(connection, "PR");
+    send(connection, "PR");
     assertThat(connection.pipeline().get(ProtocolDetector.class)).isNotNull();
-    say(connection, "I * HTTP/2.0");
+    send(connection, "I * HTTP/2.0");
     assertThat(connection.pipeline().get(ProtocolDetector.class)).isNull();
     assertThat(connection.runScheduledPendingTasks()).isEqualTo(NO_TIMER);
     var unused = connection.finishAndReleaseAll();
   }
 
   @Test
-  void silenceIsCutOff() {
+  void silentConnectionIsClosed() {
     EmbeddedChannel connection = connection();
     connection.freezeTime();
-    say(connection, "PR");
+    send(connection, "PR");
     connection.advanceTimeBy(29, TimeUnit.SECONDS);
     connection.runScheduledPendingTasks();
     assertThat(connection.isOpen()).isTrue();

@@ -24,7 +24,7 @@ class RequestMetadataTest {
   }
 
   @Test
-  void metadataComesWithItsPrefixInAnyCase() {
+  void metadataPrefixIsCaseInsensitive() {
     RequestMetadata request = of(Map.of(
         "Grpc-Metadata-Hasleader", "true",
         "grpc-metadata-Token", "t",
@@ -52,7 +52,7 @@ class RequestMetadataTest {
   }
 
   @Test
-  void whatCannotBeMetadataIsRefused() {
+  void invalidMetadataIsRefused() {
     assertThatThrownBy(() -> of(Map.of("Grpc-Metadata-A-Bin", "?")))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("a-bin");

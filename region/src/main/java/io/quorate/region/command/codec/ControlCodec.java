@@ -30,7 +30,7 @@ public final class ControlCodec {
   private static final int SPLIT = 1;
   private static final int COMPUTE_SUM = 2;
   private static final int VERIFY_SUM = 3;
-  private static final int ADVANCE_FLOOR = 20;
+  private static final int ADVANCE_GC_SAFE_POINT = 20;
   private static final int RAISE_EPOCH = 21;
   private static final int MERGE_PREPARE = 10;
   private static final int MERGE_FREEZE = 11;
@@ -68,8 +68,8 @@ public final class ControlCodec {
         begin(VERIFY_SUM, 48).putVarint(sum.index()).putLong(sum.sum()).putVarint(sum.count()));
   }
 
-  public static byte[] encode(AdvanceGcSafePoint floor) {
-    return end(begin(ADVANCE_FLOOR, 32).putVarint(floor.revision()));
+  public static byte[] encode(AdvanceGcSafePoint gcSafePoint) {
+    return end(begin(ADVANCE_GC_SAFE_POINT, 32).putVarint(gcSafePoint.revision()));
   }
 
   public static byte[] encode(RaiseEpoch raise) {
@@ -108,7 +108,7 @@ public final class ControlCodec {
       return Wire.region(
           io.quorate.proto.RegionDescriptor.parseFrom(in.takeBytes().unsafeArray()));
     } catch (InvalidProtocolBufferException e) {
-      throw in.damaged(String.valueOf(e.getMessage()));
+      throw in.corrupt(String.valueOf(e.getMessage()));
     }
   }
 
@@ -129,12 +129,12 @@ public final class ControlCodec {
     ByteReader in = new ByteReader(entry, "log entry");
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     in.checkWhole();
     long rules = in.takeVarint();
     if (rules != LogCommands.RULES) {
-      throw in.damaged(
+      throw in.corrupt(
           "rule version " + rules + " is not supported by this version; run a newer one");
     }
     int kind = in.takeByte();
@@ -142,7 +142,7 @@ public final class ControlCodec {
       case SPLIT -> readSplit(in);
       case COMPUTE_SUM -> new ComputeChecksum(in.takeVarint());
       case VERIFY_SUM -> new VerifyChecksum(in.takeVarint(), in.takeLong(), in.takeVarint());
-      case ADVANCE_FLOOR -> new AdvanceGcSafePoint(in.takeVarint());
+      case ADVANCE_GC_SAFE_POINT -> new AdvanceGcSafePoint(in.takeVarint());
       case RAISE_EPOCH -> new RaiseEpoch(readEpoch(in));
       case MERGE_PREPARE -> new MergeStep.Prepare(readEpoch(in), readRegion(in));
       case MERGE_FREEZE ->
@@ -151,10 +151,10 @@ public final class ControlCodec {
       case MERGE_COMMIT -> new MergeStep.Commit(in.takeVarint());
       case MERGE_ABORT -> new MergeStep.Abort(in.takeVarint());
       default ->
-        throw in.damaged("kind " + kind + " is not supported by this version; run a newer one");
+        throw in.corrupt("kind " + kind + " is not supported by this version; run a newer one");
     };
     if (!in.isDone()) {
-      throw in.damaged("unexpected trailing bytes");
+      throw in.corrupt("unexpected trailing bytes");
     }
     return read;
   }

@@ -89,9 +89,9 @@ public final class LogCodec {
     for (LoggedCommand loggedCommand : entry.commands()) {
       out.putVarint(loggedCommand.revision())
           .putVarint(loggedCommand.epochVersion())
-          .putVarint(loggedCommand.name().sequence());
-      if (loggedCommand.name().isNamed()) {
-        write(out, loggedCommand.name());
+          .putVarint(loggedCommand.idempotencyKey().sequence());
+      if (loggedCommand.idempotencyKey().isPresent()) {
+        write(out, loggedCommand.idempotencyKey());
       }
       write(out, loggedCommand.command());
     }
@@ -112,12 +112,12 @@ public final class LogCodec {
     ByteReader in = new ByteReader(entry, "log entry");
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     in.checkWhole();
     long rules = in.takeVarint();
     if (rules < LogCommands.NAMELESS_RULES || rules > LogCommands.KEY_OPERATION_RULES) {
-      throw in.damaged(
+      throw in.corrupt(
           "rule version " + rules + " is not supported by this version; run a newer one");
     }
     RegionEpoch epoch = new RegionEpoch(in.takeVarint(), in.takeVarint());
@@ -126,20 +126,23 @@ public final class LogCodec {
     for (int i = 0; i < count; i++) {
       long revision = in.takeVarint();
       long epochVersion = in.takeVarint();
-      IdempotencyKey name = rules == LogCommands.NAMELESS_RULES ? skipName(in) : readName(in);
+      IdempotencyKey idempotencyKey =
+          rules == LogCommands.NAMELESS_RULES ? skipName(in) : readName(in);
       if (!(readOperation(in) instanceof Command command)) {
-        throw in.damaged("the entry contains an unsupported read");
+        throw in.corrupt("the entry contains an unsupported read");
       }
-      commands.add(new LoggedCommand(revision, epochVersion, name, command));
+      commands.add(new LoggedCommand(revision, epochVersion, idempotencyKey, command));
     }
     if (!in.isDone()) {
-      throw in.damaged("unexpected trailing bytes");
+      throw in.corrupt("unexpected trailing bytes");
     }
     return new LogCommands((int) rules, epoch, commands);
   }
 
-  private static void write(ByteWriter out, IdempotencyKey name) {
-    out.putByte(name.repeated() ? 1 : 0).putLong(name.client()).putVarint(name.after());
+  private static void write(ByteWriter out, IdempotencyKey idempotencyKey) {
+    out.putByte(idempotencyKey.repeated() ? 1 : 0)
+        .putLong(idempotencyKey.client())
+        .putVarint(idempotencyKey.after());
   }
 
   private static IdempotencyKey readName(ByteReader in) {
@@ -400,7 +403,7 @@ public final class LogCodec {
   private static <E> E pick(ByteReader in, List<E> all) {
     int place = in.takeByte();
     if (place >= all.size()) {
-      throw in.damaged("choice " + place + " is not supported by this version; run a newer one");
+      throw in.corrupt("choice " + place + " is not supported by this version; run a newer one");
     }
     return all.get(place);
   }

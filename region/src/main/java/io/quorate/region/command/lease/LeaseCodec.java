@@ -14,7 +14,7 @@ public final class LeaseCodec {
   static final int REGISTER = 13;
   static final int FINISH = 14;
   static final int ATTACH = 15;
-  static final int STRIP = 16;
+  static final int DELETE_KEYS = 16;
   static final int EXPIRE_KEYS = 17;
 
   private LeaseCodec() {}
@@ -33,10 +33,11 @@ public final class LeaseCodec {
       case FINISH -> new LeaseOwnerCommand.Finish(in.takeLong(), in.takeVarint());
       case ATTACH ->
         new LeaseKeyCommand.Attach(in.takeLong(), in.takeVarint(), readRange(in), in.takeVarint());
-      case STRIP -> new LeaseKeyCommand.DeleteKeys(in.takeBytes(), in.takeLong(), in.takeVarint());
+      case DELETE_KEYS ->
+        new LeaseKeyCommand.DeleteKeys(in.takeBytes(), in.takeLong(), in.takeVarint());
       case EXPIRE_KEYS -> ExpireKeys.read(in);
       default ->
-        throw in.damaged(
+        throw in.corrupt(
             "operation " + kind + " is not supported by this version; run a newer one");
     };
   }
@@ -48,11 +49,11 @@ public final class LeaseCodec {
   private static LeaseOwnerCommand.Checkpoint readCheckpoint(ByteReader in) {
     long term = in.takeVarint();
     int count = in.takeCount();
-    List<LeaseOwnerCommand.Checkpoint.Note> notes = new ArrayList<>(count);
+    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      notes.add(
+      checkpoints.add(
           new LeaseOwnerCommand.Checkpoint.Note(in.takeLong(), in.takeVarint(), in.takeVarint()));
     }
-    return new LeaseOwnerCommand.Checkpoint(term, notes);
+    return new LeaseOwnerCommand.Checkpoint(term, checkpoints);
   }
 }

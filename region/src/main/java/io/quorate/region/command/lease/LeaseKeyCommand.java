@@ -44,13 +44,13 @@ public sealed interface LeaseKeyCommand extends LeaseCommand {
 
     @Override
     public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
-      if (homeRevision <= view.floor()) {
+      if (homeRevision <= view.gcSafePoint()) {
         return ApplyResult.refused(
             Refusal.invalid("quorate: the lease registration has expired; retry"));
       }
       Registration known = view.leases().registration(id);
       Registration now = new Registration(id, grantRevision, 0, KeyRanges.of(range));
-      if (known != null && (known.isLive() || known.isMark(view.floor()))) {
+      if (known != null && (known.isLive() || known.isMark(view.gcSafePoint()))) {
         boolean ended = !known.isLive() && known.grantRevision() == grantRevision;
         if (known.grantRevision() > grantRevision || ended) {
           return ApplyResult.refused(Refusal.LEASE_NOT_FOUND);
@@ -145,7 +145,7 @@ public sealed interface LeaseKeyCommand extends LeaseCommand {
 
     @Override
     public void write(ByteWriter out) {
-      out.putByte(LeaseCodec.STRIP).putBytes(at).putLong(id).putVarint(grantRevision);
+      out.putByte(LeaseCodec.DELETE_KEYS).putBytes(at).putLong(id).putVarint(grantRevision);
     }
   }
 

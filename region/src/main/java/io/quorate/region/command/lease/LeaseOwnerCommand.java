@@ -130,15 +130,16 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand {
             Refusal.invalid("quorate: the remaining TTL was reported by a former leader"));
       }
       List<LeaseChange> changes = new ArrayList<>();
-      for (Note note : notes) {
-        LeaseRecord lease = view.descriptor().range().contains(LeaseRecord.key(note.id()))
-            ? view.leases().home(note.id())
+      for (Note checkpoint : notes) {
+        LeaseRecord lease = view.descriptor().range().contains(LeaseRecord.key(checkpoint.id()))
+            ? view.leases().home(checkpoint.id())
             : null;
         if (lease != null
             && !lease.revoking()
-            && lease.grantRevision() == note.grantRevision()
-            && lease.remaining() != note.remaining()) {
-          changes.add(new LeaseChange.Home(note.id(), lease.withRemaining(note.remaining())));
+            && lease.grantRevision() == checkpoint.grantRevision()
+            && lease.remaining() != checkpoint.remaining()) {
+          changes.add(
+              new LeaseChange.Home(checkpoint.id(), lease.withRemaining(checkpoint.remaining())));
         }
       }
       return new ApplyResult(
@@ -152,8 +153,9 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand {
     @Override
     public void write(ByteWriter out) {
       out.putByte(LeaseCodec.CHECKPOINT).putVarint(term).putVarint(notes.size());
-      notes.forEach(note ->
-          out.putLong(note.id()).putVarint(note.grantRevision()).putVarint(note.remaining()));
+      notes.forEach(checkpoint -> out.putLong(checkpoint.id())
+          .putVarint(checkpoint.grantRevision())
+          .putVarint(checkpoint.remaining()));
     }
   }
 
@@ -217,14 +219,18 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand {
     }
   }
 
-  private static ApplyResult changed(LeaseRecord now, ApplyPosition applyPosition, KeyRanges told) {
+  private static ApplyResult changed(
+      LeaseRecord now, ApplyPosition applyPosition, KeyRanges reported) {
     return new ApplyResult(
-        List.of(), List.of(new LeaseChange.Home(now.id(), now)), done(now, applyPosition, told));
+        List.of(),
+        List.of(new LeaseChange.Home(now.id(), now)),
+        done(now, applyPosition, reported));
   }
 
-  private static Outcome done(LeaseRecord lease, ApplyPosition applyPosition, KeyRanges told) {
+  private static Outcome done(LeaseRecord lease, ApplyPosition applyPosition, KeyRanges reported) {
     return new Outcome.Done(
         applyPosition.revision(),
-        new Result.Leased(lease.id(), lease.ttl(), lease.grantRevision(), told.ranges(), 0, false));
+        new Result.Leased(
+            lease.id(), lease.ttl(), lease.grantRevision(), reported.ranges(), 0, false));
   }
 }

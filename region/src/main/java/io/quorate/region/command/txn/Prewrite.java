@@ -71,11 +71,11 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     if (refusal.isPresent()) {
       return ApplyResult.refused(refusal.get());
     }
-    long minCommit = Math.max(lockHolder.start(), view.lastStamp()) + 1;
+    long minCommit = Math.max(lockHolder.start(), view.lastRevision()) + 1;
     List<LockChange> changes = new ArrayList<>();
     for (ReadWriteSet.Write write : what.writes()) {
-      WriteLock standing = view.locks().write(write.key());
-      if (standing == null) {
+      WriteLock existing = view.locks().write(write.key());
+      if (existing == null) {
         boolean primary = write.key().equals(lockHolder.primary());
         changes.add(new LockChange.Write(
             write.key(),
@@ -105,8 +105,8 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
         .noneMatch(write -> write.intent().blind() && write.key().equals(primary))) {
       return Optional.empty();
     }
-    if (lockHolder.start() < IdempotencyKey.horizon(view.floor(), view.lastStamp())) {
-      return Optional.of(Refusal.belowFloor(lockHolder.start()));
+    if (lockHolder.start() < IdempotencyKey.horizon(view.gcSafePoint(), view.lastRevision())) {
+      return Optional.of(Refusal.belowGcSafePoint(lockHolder.start()));
     }
     return view.past().wasCommitted(primary, lockHolder.txn())
         ? Optional.of(Refusal.TXN_UNKNOWN)
@@ -116,8 +116,8 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
   /** Returns whether the same prewrite was applied before. */
   private boolean isLocked(RegionView view) {
     for (ReadWriteSet.Write write : what.writes()) {
-      WriteLock standing = view.locks().write(write.key());
-      if (standing == null || !standing.txn().equals(lockHolder.txn())) {
+      WriteLock existing = view.locks().write(write.key());
+      if (existing == null || !existing.txn().equals(lockHolder.txn())) {
         return false;
       }
     }
@@ -136,13 +136,14 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     if (decided.isPresent()) {
       return decided;
     }
-    if (lockHolder.start() < view.floor() || lockHolder.start() <= view.locks().minStart()) {
-      return Optional.of(Refusal.belowFloor(lockHolder.start()));
+    if (lockHolder.start() < view.gcSafePoint()
+        || lockHolder.start() <= view.locks().minStart()) {
+      return Optional.of(Refusal.belowGcSafePoint(lockHolder.start()));
     }
-    Optional<Refusal> obstacle =
+    Optional<Refusal> lockConflict =
         LockConflicts.ofPrewrite(view, what, lockHolder.txn(), lockHolder.start());
-    if (obstacle.isPresent()) {
-      return obstacle;
+    if (lockConflict.isPresent()) {
+      return lockConflict;
     }
     for (ReadWriteSet.Write write : what.writes()) {
       long lease = write.intent().delete() ? 0 : write.intent().lease();

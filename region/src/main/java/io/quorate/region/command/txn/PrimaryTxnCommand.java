@@ -105,8 +105,9 @@ public sealed interface PrimaryTxnCommand extends TransactionCommand {
       }
       Release release = new Release(view);
       release.commit(txn, revision, with(key, ranges), key);
-      TxnRecord made = new TxnRecord(key, txn, lock.lockHolder().start(), revision, lock.spans());
-      release.add(new LockChange.Decision(key, txn, made));
+      TxnRecord created =
+          new TxnRecord(key, txn, lock.lockHolder().start(), revision, lock.spans());
+      release.add(new LockChange.Decision(key, txn, created));
       return new ApplyResult(
           release.mutations(),
           release.leases(),

@@ -108,7 +108,7 @@ public record ResolveLocks(List<Resolution> resolutions) implements TransactionC
     out.putByte(TransactionCodec.RESOLVE).putVarint(resolutions.size());
     for (Resolution one : resolutions) {
       one.txn().write(out);
-      out.putByte(TransactionCodec.FATES.indexOf(one.fate())).putVarint(one.revision());
+      out.putByte(TransactionCodec.DECISIONS.indexOf(one.fate())).putVarint(one.revision());
       Ranges.write(out, one.ranges());
     }
   }

@@ -26,7 +26,7 @@ public final class TransactionCodec {
   static final int COMMIT_WITH_APPEND = 48;
 
   /** The log contains positions in this list, so its order must never change. */
-  static final List<ResolveLocks.Fate> FATES =
+  static final List<ResolveLocks.Fate> DECISIONS =
       List.of(ResolveLocks.Fate.COMMITTED, ResolveLocks.Fate.ROLLED_BACK, ResolveLocks.Fate.PUSHED);
 
   private TransactionCodec() {}
@@ -60,7 +60,7 @@ public final class TransactionCodec {
             Append.read(in),
             (int) in.takeVarint());
       default ->
-        throw in.damaged(
+        throw in.corrupt(
             "operation " + kind + " is not supported by this version; run a newer one");
     };
   }
@@ -70,11 +70,13 @@ public final class TransactionCodec {
     List<ResolveLocks.Resolution> all = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       TxnId txn = TxnId.read(in);
-      int fate = in.takeByte();
-      if (fate >= FATES.size()) {
-        throw in.damaged("choice " + fate + " is not supported by this version; run a newer one");
+      int decision = in.takeByte();
+      if (decision >= DECISIONS.size()) {
+        throw in.corrupt(
+            "choice " + decision + " is not supported by this version; run a newer one");
       }
-      all.add(new ResolveLocks.Resolution(txn, FATES.get(fate), in.takeVarint(), Ranges.read(in)));
+      all.add(new ResolveLocks.Resolution(
+          txn, DECISIONS.get(decision), in.takeVarint(), Ranges.read(in)));
     }
     return new ResolveLocks(all);
   }

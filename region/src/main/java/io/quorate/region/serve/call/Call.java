@@ -29,9 +29,9 @@ public final class Call {
   private final Footprint footprint;
   private final @Nullable Command command;
   private final @Nullable RangeQuery query;
-  private final IdempotencyKey name;
-  private boolean answered;
-  private int restamps;
+  private final IdempotencyKey idempotencyKey;
+  private boolean responded;
+  private int revisionRetries;
   private @Nullable OutcomeHandler outcomeHandler;
 
   private Call(
@@ -47,7 +47,7 @@ public final class Call {
     this.footprint = footprint;
     this.command = command;
     this.query = query;
-    this.name = command == null ? IdempotencyKey.NONE : request.name();
+    this.idempotencyKey = command == null ? IdempotencyKey.NONE : request.idempotencyKey();
   }
 
   /** Creates the call of a request that may write. */
@@ -87,9 +87,9 @@ public final class Call {
     return of(
         request,
         response -> {
-          Response.Builder answer = response.toBuilder();
-          finish.accept(answer);
-          answer(answer);
+          Response.Builder reply = response.toBuilder();
+          finish.accept(reply);
+          respond(reply);
         },
         deadline,
         instead);
@@ -118,8 +118,14 @@ public final class Call {
   }
 
   /** Returns the idempotency key of the write. */
+  public IdempotencyKey idempotencyKey() {
+    return idempotencyKey;
+  }
+
+  /** @deprecated use {@link #idempotencyKey} */
+  @Deprecated
   public IdempotencyKey name() {
-    return name;
+    return idempotencyKey();
   }
 
   /** Returns all keys and ranges that the request names. */
@@ -170,13 +176,25 @@ public final class Call {
     return now - deadline >= 0;
   }
 
+  public boolean hasResponded() {
+    return responded;
+  }
+
+  /** @deprecated use {@link #hasResponded} */
+  @Deprecated
   public boolean answered() {
-    return answered;
+    return hasResponded();
   }
 
   /** Counts one more assignment of a new revision, and returns their number. */
+  public int countRevisionRetry() {
+    return ++revisionRetries;
+  }
+
+  /** @deprecated use {@link #countRevisionRetry} */
+  @Deprecated
   public int restamped() {
-    return ++restamps;
+    return countRevisionRetry();
   }
 
   /** Returns the handler that receives the outcome before the response is sent; null if there is none. */
@@ -212,11 +230,17 @@ public final class Call {
   /**
    * Sends the response. Later responses of the same call are dropped: the caller has already acted on the first one.
    */
-  public void answer(Response.Builder response) {
-    if (!answered) {
-      answered = true;
+  public void respond(Response.Builder response) {
+    if (!responded) {
+      responded = true;
       sink.accept(response.setRequestId(request.message().getRequestId()).build());
     }
+  }
+
+  /** @deprecated use {@link #respond} */
+  @Deprecated
+  public void answer(Response.Builder response) {
+    respond(response);
   }
 
   /**
@@ -224,12 +248,12 @@ public final class Call {
    * response is Indeterminate. LOCKED is returned even then, since the client waits for the lock and retries.
    */
   public void refuse(Refusal refusal) {
-    if (name.repeated() && refusal.code() != RefusalCode.LOCKED) {
+    if (idempotencyKey.repeated() && refusal.code() != RefusalCode.LOCKED) {
       fail(new RegionError.Indeterminate(
           "the retry was rejected, the outcome of the first attempt is unknown: "
               + refusal.message()));
     } else {
-      answer(Responses.of(refusal));
+      respond(Responses.of(refusal));
     }
   }
 
@@ -238,15 +262,15 @@ public final class Call {
    * the first attempt is no longer known.
    */
   void forgotten(RegionError notNow, long newest) {
-    if (name.repeated()) {
+    if (idempotencyKey.repeated()) {
       fail(new RegionError.Indeterminate(
           "the idempotency key has expired, the outcome of the first attempt is unknown"));
     } else {
-      answer(Responses.of(notNow).setRevision(newest));
+      respond(Responses.of(notNow).setRevision(newest));
     }
   }
 
   public void fail(RegionError error) {
-    answer(Responses.of(error));
+    respond(Responses.of(error));
   }
 }

@@ -47,8 +47,14 @@ public final class OutcomeResponder {
   }
 
   /** Responds to a write. */
+  public void respond(Call call, Outcome outcome) {
+    respond(call, outcome, 0);
+  }
+
+  /** @deprecated use {@link #respond} */
+  @Deprecated
   public void answer(Call call, Outcome outcome) {
-    answer(call, outcome, 0);
+    respond(call, outcome);
   }
 
   /**
@@ -56,7 +62,7 @@ public final class OutcomeResponder {
    *
    * @param snapshot revision of the read; 0 for a write
    */
-  public void answer(Call call, Outcome outcome, long snapshot) {
+  public void respond(Call call, Outcome outcome, long snapshot) {
     if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Found found) {
       count(found);
     }
@@ -74,8 +80,14 @@ public final class OutcomeResponder {
           lock.setAgeMs(lockAges.applyAsLong(TxnMessages.id(lock.getTxnId())));
         }
       }
-      call.answer(response);
+      call.respond(response);
     }
+  }
+
+  /** @deprecated use {@link #respond} */
+  @Deprecated
+  public void answer(Call call, Outcome outcome, long snapshot) {
+    respond(call, outcome, snapshot);
   }
 
   private void count(Result.Found found) {

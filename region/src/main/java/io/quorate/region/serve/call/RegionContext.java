@@ -81,7 +81,7 @@ public final class RegionContext {
 
   /** Returns the revision of the last applied command. */
   public long appliedRevision() {
-    return store.lastStamp();
+    return store.lastRevision();
   }
 
   /** Returns the term in which this replica is the leader; 0 if it is not. Must be called on the mailbox. */
@@ -115,11 +115,11 @@ public final class RegionContext {
    * range, keys may have left and returned, so older calls are rejected.
    */
   public boolean ownsKeys(Call call) {
-    RegionStore.Shape shape = store.shape();
+    RegionStore.Shape epochState = store.epochState();
     long requested = call.epochVersion();
-    return !shape.frozen()
-        && (requested == shape.descriptor().epoch().version()
-            || (requested >= shape.grownAt()
-                && call.footprint().liesIn(shape.descriptor().range())));
+    return !epochState.frozen()
+        && (requested == epochState.descriptor().epoch().version()
+            || (requested >= epochState.grownAt()
+                && call.footprint().isContainedIn(epochState.descriptor().range())));
   }
 }

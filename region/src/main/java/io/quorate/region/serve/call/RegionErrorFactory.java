@@ -21,60 +21,79 @@ public final class RegionErrorFactory {
   /** Maximum number of regions created by splits that are remembered to redirect late requests. */
   private static final int MAX_CHILDREN = 32;
 
-  private final Supplier<RegionStore.Shape> shape;
+  private final Supplier<RegionStore.Shape> epochState;
   private final Supplier<Optional<Peer>> leader;
 
   /** Regions that the latest splits created, with their descriptors at the split, newest first. */
   private volatile List<RegionDescriptor> children = List.of();
 
   /** The region that this one was merged into; null before. */
-  private volatile @Nullable RegionDescriptor whole;
+  private volatile @Nullable RegionDescriptor mergedInto;
 
-  public RegionErrorFactory(Supplier<RegionStore.Shape> shape, Supplier<Optional<Peer>> leader) {
-    this.shape = shape;
+  public RegionErrorFactory(
+      Supplier<RegionStore.Shape> epochState, Supplier<Optional<Peer>> leader) {
+    this.epochState = epochState;
     this.leader = leader;
   }
 
   /** Redirects requests for keys of these new regions from now on. */
-  public void cutOff(List<RegionDescriptor> regions) {
+  public void splitChildren(List<RegionDescriptor> regions) {
     children =
         Stream.concat(regions.stream(), children.stream()).limit(MAX_CHILDREN).toList();
   }
 
+  /** @deprecated use {@link #splitChildren} */
+  @Deprecated
+  public void cutOff(List<RegionDescriptor> regions) {
+    splitChildren(regions);
+  }
+
   /** Returns the remembered new regions, newest first. */
-  public List<RegionDescriptor> cutOff() {
+  public List<RegionDescriptor> splitChildren() {
     return children;
   }
 
+  /** @deprecated use {@link #splitChildren} */
+  @Deprecated
+  public List<RegionDescriptor> cutOff() {
+    return splitChildren();
+  }
+
   /** Stops redirecting requests for the range: a merge has returned it to this region. */
-  public void joined(KeyRange range) {
+  public void onMerged(KeyRange range) {
     children = children.stream().filter(child -> !child.range().overlaps(range)).toList();
+  }
+
+  /** @deprecated use {@link #onMerged} */
+  @Deprecated
+  public void joined(KeyRange range) {
+    onMerged(range);
   }
 
   /** Redirects all requests to the region that this one was merged into. */
   public void ended(RegionDescriptor partOf) {
-    whole = partOf;
+    mergedInto = partOf;
   }
 
   public RegionError notLeader() {
     Optional<Peer> hint = leader.get();
     return new RegionError.NotLeader(
-        shape.get().descriptor().id(),
+        epochState.get().descriptor().id(),
         hint,
         hint.map(peer -> "this replica is not the leader; try " + peer)
             .orElse("this replica is not the leader and knows no leader"));
   }
 
-  public RegionError busy(String why) {
-    return new RegionError.ServerBusy(RETRY_AFTER_MILLIS, why);
+  public RegionError busy(String reason) {
+    return new RegionError.ServerBusy(RETRY_AFTER_MILLIS, reason);
   }
 
-  public RegionError noOracle(String why) {
-    return new RegionError.Unavailable("the placement driver returned no revision: " + why);
+  public RegionError noOracle(String reason) {
+    return new RegionError.Unavailable("the placement driver returned no revision: " + reason);
   }
 
-  public RegionError unavailable(String why) {
-    return new RegionError.Unavailable(why);
+  public RegionError unavailable(String reason) {
+    return new RegionError.Unavailable(reason);
   }
 
   /**
@@ -82,12 +101,12 @@ public final class RegionErrorFactory {
    * not executed.
    */
   public RegionError epochMismatch() {
-    RegionDescriptor partOf = whole;
+    RegionDescriptor partOf = mergedInto;
     if (partOf != null) {
       return new RegionError.EpochMismatch(
           List.of(partOf), "the region was merged into " + partOf.id());
     }
-    RegionStore.Shape here = shape.get();
+    RegionStore.Shape here = epochState.get();
     if (here.frozen()) {
       return busy("the region is being merged into its left neighbour");
     }
@@ -98,18 +117,18 @@ public final class RegionErrorFactory {
   }
 
   public RegionError outOfRange() {
-    RegionDescriptor now = shape.get().descriptor();
+    RegionDescriptor now = epochState.get().descriptor();
     KeyRange range = now.range();
     return new RegionError.KeyOutOfRange(now, "the region contains only the range " + range);
   }
 
   /** Returns the error for a failure of the log. An unknown outcome matters only for requests that may write. */
-  public RegionError of(LogException.Kind kind, String why, boolean write) {
+  public RegionError of(LogException.Kind kind, String reason, boolean write) {
     return switch (kind) {
       case NOT_LEADER, STALE_TERM -> notLeader();
-      case BUSY -> busy(why);
-      case REFUSED -> unavailable(why);
-      case INDETERMINATE -> write ? new RegionError.Indeterminate(why) : unavailable(why);
+      case BUSY -> busy(reason);
+      case REFUSED -> unavailable(reason);
+      case INDETERMINATE -> write ? new RegionError.Indeterminate(reason) : unavailable(reason);
     };
   }
 }

@@ -33,7 +33,7 @@ public record RegionRequest(
   }
 
   /** Returns the idempotency key of the write. */
-  IdempotencyKey name() {
+  IdempotencyKey idempotencyKey() {
     return message.hasNewestKnown() && clientId != 0 && message.getSequence() != 0
         ? new IdempotencyKey(
             clientId,

@@ -50,11 +50,11 @@ public final class LeaseExpiryTracker {
     LeaseRecord lease;
     State state;
     long deadline;
-    long noteAt = NEVER;
+    long checkpointAt = NEVER;
     /** Whether the log may contain a checkpoint of the remaining time. */
-    boolean noted;
+    boolean checkpointed;
     /** Whether a proposal about the checkpoint is in progress. */
-    boolean noting;
+    boolean checkpointing;
     /** Whether the revocation has been proposed. */
     boolean proposed;
 
@@ -71,7 +71,7 @@ public final class LeaseExpiryTracker {
 
     long next() {
       return switch (state) {
-        case LIVE -> Math.min(deadline, noteAt);
+        case LIVE -> Math.min(deadline, checkpointAt);
         case EXPIRED -> proposed ? NEVER : retryAt;
         case REVOKING -> NEVER;
       };
@@ -95,7 +95,7 @@ public final class LeaseExpiryTracker {
     this.origin = now;
   }
 
-  private long floor(long now) {
+  private long lowerBound(long now) {
     return (now - origin) / MILLIS;
   }
 
@@ -122,7 +122,7 @@ public final class LeaseExpiryTracker {
       return;
     }
     known.lease = lease;
-    known.noted |= lease.remaining() > 0;
+    known.checkpointed |= lease.remaining() > 0;
     if (lease.revoking()) {
       known.state = State.REVOKING;
     }
@@ -132,13 +132,13 @@ public final class LeaseExpiryTracker {
     Entry entry = new Entry(lease, lease.revoking() ? State.REVOKING : State.LIVE);
     long seconds = lease.remaining() > 0 ? lease.remaining() : lease.ttl();
     entry.deadline = ceil(now) + 1000 * seconds + grace;
-    entry.noted = lease.remaining() > 0;
-    entry.noteAt = nextNote(lease, ceil(now));
+    entry.checkpointed = lease.remaining() > 0;
+    entry.checkpointAt = nextCheckpoint(lease, ceil(now));
     leases.put(lease.id(), entry);
     schedule(entry);
   }
 
-  private long nextNote(LeaseRecord lease, long now) {
+  private long nextCheckpoint(LeaseRecord lease, long now) {
     long every = config.checkpointEvery().toMillis();
     return 1000 * lease.ttl() > every ? now + every : NEVER;
   }
@@ -173,15 +173,15 @@ public final class LeaseExpiryTracker {
     if (entry == null || entry.state == State.REVOKING) {
       return Renewal.GONE;
     }
-    if (entry.state == State.EXPIRED || entry.noting) {
+    if (entry.state == State.EXPIRED || entry.checkpointing) {
       return Renewal.LATER;
     }
-    if (entry.noted) {
-      entry.noting = true;
+    if (entry.checkpointed) {
+      entry.checkpointing = true;
       return Renewal.TAKE_BACK_NOTE;
     }
     // The deadline has passed, although step() has not seen it yet.
-    if (entry.deadline <= floor(now)) {
+    if (entry.deadline <= lowerBound(now)) {
       return Renewal.LATER;
     }
     restart(entry, entry.lease.ttl(), now);
@@ -190,7 +190,7 @@ public final class LeaseExpiryTracker {
 
   private void restart(Entry entry, long seconds, long now) {
     entry.deadline = ceil(now) + 1000 * seconds;
-    entry.noteAt = nextNote(entry.lease, ceil(now));
+    entry.checkpointAt = nextCheckpoint(entry.lease, ceil(now));
     if (entry.next() < entry.timerAt) {
       schedule(entry);
     }
@@ -208,13 +208,13 @@ public final class LeaseExpiryTracker {
     if (entry == null || entry.state == State.REVOKING) {
       return Renewal.GONE;
     }
-    if (entry.state == State.EXPIRED || entry.noting || entry.deadline <= floor(now)) {
+    if (entry.state == State.EXPIRED || entry.checkpointing || entry.deadline <= lowerBound(now)) {
       return Renewal.LATER;
     }
     if (seconds <= entry.lease.ttl() && entry.lease.remaining() <= entry.lease.ttl()) {
       return Renewal.RENEWED;
     }
-    entry.noting = true;
+    entry.checkpointing = true;
     return Renewal.TAKE_BACK_NOTE;
   }
 
@@ -228,8 +228,8 @@ public final class LeaseExpiryTracker {
     if (entry == null) {
       return false;
     }
-    entry.noting = false;
-    entry.noted = true;
+    entry.checkpointing = false;
+    entry.checkpointed = true;
     if (entry.state != State.LIVE) {
       return false;
     }
@@ -245,21 +245,21 @@ public final class LeaseExpiryTracker {
   public void noteTakenBack(long id, long grantRevision, boolean done) {
     Entry entry = find(id, grantRevision);
     if (entry != null) {
-      entry.noting = false;
-      entry.noted = !done;
+      entry.checkpointing = false;
+      entry.checkpointed = !done;
     }
   }
 
   /**
    * Called when the proposal of a checkpoint has completed.
    *
-   * @param mayStand whether the log may contain the checkpoint
+   * @param mayExist whether the log may contain the checkpoint
    */
-  public void noteEnded(long id, long grantRevision, boolean mayStand) {
+  public void noteEnded(long id, long grantRevision, boolean mayExist) {
     Entry entry = find(id, grantRevision);
     if (entry != null) {
-      entry.noting = false;
-      entry.noted |= mayStand;
+      entry.checkpointing = false;
+      entry.checkpointed |= mayExist;
     }
   }
 
@@ -292,9 +292,9 @@ public final class LeaseExpiryTracker {
    * @param allowed maximum number of leases that may expire now; the others remain due
    */
   public Step step(long now, int allowed) {
-    long time = floor(now);
+    long time = lowerBound(now);
     List<LeaseRecord> expired = new ArrayList<>();
-    List<LeaseOwnerCommand.Checkpoint.Note> notes = new ArrayList<>();
+    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>();
     while (!timers.isEmpty() && timers.element().at() <= time) {
       Entry entry = timers.element().entry();
       if (entry.forgotten || timers.element().at() != entry.timerAt) {
@@ -304,7 +304,8 @@ public final class LeaseExpiryTracker {
       boolean ends = entry.state == State.EXPIRED
           ? !entry.proposed && entry.retryAt <= time
           : entry.state == State.LIVE && entry.deadline <= time;
-      if ((ends && expired.size() >= allowed) || (!ends && notes.size() >= config.maxNotes())) {
+      if ((ends && expired.size() >= allowed)
+          || (!ends && checkpoints.size() >= config.maxNotes())) {
         break;
       }
       timers.remove();
@@ -314,17 +315,17 @@ public final class LeaseExpiryTracker {
         expired.add(entry.lease);
         continue;
       }
-      if (entry.state == State.LIVE && entry.noteAt <= time) {
-        if (!entry.noting) {
-          entry.noting = true;
-          notes.add(new LeaseOwnerCommand.Checkpoint.Note(
+      if (entry.state == State.LIVE && entry.checkpointAt <= time) {
+        if (!entry.checkpointing) {
+          entry.checkpointing = true;
+          checkpoints.add(new LeaseOwnerCommand.Checkpoint.Note(
               entry.lease.id(), entry.lease.grantRevision(), left(entry, time)));
         }
-        entry.noteAt = nextNote(entry.lease, time);
+        entry.checkpointAt = nextCheckpoint(entry.lease, time);
       }
       schedule(entry);
     }
-    return new Step(expired, notes);
+    return new Step(expired, checkpoints);
   }
 
   /**

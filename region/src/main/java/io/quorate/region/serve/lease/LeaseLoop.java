@@ -90,13 +90,13 @@ public final class LeaseLoop {
     revokers.entrySet().removeIf(entry -> {
       boolean moved = !range.contains(LeaseRecord.key(entry.getKey()));
       if (moved) {
-        entry.getValue().forEach(call -> call.fail(goesOn()));
+        entry.getValue().forEach(call -> call.fail(continues()));
       }
       return moved;
     });
-    for (LeaseRecord lease : store.homes(range, Integer.MAX_VALUE)) {
+    for (LeaseRecord lease : store.ownedLeases(range, Integer.MAX_VALUE)) {
       led.inherit(lease, context.now());
-      noteState(lease);
+      recordState(lease);
     }
     settle();
   }
@@ -104,12 +104,12 @@ public final class LeaseLoop {
   public void onLeadershipLost() {
     tracker = null;
     revoking.clear();
-    revokers.values().forEach(calls -> calls.forEach(call -> call.fail(goesOn())));
+    revokers.values().forEach(calls -> calls.forEach(call -> call.fail(continues())));
     revokers.clear();
     settle();
   }
 
-  private static RegionError goesOn() {
+  private static RegionError continues() {
     return new RegionError.Indeterminate(
         "the lease was revoked, but its keys are still being deleted");
   }
@@ -126,19 +126,20 @@ public final class LeaseLoop {
         shared.count(SharedLeaseContext.Count.ENDED, 1);
         led.forget(change.lease());
         revoking.remove(change.lease());
-        List<Call> told = revokers.remove(change.lease());
-        if (told != null) {
-          told.forEach(call -> call.answer(LeaseMessages.gone(change.lease(), store.lastStamp())));
+        List<Call> waiters = revokers.remove(change.lease());
+        if (waiters != null) {
+          waiters.forEach(
+              call -> call.respond(LeaseMessages.gone(change.lease(), store.lastRevision())));
         }
       } else {
         led.learn(now, context.now());
-        noteState(now);
+        recordState(now);
       }
     }
     settle();
   }
 
-  private void noteState(LeaseRecord lease) {
+  private void recordState(LeaseRecord lease) {
     if (lease.revoking()) {
       revoking.put(lease.id(), lease);
       shared.wakeReaper();
@@ -179,8 +180,10 @@ public final class LeaseLoop {
     }
     if (!step.notes().isEmpty()) {
       commands.submit(new LeaseOwnerCommand.Checkpoint(term, step.notes()), response -> {
-        boolean mayStand = !LeaseMessages.isRefused(response);
-        step.notes().forEach(note -> led.noteEnded(note.id(), note.grantRevision(), mayStand));
+        boolean mayExist = !LeaseMessages.isRefused(response);
+        step.notes()
+            .forEach(
+                checkpoint -> led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
       });
     }
     settle();
@@ -200,9 +203,9 @@ public final class LeaseLoop {
       List<Call> calls = each.next();
       calls.removeIf(call -> {
         if (call.isPast(now)) {
-          call.fail(goesOn());
+          call.fail(continues());
         }
-        return call.answered();
+        return call.hasResponded();
       });
       if (calls.isEmpty()) {
         each.remove();
@@ -238,13 +241,13 @@ public final class LeaseLoop {
         || !(outcome instanceof Outcome.Done done)
         || !(done.result() instanceof Result.Leased leased)
         || leased.ranges().isEmpty()
-        || call.answered()) {
+        || call.hasResponded()) {
       return false;
     }
     // After a split another region may own the lease. This one does not learn then when the keys
     // are deleted.
     if (led == null || !context.descriptor().range().contains(LeaseRecord.key(revoke.id()))) {
-      call.fail(goesOn());
+      call.fail(continues());
       return true;
     }
     if (led.lease(revoke.id()) == null) {
@@ -289,13 +292,13 @@ public final class LeaseLoop {
     } else if (!store.isWholeSince(mark)) {
       call.fail(context.errors().unavailable("replica data changed during the read; retry"));
     } else {
-      call.answer(response);
+      call.respond(response);
     }
     settle();
   }
 
   private LeaseKeepAliveResponse keepAlive(LeaseExpiryTracker led, List<Long> ids) {
-    LeaseKeepAliveResponse.Builder answer = LeaseKeepAliveResponse.newBuilder();
+    LeaseKeepAliveResponse.Builder reply = LeaseKeepAliveResponse.newBuilder();
     List<LeaseOwnerCommand.Checkpoint.Note> back = new ArrayList<>(0);
     long now = context.now();
     for (long id : ids) {
@@ -307,7 +310,7 @@ public final class LeaseLoop {
       if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
         back.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), 0));
       }
-      answer.addTtls(
+      reply.addTtls(
           switch (renewal) {
             case RENEWED -> lease == null ? 0 : lease.ttl();
             case GONE -> 0;
@@ -317,26 +320,26 @@ public final class LeaseLoop {
     if (!back.isEmpty()) {
       commands.submit(
           new LeaseOwnerCommand.Checkpoint(context.term(), back),
-          response -> back.forEach(
-              note -> led.noteTakenBack(note.id(), note.grantRevision(), response.hasLease())));
+          response -> back.forEach(checkpoint ->
+              led.noteTakenBack(checkpoint.id(), checkpoint.grantRevision(), response.hasLease())));
     }
-    return answer.build();
+    return reply.build();
   }
 
   /** Sets the remaining time of leases. The response follows when the log has it. */
   private void hold(LeaseExpiryTracker led, Call call) {
     LeaseKeepAliveRequest message = call.request().message().getLeaseKeepAlive();
     long seconds = message.getRemaining();
-    LeaseKeepAliveResponse.Builder answer =
+    LeaseKeepAliveResponse.Builder response =
         LeaseKeepAliveResponse.newBuilder().setRemaining(seconds);
-    List<LeaseOwnerCommand.Checkpoint.Note> notes = new ArrayList<>();
+    List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>();
     for (long id : message.getIdsList()) {
       LeaseExpiryTracker.Renewal renewal = led.hold(id, seconds, context.now());
       LeaseRecord lease = led.lease(id);
       if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        notes.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), seconds));
+        checkpoints.add(new LeaseOwnerCommand.Checkpoint.Note(id, lease.grantRevision(), seconds));
       }
-      answer.addTtls(
+      response.addTtls(
           switch (renewal) {
             case TAKE_BACK_NOTE -> seconds;
             case RENEWED -> Math.max(1, led.secondsLeft(id, context.now()));
@@ -345,22 +348,24 @@ public final class LeaseLoop {
           });
     }
     if (!context.ownsKeys(call)) {
-      notes.forEach(note -> led.noteEnded(note.id(), note.grantRevision(), false));
+      checkpoints.forEach(
+          checkpoint -> led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), false));
       call.fail(context.errors().epochMismatch());
-    } else if (notes.isEmpty()) {
-      call.answer(Response.newBuilder().setLeaseKeepAlive(answer));
+    } else if (checkpoints.isEmpty()) {
+      call.respond(Response.newBuilder().setLeaseKeepAlive(response));
     } else {
-      commands.submit(new LeaseOwnerCommand.Checkpoint(context.term(), notes), outcome -> {
+      commands.submit(new LeaseOwnerCommand.Checkpoint(context.term(), checkpoints), outcome -> {
         if (outcome.hasLease()) {
-          for (LeaseOwnerCommand.Checkpoint.Note note : notes) {
-            if (!led.held(note.id(), note.grantRevision(), seconds, context.now())) {
-              answer.setTtls(message.getIdsList().indexOf(note.id()), -1);
+          for (LeaseOwnerCommand.Checkpoint.Note checkpoint : checkpoints) {
+            if (!led.held(checkpoint.id(), checkpoint.grantRevision(), seconds, context.now())) {
+              response.setTtls(message.getIdsList().indexOf(checkpoint.id()), -1);
             }
           }
-          call.answer(Response.newBuilder().setLeaseKeepAlive(answer));
+          call.respond(Response.newBuilder().setLeaseKeepAlive(response));
         } else {
-          boolean mayStand = !LeaseMessages.isRefused(outcome);
-          notes.forEach(note -> led.noteEnded(note.id(), note.grantRevision(), mayStand));
+          boolean mayExist = !LeaseMessages.isRefused(outcome);
+          checkpoints.forEach(
+              checkpoint -> led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), mayExist));
           call.fail(context.errors().unavailable("remaining time not recorded; retry"));
         }
         settle();
@@ -371,10 +376,11 @@ public final class LeaseLoop {
   private LeaseListResponse list(Request message) {
     int limit = limit(message.getLeaseList().getLimit());
     KeyRange range = Wire.range(message.getLeaseList().getRange());
-    List<LeaseRecord> found = store.homes(range, limit + 1);
-    LeaseListResponse.Builder answer = LeaseListResponse.newBuilder().setMore(found.size() > limit);
-    found.stream().limit(limit).forEach(lease -> answer.addIds(lease.id()));
-    return answer.build();
+    List<LeaseRecord> found = store.ownedLeases(range, limit + 1);
+    LeaseListResponse.Builder response =
+        LeaseListResponse.newBuilder().setMore(found.size() > limit);
+    found.stream().limit(limit).forEach(lease -> response.addIds(lease.id()));
+    return response.build();
   }
 
   private LeaseKeysResponse keys(Request message) {
@@ -382,21 +388,21 @@ public final class LeaseLoop {
     long id = message.getLeaseKeys().getId();
     KeyRange range = Wire.range(message.getLeaseKeys().getRange());
     List<Bytes> found = store.leases().keys(id, range, limit + 1);
-    LeaseKeysResponse.Builder answer = LeaseKeysResponse.newBuilder();
+    LeaseKeysResponse.Builder response = LeaseKeysResponse.newBuilder();
     if (found.size() > limit) {
-      answer.setNext(found.get(limit).toByteString());
+      response.setNext(found.get(limit).toByteString());
     }
     for (Bytes key : found.subList(0, Math.min(limit, found.size()))) {
       Version newest = store.newest(key);
       if (newest.isLive() && newest.lease() == id) {
-        answer.addKeys(key.toByteString());
+        response.addKeys(key.toByteString());
       }
     }
-    return answer.build();
+    return response.build();
   }
 
-  private int limit(int asked) {
+  private int limit(int requested) {
     int most = shared.config().maxIds();
-    return asked <= 0 ? most : Math.min(asked, most);
+    return requested <= 0 ? most : Math.min(requested, most);
   }
 }

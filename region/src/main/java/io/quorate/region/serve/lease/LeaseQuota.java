@@ -1,11 +1,17 @@
 package io.quorate.region.serve.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /** Limits how many leases may expire per second on one store, over all regions. Thread-safe. */
 public final class LeaseQuota {
   private static final long NANOS = 1_000_000_000L;
 
   private final int perSecond;
+
+  @GuardedBy("this")
   private double tokens;
+
+  @GuardedBy("this")
   private long filledAt;
 
   /**

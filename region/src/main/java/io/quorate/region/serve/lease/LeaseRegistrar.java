@@ -49,14 +49,14 @@ public final class LeaseRegistrar {
     int left;
     /** Cause of a failed registration; null if none failed. */
     @Nullable
-    String trouble;
+    String problem;
 
     LeaseWrite(Call call) {
       this.call = call;
     }
 
     @Override
-    public boolean handle(Call answered, Outcome outcome) {
+    public boolean handle(Call completed, Outcome outcome) {
       return triesAgain(this, outcome);
     }
   }
@@ -67,7 +67,7 @@ public final class LeaseRegistrar {
   private final WriteQueue writes;
   private final InternalCommands commands;
   private final int maxTries;
-  private final Map<Long, List<LeaseWrite>> asked = new HashMap<>();
+  private final Map<Long, List<LeaseWrite>> requested = new HashMap<>();
 
   /**
    * @param maxTries maximum number of times that a refused write is proposed again
@@ -155,48 +155,48 @@ public final class LeaseRegistrar {
       writes.add(call);
       return;
     }
-    if (asked.size() + missing.size() > shared.config().maxRegistering()) {
+    if (requested.size() + missing.size() > shared.config().maxRegistering()) {
       call.fail(context.errors().busy("too many lease registrations are pending in the region"));
       return;
     }
     write.left = missing.size();
-    write.trouble = null;
+    write.problem = null;
     for (long lease : missing) {
-      List<LeaseWrite> same = asked.get(lease);
+      List<LeaseWrite> same = requested.get(lease);
       if (same == null) {
         same = new ArrayList<>();
-        asked.put(lease, same);
-        ask(lease);
+        requested.put(lease, same);
+        request(lease);
       }
       same.add(write);
     }
   }
 
-  private void ask(long lease) {
+  private void request(long lease) {
     RegionDescriptor region = context.descriptor();
-    CompletableFuture<Optional<LeaseOwnerClient.Registered>> answer =
+    CompletableFuture<Optional<LeaseOwnerClient.Registered>> response =
         shared.homes().register(lease, region.range());
-    var unused = answer.whenComplete((registered, failure) -> context.post(
-        () -> onAnswer(lease, failure == null ? registered : Optional.empty(), failure)));
+    var unused = response.whenComplete((registered, failure) -> context.post(
+        () -> onResponse(lease, failure == null ? registered : Optional.empty(), failure)));
   }
 
-  private void onAnswer(
+  private void onResponse(
       long lease, Optional<LeaseOwnerClient.Registered> registered, @Nullable Throwable failure) {
-    List<LeaseWrite> told = asked.remove(lease);
-    if (told == null) {
+    List<LeaseWrite> reported = requested.remove(lease);
+    if (reported == null) {
       return;
     }
     if (registered.isPresent()) {
-      LeaseOwnerClient.Registered home = registered.get();
+      LeaseOwnerClient.Registered owner = registered.get();
       // Queue the registration before the writes that depend on it.
       commands.submit(
           new LeaseKeyCommand.Attach(
-              lease, home.grantRevision(), home.range(), home.homeRevision()),
+              lease, owner.grantRevision(), owner.range(), owner.homeRevision()),
           response -> {});
     }
-    for (LeaseWrite waiting : told) {
+    for (LeaseWrite waiting : reported) {
       if (failure != null) {
-        waiting.trouble = "the owner region of lease " + Long.toHexString(lease) + ": " + failure;
+        waiting.problem = "the owner region of lease " + Long.toHexString(lease) + ": " + failure;
       } else if (registered.isEmpty()) {
         waiting.unknown.add(lease);
       }
@@ -208,16 +208,16 @@ public final class LeaseRegistrar {
 
   private void goOn(LeaseWrite waiting) {
     Call call = waiting.call;
-    String trouble = waiting.trouble;
-    if (call.answered()) {
+    String problem = waiting.problem;
+    if (call.hasResponded()) {
       return;
     }
     if (context.term() == 0) {
       call.fail(context.errors().notLeader());
     } else if (!context.ownsKeys(call)) {
       call.fail(context.errors().epochMismatch());
-    } else if (trouble != null) {
-      call.fail(context.errors().unavailable(trouble));
+    } else if (problem != null) {
+      call.fail(context.errors().unavailable(problem));
     } else if (!(call.command() instanceof Txn) && !waiting.unknown.isEmpty()) {
       call.refuse(Refusal.LEASE_NOT_FOUND);
     } else {
@@ -235,7 +235,7 @@ public final class LeaseRegistrar {
     Call call = write.call;
     if (!(outcome instanceof Outcome.Refused refused)
         || refused.refusal().code() != RefusalCode.LEASE_NOT_FOUND
-        || call.answered()) {
+        || call.hasResponded()) {
       return false;
     }
     Set<Long> missing = unregistered(call.command());
@@ -243,7 +243,7 @@ public final class LeaseRegistrar {
     if (settled || context.term() == 0) {
       return false;
     }
-    if (call.restamped() > maxTries) {
+    if (call.countRevisionRetry() > maxTries) {
       call.fail(context.errors().busy("a lease of the request keeps changing"));
     } else {
       register(write);
@@ -252,14 +252,14 @@ public final class LeaseRegistrar {
   }
 
   public boolean isIdle() {
-    return asked.isEmpty();
+    return requested.isEmpty();
   }
 
   /** Fails waiting writes whose deadline has passed. */
   public void tick(long now) {
-    for (List<LeaseWrite> waiting : asked.values()) {
+    for (List<LeaseWrite> waiting : requested.values()) {
       for (LeaseWrite one : waiting) {
-        if (!one.call.answered() && one.call.isPast(now)) {
+        if (!one.call.hasResponded() && one.call.isPast(now)) {
           one.call.fail(new RegionError.DeadlineExceeded(
               "the owner region of a lease did not respond before the deadline"));
         }
@@ -269,10 +269,10 @@ public final class LeaseRegistrar {
 
   /** Rejects all waiting writes. None of them was executed. */
   public void onLeadershipLost() {
-    asked
+    requested
         .values()
         .forEach(
             waiting -> waiting.forEach(one -> one.call.fail(context.errors().notLeader())));
-    asked.clear();
+    requested.clear();
   }
 }

@@ -23,7 +23,7 @@ public final class SharedLeaseContext {
   private final LeaseConfig config;
   private final LeaseQuota quota;
   private final ExpiryClock expiryClock = new ExpiryClock();
-  private volatile LeaseOwnerClient homes = LeaseOwnerClient.NONE;
+  private volatile LeaseOwnerClient ownerClient = LeaseOwnerClient.NONE;
   private volatile Runnable reaper = () -> {};
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
 
@@ -63,7 +63,7 @@ public final class SharedLeaseContext {
    * @param wake called when a revocation has started in an owner region that this store leads; must be short
    */
   public void connect(LeaseOwnerClient to, Runnable wake) {
-    homes = to;
+    ownerClient = to;
     reaper = wake;
   }
 
@@ -73,7 +73,7 @@ public final class SharedLeaseContext {
   }
 
   public LeaseOwnerClient homes() {
-    return homes;
+    return ownerClient;
   }
 
   /** Notifies the reaper that a lease is being revoked. */

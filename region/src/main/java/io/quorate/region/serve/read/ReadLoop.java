@@ -49,9 +49,9 @@ public final class ReadLoop {
     /** Confirmation of the leadership. */
     PLAIN,
     /** The current revision, and a confirmation of the leadership after it. */
-    NUMBERED,
+    AT_CURRENT_REVISION,
     /** Confirmation of the leadership and the compacted revision, for a revision specified by the client. */
-    DATED,
+    AT_GIVEN_REVISION,
     /** The compacted revision only, for a revision specified by the client that any replica may serve. */
     LOCAL
   }
@@ -74,7 +74,7 @@ public final class ReadLoop {
     private List<Waiting> reads = new ArrayList<>();
     private int rounds;
     /** Number of reads in these rounds. */
-    private int underWay;
+    private int inProgress;
 
     Lane(Kind kind) {
       this.kind = kind;
@@ -87,8 +87,8 @@ public final class ReadLoop {
     /** A parallel round costs as much as the first one, so it must serve at least as many reads. */
     boolean isWorthARound() {
       return !reads.isEmpty()
-          && reads.size() >= underWay
-          && (kind != Kind.NUMBERED || underWay < MANY_READS);
+          && reads.size() >= inProgress
+          && (kind != Kind.AT_CURRENT_REVISION || inProgress < MANY_READS);
     }
 
     List<Waiting> take() {
@@ -123,10 +123,10 @@ public final class ReadLoop {
   private final BatchCounter counter;
 
   private final Lane plain = new Lane(Kind.PLAIN);
-  private final Lane numbered = new Lane(Kind.NUMBERED);
-  private final Lane dated = new Lane(Kind.DATED);
+  private final Lane atCurrentRevision = new Lane(Kind.AT_CURRENT_REVISION);
+  private final Lane atGivenRevision = new Lane(Kind.AT_GIVEN_REVISION);
   private final Lane local = new Lane(Kind.LOCAL);
-  private final List<Lane> lanes = List.of(plain, numbered, dated, local);
+  private final List<Lane> lanes = List.of(plain, atCurrentRevision, atGivenRevision, local);
   private final List<Round> rounds = new ArrayList<>();
   private List<Held> held = new ArrayList<>();
   private int waiting;
@@ -191,11 +191,11 @@ public final class ReadLoop {
       return;
     }
     if (revision == 0 || revision > oracle.newestKnown().revision()) {
-      numbered.add(call, revision);
+      atCurrentRevision.add(call, revision);
     } else {
       // Include reads that are known to be compacted: the refusal must name the current compacted
       // revision.
-      (call.mayReadBelowCompacted() ? plain : dated).add(call, revision);
+      (call.mayReadBelowCompacted() ? plain : atGivenRevision).add(call, revision);
     }
   }
 
@@ -206,7 +206,7 @@ public final class ReadLoop {
         Round round = new Round(lane.take(), lane);
         lane.rounds++;
         counter.count(round.reads().size());
-        lane.underWay += round.reads().size();
+        lane.inProgress += round.reads().size();
         rounds.add(round);
         boolean mayReadDisk = round.hasLeaderQueries();
         var unused = confirm(round).whenComplete((confirmed, failure) -> {
@@ -226,13 +226,14 @@ public final class ReadLoop {
       case PLAIN -> raft.readIndex().thenApply(point -> new Confirmed(oracle.newestKnown(), point));
       // Start the ReadIndex after the revision is known. A later leader can then only assign
       // greater revisions.
-      case NUMBERED ->
+      case AT_CURRENT_REVISION ->
         oracle
             .current(traces(round))
             .thenCompose(state -> raft.readIndex().thenApply(point -> new Confirmed(state, point)));
       // The revision was assigned earlier, so the order of the two requests does not matter. They
       // run in parallel, and the read waits only for the slower one.
-      case DATED -> oracle.current(traces(round)).thenCombine(raft.readIndex(), Confirmed::new);
+      case AT_GIVEN_REVISION ->
+        oracle.current(traces(round)).thenCombine(raft.readIndex(), Confirmed::new);
       case LOCAL -> oracle.current(traces(round)).thenApply(state -> new Confirmed(state, null));
     };
   }
@@ -244,7 +245,7 @@ public final class ReadLoop {
   private void end(Round round, @Nullable Confirmed confirmed, @Nullable Throwable failure) {
     rounds.remove(round);
     round.lane().rounds--;
-    round.lane().underWay -= round.reads().size();
+    round.lane().inProgress -= round.reads().size();
     if (confirmed == null) {
       RegionError error = error(failure);
       for (Waiting read : round.reads()) {
@@ -256,7 +257,7 @@ public final class ReadLoop {
     for (Waiting read : round.reads()) {
       read.call().reached(StageTimes.Stage.CONFIRMATION, now);
       ReadPoint point = confirmed.point();
-      if (read.call().answered()) {
+      if (read.call().hasResponded()) {
         waiting--;
       } else if (point == null) {
         waiting--;
@@ -295,16 +296,16 @@ public final class ReadLoop {
     } else {
       long revision = read.revision() > 0 ? read.revision() : state.revision();
       Held next = new Held(call, revision, term);
-      if (!go(next)) {
+      if (!executeOrHold(next)) {
         held.add(next);
       }
     }
   }
 
   /** Executes the read if no write in flight blocks it. Returns false if it must continue to wait. */
-  private boolean go(Held read) {
+  private boolean executeOrHold(Held read) {
     Call call = read.call();
-    if (call.answered()) {
+    if (call.hasResponded()) {
       waiting--;
       return true;
     }
@@ -316,7 +317,7 @@ public final class ReadLoop {
       finish(call, context.errors().epochMismatch());
       return true;
     }
-    if (inFlight.holdsBack(read.term(), read.revision(), call.footprint())) {
+    if (inFlight.blocks(read.term(), read.revision(), call.footprint())) {
       return false;
     }
     waiting--;
@@ -341,7 +342,7 @@ public final class ReadLoop {
     if (!held.isEmpty()) {
       List<Held> still = new ArrayList<>();
       for (Held read : held) {
-        if (!go(read)) {
+        if (!executeOrHold(read)) {
           still.add(read);
         }
       }
@@ -379,7 +380,7 @@ public final class ReadLoop {
   }
 
   private static void expire(Call call, long now) {
-    if (!call.answered() && call.isPast(now)) {
+    if (!call.hasResponded() && call.isPast(now)) {
       call.fail(new RegionError.DeadlineExceeded("the read did not finish before the deadline"));
     }
   }

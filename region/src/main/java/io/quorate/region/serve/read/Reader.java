@@ -72,30 +72,30 @@ public final class Reader {
 
   private void get(Call call, boolean fromDisk) {
     Bytes key = call.footprint().keys().get(0);
-    long mark = store.readMark();
+    long readMark = store.readMark();
     // Check the locks before the version is read: when a lock is released, the writes of its
     // transaction are already visible.
-    Optional<Refusal> locked = store.obstacle(key, call.pastTxns());
+    Optional<Refusal> locked = store.lockConflict(key, call.pastTxns());
     Version found = fromDisk ? store.newest(key) : store.cached(key);
     if (found == null) {
       context.post(() -> get(call, /* fromDisk= */ true));
       return;
     }
     Version version = found.orAbsent();
-    if (!wasWhole(call, mark, Long.MAX_VALUE, false)) {
+    if (!wasComplete(call, readMark, Long.MAX_VALUE, false)) {
       return;
     }
     if (locked.isPresent()) {
-      responder.answer(call, new Outcome.Refused(locked.get()), 0);
+      responder.respond(call, new Outcome.Refused(locked.get()), 0);
       return;
     }
     responder.countRead(version.value().length());
-    call.answer(Responses.ofGet(key, version));
+    call.respond(Responses.ofGet(key, version));
   }
 
   /** Serves a serializable read. The applied data is the region's complete state at the last applied revision. */
   public void local(Call call) {
-    long known = Math.max(1, Math.max(store.lastStamp(), resolver.resolved()));
+    long known = Math.max(1, Math.max(store.lastRevision(), resolver.resolved()));
     // Stay below every revision at which a transaction may still commit. If the query names a
     // revision, the read checks the locks instead.
     long revision =
@@ -114,10 +114,10 @@ public final class Reader {
     if (call.isRange()) {
       read(call, revision);
     } else if (call.footprint().isPoints()) {
-      context.post(() -> look(call, revision));
+      context.post(() -> evaluateOrSubmit(call, revision));
     } else {
       // A command cannot be evaluated in slices.
-      var unused = onThread(scanThreads, call, () -> look(call, revision));
+      var unused = onThread(scanThreads, call, () -> evaluateOrSubmit(call, revision));
     }
   }
 
@@ -164,37 +164,38 @@ public final class Reader {
    * data would appear as absent keys. The GC safe point may also have passed the revision. It is raised before any
    * version is removed, so the check finds every such read.
    *
-   * @param mark value of {@link RegionStore#readMark} before the read
+   * @param readMark value of {@link RegionStore#readMark} before the read
    * @param revision revision of the read
    * @param named whether the client specified the revision
    */
-  private boolean wasWhole(Call call, long mark, long revision, boolean named) {
+  private boolean wasComplete(Call call, long readMark, long revision, boolean named) {
     if (!context.ownsKeys(call)) {
       call.fail(context.errors().epochMismatch());
-    } else if (!store.isWholeSince(mark)) {
+    } else if (!store.isWholeSince(readMark)) {
       call.fail(context.errors().unavailable("replica data changed during the read; retry"));
-    } else if (store.floor() > revision && named) {
-      call.refuse(Refusal.compacted(Math.max(store.floor(), oracle.newestKnown().compacted())));
-    } else if (store.floor() > revision) {
+    } else if (store.gcSafePoint() > revision && named) {
+      call.refuse(
+          Refusal.compacted(Math.max(store.gcSafePoint(), oracle.newestKnown().compacted())));
+    } else if (store.gcSafePoint() > revision) {
       call.fail(context.errors().unavailable("GC passed the revision during the read; retry"));
     }
-    return !call.answered();
+    return !call.hasResponded();
   }
 
   private void range(Call call, long revision) {
     RangeQuery query = call.query();
-    long mark = store.readMark();
+    long readMark = store.readMark();
     RangeEvaluation read = store.begin(
         query,
         revision,
         call.mayReadBelowCompacted() ? 0 : oracle.newestKnown().compacted(),
         new MvccReader.Bounds(config.maxPageBytes(), !query.isSorted()),
         call.pastTxns());
-    advance(new Reading(call, read, mark, query.revision() > 0 ? query.revision() : revision));
+    advance(new Reading(call, read, readMark, query.revision() > 0 ? query.revision() : revision));
   }
 
   /** A range read in progress. */
-  private record Reading(Call call, RangeEvaluation read, long mark, long revision) {}
+  private record Reading(Call call, RangeEvaluation read, long readMark, long revision) {}
 
   /** Reads one slice, then lets other range reads continue. */
   private void advance(Reading reading) {
@@ -215,22 +216,23 @@ public final class Reader {
       }
     } else if (outcome == null) {
       call.fail(new RegionError.DeadlineExceeded("the range was not read before the deadline"));
-    } else if (wasWhole(call, reading.mark(), reading.revision(), call.query().revision() > 0)) {
-      responder.answer(call, outcome, reading.revision());
+    } else if (wasComplete(
+        call, reading.readMark(), reading.revision(), call.query().revision() > 0)) {
+      responder.respond(call, outcome, reading.revision());
     }
   }
 
-  private void look(Call call, long revision) {
-    long mark = store.readMark();
+  private void evaluateOrSubmit(Call call, long revision) {
+    long readMark = store.readMark();
     // The command may read at any revision that is readable now, so the safe point must not advance
     // until it ends.
-    long floor = store.floor();
+    long gcSafePoint = store.gcSafePoint();
     Optional<Outcome> outcome =
         store.tryReadOnly(call.command(), revision, oracle.newestKnown().compacted());
     if (outcome.isEmpty()) {
       context.post(() -> writes.add(call));
-    } else if (wasWhole(call, mark, Math.min(floor, revision), false)) {
-      responder.answer(call, outcome.get(), revision);
+    } else if (wasComplete(call, readMark, Math.min(gcSafePoint, revision), false)) {
+      responder.respond(call, outcome.get(), revision);
     }
   }
 }

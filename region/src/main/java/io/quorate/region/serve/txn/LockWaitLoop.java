@@ -35,22 +35,22 @@ public final class LockWaitLoop {
   /** Continuation of a request that waited for locks. */
   interface Served {
     /** Called when the wait has ended, with whether the keys are free. */
-    void tell(boolean free);
+    void send(boolean free);
   }
 
   /**
    * How long a transaction may keep its turn at a key. Long enough to wait for its turn at other keys in the meantime.
    * A client that dies during its turn delays the others by this time.
    */
-  private static final long TURN_NANOS = 400_000_000;
+  private static final long RESERVATION_NANOS = 400_000_000;
 
-  private static final int MAX_PATIENCE_MILLIS = 1000;
-  private static final TxnId NOBODY = new TxnId(0, 0);
+  private static final int MAX_TIMEOUT_MILLIS = 1000;
+  private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
   private final RegionContext context;
   private final RegionStore store;
   private final ToLongFunction<TxnId> ages;
-  private final LockQueue<Parked> queue = new LockQueue<>(TURN_NANOS);
+  private final LockQueue<Parked> queue = new LockQueue<>(RESERVATION_NANOS);
   private volatile boolean awaited;
 
   /**
@@ -109,7 +109,7 @@ public final class LockWaitLoop {
 
   private void serve(List<LockQueue.Served<Parked>> due) {
     awaited = !queue.isIdle();
-    due.forEach(served -> served.what().then().tell(served.free()));
+    due.forEach(served -> served.what().then().send(served.free()));
   }
 
   void onLeadershipLost() {
@@ -120,7 +120,13 @@ public final class LockWaitLoop {
   /** Calls back when no other transaction has a write lock in the range, or at the given time. */
   void awaitUnlocked(Call call, KeyRange range, long until, Served then) {
     await(new LockQueue.Waiter<>(
-        range, NOBODY, /* writes= */ false, 0, /* turn= */ false, until, new Parked(call, then)));
+        range,
+        NO_TRANSACTION,
+        /* writes= */ false,
+        0,
+        /* turn= */ false,
+        until,
+        new Parked(call, then)));
   }
 
   private void await(LockQueue.Waiter<Parked> waiter) {
@@ -138,32 +144,32 @@ public final class LockWaitLoop {
   public void answer(Call call) {
     LockWaitRequest request = call.request().message().getLockWait();
     KeyRange range = Wire.range(request.getRange());
-    TxnId self = request.getTxnId().isEmpty() ? NOBODY : TxnMessages.id(request.getTxnId());
+    TxnId self = request.getTxnId().isEmpty() ? NO_TRANSACTION : TxnMessages.id(request.getTxnId());
     if (request.getOver()) {
       leave(List.of(range.start()), self);
-      tell(call, range, self, /* free= */ true);
+      send(call, range, self, /* free= */ true);
       return;
     }
-    long patience = Math.min(request.getPatienceMs(), MAX_PATIENCE_MILLIS);
+    long timeout = Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS);
     await(new LockQueue.Waiter<>(
         range,
         self,
         request.getWrites(),
         request.getSince(),
         /* turn= */ request.getSince() > 0,
-        context.now() + patience * 1_000_000L,
-        new Parked(call, free -> tell(call, range, self, free))));
+        context.now() + timeout * 1_000_000L,
+        new Parked(call, free -> send(call, range, self, free))));
   }
 
   private void leave(List<Bytes> keys, TxnId self) {
     for (Bytes key : keys) {
-      queue.leave(key, self).forEach(parked -> parked.then().tell(/* free= */ false));
+      queue.leave(key, self).forEach(parked -> parked.then().send(/* free= */ false));
     }
     serve(queue.due(keys, store.locks(), context.now()));
   }
 
-  private void tell(Call call, KeyRange range, TxnId self, boolean free) {
-    LockWaitResponse.Builder answer = LockWaitResponse.newBuilder().setFree(free);
+  private void send(Call call, KeyRange range, TxnId self, boolean free) {
+    LockWaitResponse.Builder response = LockWaitResponse.newBuilder().setFree(free);
     if (!free) {
       List<Lock> locks = new ArrayList<>(store.locks().writes(range, LockConflicts.MAX_NAMED));
       locks.addAll(store.locks().reads(range));
@@ -171,10 +177,10 @@ public final class LockWaitLoop {
           .filter(lock -> !lock.txn().equals(self))
           .limit(LockConflicts.MAX_NAMED)
           .forEach(lock ->
-              answer.addLocks(TxnMessages.lock(lock).setAgeMs(ages.applyAsLong(lock.txn()))));
+              response.addLocks(TxnMessages.lock(lock).setAgeMs(ages.applyAsLong(lock.txn()))));
     }
     if (context.ownsKeys(call)) {
-      call.answer(Response.newBuilder().setLockWait(answer));
+      call.respond(Response.newBuilder().setLockWait(response));
     } else {
       call.fail(context.errors().epochMismatch());
     }

@@ -65,7 +65,8 @@ public final class TxnAgeTracker {
     known.merge(
         txn,
         new Known(now, until),
-        (seen, said) -> new Known(
-            seen.since(), said.aliveUntil() - seen.aliveUntil() > 0 ? until : seen.aliveUntil()));
+        (seen, reported) -> new Known(
+            seen.since(),
+            reported.aliveUntil() - seen.aliveUntil() > 0 ? until : seen.aliveUntil()));
   }
 }

@@ -52,7 +52,7 @@ public final class TxnLoop {
    * How long the record of a committed transaction is left to its coordinator. The coordinator deletes it after all
    * keys are committed. Until then it may still request the outcome.
    */
-  private static final long RECORD_PATIENCE_MILLIS = 60_000;
+  private static final long RECORD_TIMEOUT_MILLIS = 60_000;
 
   /**
    * Minimum time between two pushes of a transaction. Without it, steady readers could keep the coordinator from
@@ -65,19 +65,19 @@ public final class TxnLoop {
   private final TxnAgeTracker ages;
   private final WriteQueue writes;
   private final Map<TxnId, Pushes> pushes = new HashMap<>();
-  private final LockWaitLoop turns;
+  private final LockWaitLoop lockWaits;
 
   public TxnLoop(RegionContext context, TxnAgeTracker ages, WriteQueue writes) {
     this.context = context;
     this.store = context.store();
     this.ages = ages;
     this.writes = writes;
-    this.turns = new LockWaitLoop(context, ages::age);
+    this.lockWaits = new LockWaitLoop(context, ages::age);
   }
 
   /** Returns the queue of requests that wait for locks. */
   public LockWaitLoop turns() {
-    return turns;
+    return lockWaits;
   }
 
   /** Returns whether a tick has no work. Thread-safe. */
@@ -85,7 +85,7 @@ public final class TxnLoop {
     return ages.isEmpty()
         && store.locks().isEmpty()
         && !store.locks().hasCommitted()
-        && turns.isIdle();
+        && lockWaits.isIdle();
   }
 
   /** Starts the age of new transactions, removes those without locks or records, and serves waiting requests. */
@@ -99,13 +99,13 @@ public final class TxnLoop {
     locks.committed(Integer.MAX_VALUE).forEach(record -> here.add(record.txn()));
     ages.retain(here, now);
     pushes.keySet().retainAll(here);
-    turns.serve(now);
+    lockWaits.serve(now);
   }
 
   public void onLeadershipLost() {
     ages.clear();
     pushes.clear();
-    turns.onLeadershipLost();
+    lockWaits.onLeadershipLost();
   }
 
   /**
@@ -150,7 +150,7 @@ public final class TxnLoop {
       }
     }
     for (TxnRecord record : locks.committed(limit)) {
-      if (found.size() < limit && ages.age(record.txn()) >= RECORD_PATIENCE_MILLIS) {
+      if (found.size() < limit && ages.age(record.txn()) >= RECORD_TIMEOUT_MILLIS) {
         found.putIfAbsent(
             record.txn(),
             new Overdue(record.txn(), record.start(), record.key(), List.of(), false));
@@ -194,12 +194,12 @@ public final class TxnLoop {
     WriteLock lock = lock(locks, primary, txn);
     TxnRecord record = locks.record(primary, txn);
     if (record != null) {
-      tell(call, Result.TxnState.of(record), 0);
+      report(call, Result.TxnState.of(record), 0);
     } else if (lock == null && !request.getRollBackAbsent()) {
-      tell(call, Result.TxnState.ABSENT, 0);
-    } else if (lock == null && (start < store.floor() || start <= locks.minStart())) {
+      report(call, Result.TxnState.ABSENT, 0);
+    } else if (lock == null && (start < store.gcSafePoint() || start <= locks.minStart())) {
       // The transaction cannot lock anything here any more.
-      tell(call, new Result.TxnState(Result.TxnState.Kind.ROLLED_BACK, 0, List.of()), 0);
+      report(call, new Result.TxnState(Result.TxnState.Kind.ROLLED_BACK, 0, List.of()), 0);
     } else if (lock == null) {
       submit(call, new PrimaryTxnCommand.Abandon(txn, start, primary), 0);
     } else {
@@ -214,7 +214,7 @@ public final class TxnLoop {
     if (pushing && above > before.to() && now - before.at() < PUSH_PAUSE_NANOS) {
       long wanted = Math.max(above, before.wanted());
       pushes.put(lock.txn(), new Pushes(before.at(), before.to(), wanted));
-      turns.awaitUnlocked(
+      lockWaits.awaitUnlocked(
           call,
           lock.range(),
           before.at() + PUSH_PAUSE_NANOS,
@@ -233,7 +233,7 @@ public final class TxnLoop {
       pushes.put(lock.txn(), new Pushes(above > before.to() ? now : before.at(), to, 0));
       submit(call, new PrimaryTxnCommand.Push(lock.txn(), lock.key(), to), left);
     } else {
-      tell(call, live(lock), left);
+      report(call, live(lock), left);
     }
   }
 
@@ -255,19 +255,19 @@ public final class TxnLoop {
     WriteLock lock = lock(locks, primary, txn);
     TxnRecord record = locks.record(primary, txn);
     if (record != null) {
-      tell(call, Result.TxnState.of(record), 0);
+      report(call, Result.TxnState.of(record), 0);
     } else if (lock == null) {
-      tell(call, Result.TxnState.ABSENT, 0);
+      report(call, Result.TxnState.ABSENT, 0);
     } else {
       long until = now + ttl * 1_000_000L;
       ages.heartbeat(txn, now, until);
-      tell(call, live(lock), ages.ttlLeft(lock, now));
+      report(call, live(lock), ages.ttlLeft(lock, now));
     }
   }
 
-  private void tell(Call call, Result.TxnState state, long ttlLeft) {
+  private void report(Call call, Result.TxnState state, long ttlLeft) {
     if (context.ownsKeys(call)) {
-      call.answer(Response.newBuilder().setTxnState(TxnMessages.state(state, ttlLeft)));
+      call.respond(Response.newBuilder().setTxnState(TxnMessages.state(state, ttlLeft)));
     } else {
       call.fail(context.errors().epochMismatch());
     }
@@ -290,13 +290,14 @@ public final class TxnLoop {
     LockTable locks = store.locks();
     List<Lock> found = new ArrayList<>(locks.writes(range, limit + 1));
     found.addAll(locks.reads(range));
-    ScanLocksResponse.Builder answer = ScanLocksResponse.newBuilder().setMore(found.size() > limit);
+    ScanLocksResponse.Builder response =
+        ScanLocksResponse.newBuilder().setMore(found.size() > limit);
     found.stream()
         .limit(limit)
-        .forEach(lock -> answer.addLocks(TxnMessages.lock(lock).setAgeMs(ages.age(lock.txn()))));
-    locks.records(range, limit).forEach(record -> answer.addRecords(TxnMessages.record(record)));
+        .forEach(lock -> response.addLocks(TxnMessages.lock(lock).setAgeMs(ages.age(lock.txn()))));
+    locks.records(range, limit).forEach(record -> response.addRecords(TxnMessages.record(record)));
     if (context.ownsKeys(call)) {
-      call.answer(Response.newBuilder().setScanLocks(answer));
+      call.respond(Response.newBuilder().setScanLocks(response));
     } else {
       call.fail(context.errors().epochMismatch());
     }

@@ -17,7 +17,7 @@ public final class ResolvedRevisionLoop {
   private final Oracle oracle;
   private final ResolvedRevisionTransport followers;
   private final Set<WatchedRegion> wanted = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean asking = new AtomicBoolean();
+  private final AtomicBoolean requestInFlight = new AtomicBoolean();
 
   public ResolvedRevisionLoop(Oracle oracle, ResolvedRevisionTransport followers) {
     this.oracle = oracle;
@@ -31,9 +31,9 @@ public final class ResolvedRevisionLoop {
   public void want(WatchedRegion region) {
     if (region.leading()) {
       wanted.add(region);
-      ask();
+      requestResolvedRevision();
     } else {
-      followers.ask(region);
+      followers.requestResolvedRevision(region);
     }
   }
 
@@ -48,13 +48,19 @@ public final class ResolvedRevisionLoop {
   }
 
   /** Called when a resolved revision was determined on this store. Reports it to the other stores that need it. */
-  void made(WatchedRegion region, ResolvedRevision promise) {
-    followers.made(region, promise);
+  void onResolved(WatchedRegion region, ResolvedRevision resolvedRevision) {
+    followers.onResolved(region, resolvedRevision);
   }
 
   /** Handles a message from another store. Returns whether it was about resolved revisions. */
+  public boolean onStoreMessage(long from, byte[] bytes) {
+    return followers.onStoreMessage(from, bytes, this::want);
+  }
+
+  /** @deprecated use {@link #onStoreMessage} */
+  @Deprecated
   public boolean heard(long from, byte[] word) {
-    return followers.heard(from, word, this::want);
+    return onStoreMessage(from, word);
   }
 
   /**
@@ -65,31 +71,31 @@ public final class ResolvedRevisionLoop {
   public void wantAll(Collection<? extends WatchedRegion> regions) {
     List<? extends WatchedRegion> led =
         regions.stream().filter(WatchedRegion::leading).toList();
-    followers.tellAll(led);
+    followers.broadcast(led);
     wanted.addAll(led);
-    ask();
+    requestResolvedRevision();
     for (WatchedRegion region : regions) {
       if (!region.leading() && region.watches().isUsed()) {
-        followers.ask(region);
+        followers.requestResolvedRevision(region);
       }
     }
   }
 
-  private void ask() {
-    if (wanted.isEmpty() || !asking.compareAndSet(false, true)) {
+  private void requestResolvedRevision() {
+    if (wanted.isEmpty() || !requestInFlight.compareAndSet(false, true)) {
       return;
     }
     // Take the regions before the request is sent, so that the response is recent enough for all of
     // them.
-    List<WatchedRegion> asked = new ArrayList<>();
-    wanted.removeIf(asked::add);
+    List<WatchedRegion> requested = new ArrayList<>();
+    wanted.removeIf(requested::add);
     // If the request fails, the next tick requests it again for watchers that still wait.
     var unused = oracle.current().whenComplete((state, failure) -> {
-      asking.set(false);
+      requestInFlight.set(false);
       if (state != null) {
-        asked.forEach(region -> region.resolver().advance(state));
+        requested.forEach(region -> region.resolver().advance(state));
       }
-      ask();
+      requestResolvedRevision();
     });
   }
 }

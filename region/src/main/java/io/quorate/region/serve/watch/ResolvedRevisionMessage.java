@@ -10,36 +10,36 @@ import java.util.List;
 /**
  * Message about resolved revisions between two stores. The first byte distinguishes it from other messages.
  *
- * @param asks regions whose resolved revisions the sender requests
- * @param told resolved revisions of regions that the sender leads
+ * @param requests regions whose resolved revisions the sender requests
+ * @param revisions resolved revisions of regions that the sender leads
  */
-record ResolvedRevisionMessage(List<RegionId> asks, List<Told> told) {
+record ResolvedRevisionMessage(List<RegionId> requests, List<Entry> revisions) {
   private static final int FORMAT = 2;
 
   /** Resolved revision of a region. */
-  record Told(RegionId region, ResolvedRevision promise) {}
+  record Entry(RegionId region, ResolvedRevision resolvedRevision) {}
 
   ResolvedRevisionMessage {
-    asks = List.copyOf(asks);
-    told = List.copyOf(told);
+    requests = List.copyOf(requests);
+    revisions = List.copyOf(revisions);
   }
 
-  static boolean isOne(byte[] word) {
-    return word.length > 0 && word[0] == FORMAT;
+  static boolean isOne(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == FORMAT;
   }
 
   byte[] encode() {
-    ByteWriter out = new ByteWriter(16 + 9 * asks.size() + 45 * told.size())
+    ByteWriter out = new ByteWriter(16 + 9 * requests.size() + 45 * revisions.size())
         .putByte(FORMAT)
-        .putVarint(asks.size());
-    asks.forEach(region -> out.putVarint(region.value()));
-    out.putVarint(told.size());
-    for (Told one : told) {
+        .putVarint(requests.size());
+    requests.forEach(region -> out.putVarint(region.value()));
+    out.putVarint(revisions.size());
+    for (Entry one : revisions) {
       out.putVarint(one.region().value())
-          .putVarint(one.promise().epochVersion())
-          .putVarint(one.promise().revision())
-          .putVarint(one.promise().appliedIndex())
-          .putVarint(one.promise().lastStamp());
+          .putVarint(one.resolvedRevision().epochVersion())
+          .putVarint(one.resolvedRevision().revision())
+          .putVarint(one.resolvedRevision().appliedIndex())
+          .putVarint(one.resolvedRevision().lastRevision());
     }
     return out.putChecksum(0).toByteArray();
   }
@@ -49,23 +49,23 @@ record ResolvedRevisionMessage(List<RegionId> asks, List<Told> told) {
    *
    * @throws IllegalStateException if it is corrupt
    */
-  static ResolvedRevisionMessage decode(byte[] word) {
-    ByteReader in = new ByteReader(word, "resolved revision message").checkWhole();
+  static ResolvedRevisionMessage decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes, "resolved revision message").checkWhole();
     int format = in.takeByte();
     if (format != FORMAT) {
-      throw in.damaged("format " + format + " is not supported by this version; run a newer one");
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
-    List<RegionId> asks = new ArrayList<>();
+    List<RegionId> requests = new ArrayList<>();
     for (long left = in.takeVarint(); left > 0; left--) {
-      asks.add(new RegionId(in.takeVarint()));
+      requests.add(new RegionId(in.takeVarint()));
     }
-    List<Told> told = new ArrayList<>();
+    List<Entry> revisions = new ArrayList<>();
     for (long left = in.takeVarint(); left > 0; left--) {
-      told.add(new Told(
+      revisions.add(new Entry(
           new RegionId(in.takeVarint()),
           new ResolvedRevision(
               in.takeVarint(), in.takeVarint(), in.takeVarint(), in.takeVarint())));
     }
-    return new ResolvedRevisionMessage(asks, told);
+    return new ResolvedRevisionMessage(requests, revisions);
   }
 }

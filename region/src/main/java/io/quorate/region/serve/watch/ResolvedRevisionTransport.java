@@ -1,5 +1,6 @@
 package io.quorate.region.serve.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionId;
@@ -29,55 +30,60 @@ import org.slf4j.LoggerFactory;
  * stays valid, and requests are repeated. Thread-safe; sends on the executor.
  */
 public final class ResolvedRevisionTransport {
-  private static final Logger log = LoggerFactory.getLogger(ResolvedRevisionTransport.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ResolvedRevisionTransport.class);
 
   /** Maximum number of regions in one message. More regions need several messages. */
   private static final int MAX_REGIONS = 500;
 
   /**
-   * Number of {@link #tellAll} calls during which a store receives every new resolved revision after it has requested
+   * Number of {@link #broadcast} calls during which a store receives every new resolved revision after it has requested
    * one: it may have watchers.
    */
-  private static final int TURNS_LISTENING = 10;
+  private static final int SUBSCRIPTION_ROUNDS = 10;
 
   private final Function<RegionId, Optional<? extends WatchedRegion>> regions;
-  private final BiConsumer<StoreId, byte[]> say;
+  private final BiConsumer<StoreId, byte[]> sender;
   private final Executor executor;
 
-  /** Remaining {@link #tellAll} calls per region and store. Writes are guarded by this. */
+  /** Remaining {@link #broadcast} calls per region and store. Writes are guarded by this. */
   private final Map<RegionId, Map<StoreId, Integer>> listening = new ConcurrentHashMap<>();
 
   // Guarded by this. Each map has at most one entry per region of this store, and per region at
   // most one entry per peer.
-  private final Map<RegionId, Set<StoreId>> asking = new HashMap<>();
-  private Map<StoreId, Set<RegionId>> toAsk = new HashMap<>();
-  private Map<StoreId, Map<RegionId, ResolvedRevision>> toTell = new HashMap<>();
-  /** Regions whose commit index is sent as well, since a follower there waits for the resolved revision. */
-  private Map<StoreId, Set<WatchedRegion>> toShow = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<RegionId, Set<StoreId>> requesters = new HashMap<>();
 
+  @GuardedBy("this")
+  private Map<StoreId, Set<RegionId>> requestsToSend = new HashMap<>();
+
+  private Map<StoreId, Map<RegionId, ResolvedRevision>> revisionsToSend = new HashMap<>();
+  /** Regions whose commit index is sent as well, since a follower there waits for the resolved revision. */
+  private Map<StoreId, Set<WatchedRegion>> commitIndexesToSend = new HashMap<>();
+
+  @GuardedBy("this")
   private boolean sending;
 
   /**
    * @param regions finds a replica of this store
-   * @param say sends a message to another store
+   * @param sender sends a message to another store
    */
   public ResolvedRevisionTransport(
       Function<RegionId, Optional<? extends WatchedRegion>> regions,
-      BiConsumer<StoreId, byte[]> say,
+      BiConsumer<StoreId, byte[]> sender,
       Executor executor) {
     this.regions = regions;
-    this.say = say;
+    this.sender = sender;
     this.executor = executor;
   }
 
   /** Requests a resolved revision from the leader of a region that this store follows. */
-  void ask(WatchedRegion follower) {
+  void requestResolvedRevision(WatchedRegion follower) {
     Optional<Peer> leader = follower.leader();
     if (leader.isEmpty()) {
       return;
     }
     synchronized (this) {
-      toAsk
+      requestsToSend
           .computeIfAbsent(leader.get().store(), store -> new LinkedHashSet<>())
           .add(follower.descriptor().id());
     }
@@ -90,35 +96,35 @@ public final class ResolvedRevisionTransport {
   }
 
   /** Sends a new resolved revision to the stores that have requested one recently. */
-  void made(WatchedRegion leader, ResolvedRevision promise) {
+  void onResolved(WatchedRegion leader, ResolvedRevision resolvedRevision) {
     synchronized (this) {
       RegionId region = leader.descriptor().id();
-      Set<StoreId> askers = new HashSet<>(asking.getOrDefault(region, Set.of()));
-      asking.remove(region);
-      askers.addAll(listening.getOrDefault(region, Map.of()).keySet());
-      askers.forEach(store -> {
-        tell(store, region, promise);
-        toShow.computeIfAbsent(store, other -> new HashSet<>()).add(leader);
+      Set<StoreId> requestingStores = new HashSet<>(requesters.getOrDefault(region, Set.of()));
+      requesters.remove(region);
+      requestingStores.addAll(listening.getOrDefault(region, Map.of()).keySet());
+      requestingStores.forEach(store -> {
+        queueRevision(store, region, resolvedRevision);
+        commitIndexesToSend.computeIfAbsent(store, other -> new HashSet<>()).add(leader);
       });
     }
     sendSoon();
   }
 
   /** Sends the latest resolved revisions of the given regions to all their followers. Called periodically. */
-  void tellAll(Iterable<? extends WatchedRegion> led) {
+  void broadcast(Iterable<? extends WatchedRegion> led) {
     synchronized (this) {
       listening.values().forEach(stores -> {
-        stores.replaceAll((store, turns) -> turns - 1);
-        stores.values().removeIf(turns -> turns <= 0);
+        stores.replaceAll((store, rounds) -> rounds - 1);
+        stores.values().removeIf(rounds -> rounds <= 0);
       });
       listening.values().removeIf(Map::isEmpty);
       for (WatchedRegion leader : led) {
-        ResolvedRevision promise = leader.resolver().newest();
+        ResolvedRevision resolvedRevision = leader.resolver().newest();
         long replica = leader.selfReplica();
-        if (promise.revision() > 0) {
+        if (resolvedRevision.revision() > 0) {
           for (Peer peer : leader.descriptor().peers()) {
             if (peer.replica() != replica) {
-              tell(peer.store(), leader.descriptor().id(), promise);
+              queueRevision(peer.store(), leader.descriptor().id(), resolvedRevision);
             }
           }
         }
@@ -127,15 +133,15 @@ public final class ResolvedRevisionTransport {
     sendSoon();
   }
 
-  private void tell(StoreId store, RegionId region, ResolvedRevision promise) {
-    toTell
+  private void queueRevision(StoreId store, RegionId region, ResolvedRevision resolvedRevision) {
+    revisionsToSend
         .computeIfAbsent(store, other -> new LinkedHashMap<>())
-        .merge(region, promise, ResolvedRevision::or);
+        .merge(region, resolvedRevision, ResolvedRevision::or);
   }
 
   private void sendSoon() {
     synchronized (this) {
-      if (sending || (toAsk.isEmpty() && toTell.isEmpty())) {
+      if (sending || (requestsToSend.isEmpty() && revisionsToSend.isEmpty())) {
         return;
       }
       sending = true;
@@ -144,38 +150,39 @@ public final class ResolvedRevisionTransport {
       executor.execute(this::send);
     } catch (RejectedExecutionException e) {
       // The store is stopping.
-      log.debug("resolved revisions no longer sent: store is stopping");
+      LOG.debug("resolved revisions no longer sent: store is stopping");
     }
   }
 
   private void send() {
-    Map<StoreId, Set<RegionId>> asked;
-    Map<StoreId, Map<RegionId, ResolvedRevision>> told;
+    Map<StoreId, Set<RegionId>> requested;
+    Map<StoreId, Map<RegionId, ResolvedRevision>> revisions;
     Map<StoreId, Set<WatchedRegion>> shown;
     synchronized (this) {
       sending = false;
-      asked = toAsk;
-      told = toTell;
-      shown = toShow;
-      toAsk = new HashMap<>();
-      toTell = new HashMap<>();
-      toShow = new HashMap<>();
+      requested = requestsToSend;
+      revisions = revisionsToSend;
+      shown = commitIndexesToSend;
+      requestsToSend = new HashMap<>();
+      revisionsToSend = new HashMap<>();
+      commitIndexesToSend = new HashMap<>();
     }
     shown.forEach(
         (store, leaders) -> leaders.forEach(leader -> leader.resolver().sendCommitIndex(store)));
-    Set<StoreId> stores = new HashSet<>(asked.keySet());
-    stores.addAll(told.keySet());
+    Set<StoreId> stores = new HashSet<>(requested.keySet());
+    stores.addAll(revisions.keySet());
     for (StoreId store : stores) {
-      List<RegionId> questions = List.copyOf(asked.getOrDefault(store, Set.of()));
-      List<ResolvedRevisionMessage.Told> answers = new ArrayList<>();
-      told.getOrDefault(store, Map.of())
-          .forEach(
-              (region, promise) -> answers.add(new ResolvedRevisionMessage.Told(region, promise)));
-      int most = Math.max(questions.size(), answers.size());
+      List<RegionId> queries = List.copyOf(requested.getOrDefault(store, Set.of()));
+      List<ResolvedRevisionMessage.Entry> responses = new ArrayList<>();
+      revisions
+          .getOrDefault(store, Map.of())
+          .forEach((region, resolvedRevision) ->
+              responses.add(new ResolvedRevisionMessage.Entry(region, resolvedRevision)));
+      int most = Math.max(queries.size(), responses.size());
       for (int from = 0; from < most; from += MAX_REGIONS) {
-        say.accept(
+        sender.accept(
             store,
-            new ResolvedRevisionMessage(part(questions, from), part(answers, from)).encode());
+            new ResolvedRevisionMessage(part(queries, from), part(responses, from)).encode());
       }
     }
   }
@@ -192,34 +199,42 @@ public final class ResolvedRevisionTransport {
    * @param want determines a new resolved revision of a region that this store leads
    * @return whether the message was about resolved revisions
    */
-  public boolean heard(long from, byte[] bytes, Consumer<WatchedRegion> want) {
+  public boolean onStoreMessage(long from, byte[] bytes, Consumer<WatchedRegion> want) {
     if (!ResolvedRevisionMessage.isOne(bytes)) {
       return false;
     }
-    ResolvedRevisionMessage word;
+    ResolvedRevisionMessage message;
     try {
-      word = ResolvedRevisionMessage.decode(bytes);
+      message = ResolvedRevisionMessage.decode(bytes);
     } catch (CorruptDataException e) {
-      log.warn(
+      LOG.warn(
           "resolved revision message cannot be decoded: from_store={} cause={}",
           from,
           e.getMessage());
       return true;
     }
-    for (RegionId region : word.asks()) {
+    for (RegionId region : message.requests()) {
       regions.apply(region).filter(WatchedRegion::leading).ifPresent(host -> {
         synchronized (this) {
-          asking.computeIfAbsent(region, one -> new HashSet<>()).add(new StoreId(from));
+          requesters.computeIfAbsent(region, one -> new HashSet<>()).add(new StoreId(from));
           listening
               .computeIfAbsent(region, one -> new HashMap<>())
-              .put(new StoreId(from), TURNS_LISTENING);
+              .put(new StoreId(from), SUBSCRIPTION_ROUNDS);
         }
         want.accept(host);
       });
     }
-    for (ResolvedRevisionMessage.Told told : word.told()) {
-      regions.apply(told.region()).ifPresent(host -> host.resolver().told(told.promise()));
+    for (ResolvedRevisionMessage.Entry revisions : message.revisions()) {
+      regions
+          .apply(revisions.region())
+          .ifPresent(host -> host.resolver().onLeaderResolved(revisions.resolvedRevision()));
     }
     return true;
+  }
+
+  /** @deprecated use {@link #onStoreMessage} */
+  @Deprecated
+  public boolean heard(long from, byte[] bytes, Consumer<WatchedRegion> want) {
+    return onStoreMessage(from, bytes, want);
   }
 }

@@ -28,7 +28,7 @@ public final class Resolver {
    * Resolved revision from the leader that refers to entries which this replica has not applied yet. Written on the
    * mailbox.
    */
-  private volatile ResolvedRevision coming = ResolvedRevision.NOTHING;
+  private volatile ResolvedRevision awaitingApply = ResolvedRevision.NOTHING;
   /** Whether a ReadIndex is in progress. The next one uses the oracle state in {@link #waiting}. */
   private boolean confirming;
 
@@ -86,9 +86,9 @@ public final class Resolver {
    * Receives a resolved revision from the region's leader. It takes effect when this replica has applied as much as the
    * leader had. Thread-safe.
    */
-  void told(ResolvedRevision promise) {
+  void onLeaderResolved(ResolvedRevision resolvedRevision) {
     context.post(() -> {
-      coming = coming.or(promise);
+      awaitingApply = awaitingApply.or(resolvedRevision);
       takeOver();
     });
   }
@@ -115,16 +115,16 @@ public final class Resolver {
   }
 
   private boolean isWaiting() {
-    return coming.revision() > 0;
+    return awaitingApply.revision() > 0;
   }
 
   /** Runs on the mailbox. */
   private void takeOver() {
-    ResolvedRevision promise = coming;
-    if (promise.revision() > 0 && raft.appliedIndex() >= promise.appliedIndex()) {
-      coming = ResolvedRevision.NOTHING;
-      newest = newest.or(promise);
-      publish.accept(promise);
+    ResolvedRevision resolvedRevision = awaitingApply;
+    if (resolvedRevision.revision() > 0 && raft.appliedIndex() >= resolvedRevision.appliedIndex()) {
+      awaitingApply = ResolvedRevision.NOTHING;
+      newest = newest.or(resolvedRevision);
+      publish.accept(resolvedRevision);
     }
   }
 
@@ -145,18 +145,18 @@ public final class Resolver {
     confirming = false;
     // Read the epoch after the ReadIndex. The entries applied by then may include a split, or the
     // freeze before a merge. A frozen region determines no resolved revisions.
-    RegionStore.Shape now = store.shape();
+    RegionStore.Shape now = store.epochState();
     // Use the locks that belong to this epoch: a split removes those on moved keys. Read them
     // before the applied index: the writes of a released lock are then applied and visible.
     long lowestCommit = now.locks().lowestCommit();
     if (point != null && point.term() == context.term() && !now.frozen()) {
-      ResolvedRevision made = new ResolvedRevision(
+      ResolvedRevision created = new ResolvedRevision(
           now.descriptor().epoch().version(),
           ResolvedRevision.decide(current.revision(), inFlight.lowestRevision(), lowestCommit),
           store.appliedIndex(),
           context.appliedRevision());
-      newest = newest.or(made);
-      publish.accept(made);
+      newest = newest.or(created);
+      publish.accept(created);
     }
     OracleState next = waiting;
     waiting = null;

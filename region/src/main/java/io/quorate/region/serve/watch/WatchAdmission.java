@@ -42,7 +42,7 @@ public final class WatchAdmission {
         raft,
         revision -> {
           hub.resolved(revision);
-          resolved.made(region, revision);
+          resolved.onResolved(region, revision);
         },
         () -> resolved.applied(region));
     this.wantResolved = () -> resolved.want(region);
@@ -61,10 +61,16 @@ public final class WatchAdmission {
    * Admits a watcher if this replica is the leader or the watcher accepts any replica. Rejects it otherwise.
    * Thread-safe.
    */
-  public void come(WatchRegistration ticket) {
+  public void submit(WatchRegistration ticket) {
     if (!mailbox.test(() -> admit(ticket))) {
-      ticket.turnAway(context.errors().busy("the region's request queue is full or closed"));
+      ticket.reject(context.errors().busy("the region's request queue is full or closed"));
     }
+  }
+
+  /** @deprecated use {@link #submit} */
+  @Deprecated
+  public void come(WatchRegistration ticket) {
+    submit(ticket);
   }
 
   /*
@@ -75,15 +81,15 @@ public final class WatchAdmission {
   private void admit(WatchRegistration ticket) {
     Optional<String> failure = context.failure();
     if (failure.isPresent()) {
-      ticket.turnAway(new RegionError.Unavailable("the replica stopped: " + failure.get()));
+      ticket.reject(new RegionError.Unavailable("the replica stopped: " + failure.get()));
     } else if (ticket.epochVersion() != context.descriptor().epoch().version()) {
-      ticket.turnAway(context.errors().epochMismatch());
+      ticket.reject(context.errors().epochMismatch());
     } else if (context.term() == 0 && !ticket.spec().anyReplica()) {
-      ticket.turnAway(context.errors().notLeader());
+      ticket.reject(context.errors().notLeader());
     } else if (!context.descriptor().range().contains(ticket.spec().range())) {
-      ticket.turnAway(context.errors().outOfRange());
+      ticket.reject(context.errors().outOfRange());
     } else if (!ticket.admit(hub, wantResolved)) {
-      ticket.turnAway(context.errors().epochMismatch());
+      ticket.reject(context.errors().epochMismatch());
     }
   }
 
@@ -93,7 +99,7 @@ public final class WatchAdmission {
    */
   public void tick() {
     resolver.tick();
-    if (hub.isAsked()) {
+    if (hub.needsResolvedRevision()) {
       wantResolved.run();
     }
   }
@@ -101,9 +107,9 @@ public final class WatchAdmission {
   /**
    * Ends the watches that need the leader.
    *
-   * @param servesNobody whether to end the watches that accept any replica, too
+   * @param stopped whether to end the watches that accept any replica, too
    */
-  public void onLeadershipLost(boolean servesNobody) {
-    hub.end(context.errors().notLeader(), servesNobody);
+  public void onLeadershipLost(boolean stopped) {
+    hub.end(context.errors().notLeader(), stopped);
   }
 }

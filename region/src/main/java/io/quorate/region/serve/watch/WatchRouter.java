@@ -27,7 +27,7 @@ public record WatchRouter(Oracle oracle, Function<RegionId, Optional<WatchAdmiss
       if (failure == null) {
         enter(ticket);
       } else {
-        ticket.turnAway(new RegionError.Unavailable(
+        ticket.reject(new RegionError.Unavailable(
             "the compacted revision is unknown: " + failure.getMessage()));
       }
     });
@@ -37,8 +37,8 @@ public record WatchRouter(Oracle oracle, Function<RegionId, Optional<WatchAdmiss
     regions
         .apply(ticket.region())
         .ifPresentOrElse(
-            region -> region.come(ticket),
-            () -> ticket.turnAway(new RegionError.RegionNotFound(
+            region -> region.submit(ticket),
+            () -> ticket.reject(new RegionError.RegionNotFound(
                 ticket.region(), "region " + ticket.region() + " is not on this store")));
   }
 }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class Batch {
   /** Progress of a batch. */
   enum Stage {
-    ASKING,
-    STAMPED,
+    REQUESTING_REVISIONS,
+    REVISIONS_ASSIGNED,
     PROPOSED,
     /** The outcome of the proposal is unknown. */
     UNKNOWN,
@@ -31,11 +31,11 @@ final class Batch {
   final List<Call> calls;
   final InFlightBatch inFlightBatch;
   /** Time of the request for revisions, on the host's clock. */
-  final long begun;
+  final long startNanos;
   /** Start time of the current stage, on the host's clock. */
   long since;
 
-  Stage stage = Stage.ASKING;
+  Stage stage = Stage.REQUESTING_REVISIONS;
   private @Nullable RevisionBatch revisionBatch;
   /** The proposed calls, in the order of the entry's commands. */
   List<Call> proposed = List.of();
@@ -46,7 +46,7 @@ final class Batch {
   Batch(List<Call> calls, InFlightBatch inFlightBatch, long now) {
     this.calls = calls;
     this.inFlightBatch = inFlightBatch;
-    this.begun = now;
+    this.startNanos = now;
     this.since = now;
   }
 
@@ -60,9 +60,9 @@ final class Batch {
   }
 
   /** Returns whether the batch needs revisions: if a command takes a new one, or for a fence. */
-  static boolean needsStamps(List<Call> calls) {
+  static boolean needsRevisions(List<Call> calls) {
     for (Call call : calls) {
-      if (LoggedCommand.needsStamp(call.command())) {
+      if (LoggedCommand.needsRevision(call.command())) {
         return true;
       }
     }
@@ -78,13 +78,13 @@ final class Batch {
     return false;
   }
 
-  boolean isStamped() {
+  boolean hasRevisions() {
     return revisionBatch != null;
   }
 
-  void stamp(RevisionBatch drawn) {
+  void assignRevisions(RevisionBatch drawn) {
     revisionBatch = drawn;
-    inFlightBatch.stamped(drawn.first(), drawn.last());
+    inFlightBatch.onRevisionsAssigned(drawn.first(), drawn.last());
   }
 
   RevisionBatch revisionBatch() {
@@ -99,7 +99,7 @@ final class Batch {
   LoggedCommand command(int place, long epochVersion) {
     Call call = calls.get(place);
     Command command = call.command();
-    if (!LoggedCommand.needsStamp(command)) {
+    if (!LoggedCommand.needsRevision(command)) {
       return new LoggedCommand(0, epochVersion, IdempotencyKey.NONE, command);
     }
     RevisionBatch drawn = revisionBatch();
@@ -107,7 +107,7 @@ final class Batch {
     // Reads below it are refused.
     Command checked =
         command instanceof Txn txn ? txn.refusingBelow(drawn.state().compacted()) : command;
-    return new LoggedCommand(drawn.first() + place, epochVersion, call.name(), checked);
+    return new LoggedCommand(drawn.first() + place, epochVersion, call.idempotencyKey(), checked);
   }
 
   /** Returns the command of a fence, which changes nothing. */

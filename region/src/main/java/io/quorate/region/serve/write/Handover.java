@@ -19,8 +19,8 @@ public final class Handover {
   private final long pauseNanos;
 
   private @Nullable ReplicaId to;
-  private CompletableFuture<Void> told = new CompletableFuture<>();
-  private boolean asked;
+  private CompletableFuture<Void> transferred = new CompletableFuture<>();
+  private boolean requested;
   private long since;
 
   /**
@@ -44,8 +44,8 @@ public final class Handover {
       return;
     }
     to = target;
-    told = done;
-    asked = false;
+    transferred = done;
+    requested = false;
     since = context.now();
   }
 
@@ -62,11 +62,11 @@ public final class Handover {
     }
     if (context.now() - since > pauseNanos) {
       to = null;
-      told.completeExceptionally(
+      transferred.completeExceptionally(
           new LogException(LogException.Kind.BUSY, "pending writes did not finish in time"));
-    } else if (!asked && isReady(writes)) {
-      asked = true;
-      CompletableFuture<Void> done = told;
+    } else if (!requested && isReady(writes)) {
+      requested = true;
+      CompletableFuture<Void> done = transferred;
       var unused = raft.transferLeadership(target).whenComplete((ok, failure) -> {
         if (failure == null) {
           done.complete(null);
@@ -84,14 +84,14 @@ public final class Handover {
   }
 
   private void end(CompletableFuture<Void> done) {
-    if (told == done) {
+    if (transferred == done) {
       to = null;
     }
   }
 
   public void onLeadershipLost() {
-    if (to != null && !asked) {
-      told.completeExceptionally(
+    if (to != null && !requested) {
+      transferred.completeExceptionally(
           new LogException(LogException.Kind.NOT_LEADER, "this replica lost leadership"));
     }
     to = null;

@@ -49,18 +49,25 @@ public final class InFlightWrites {
   /** Returns whether all batches still wait for revisions, so that none of them can be in the log. */
   boolean waitForOracleOnly() {
     return batches.stream()
-        .allMatch(batch -> batch.stage == Batch.Stage.ASKING || batch.stage == Batch.Stage.UNKNOWN);
+        .allMatch(batch ->
+            batch.stage == Batch.Stage.REQUESTING_REVISIONS || batch.stage == Batch.Stage.UNKNOWN);
   }
 
   /** Returns whether a read must wait for a batch in flight. */
-  public boolean holdsBack(long readTerm, long revision, Footprint reader) {
+  public boolean blocks(long readTerm, long revision, Footprint reader) {
     long applied = context.appliedRevision();
     for (int i = 0; i < batches.size(); i++) {
-      if (batches.get(i).inFlightBatch.holdsBack(readTerm, revision, applied, reader)) {
+      if (batches.get(i).inFlightBatch.blocks(readTerm, revision, applied, reader)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** @deprecated use {@link #blocks} */
+  @Deprecated
+  public boolean holdsBack(long readTerm, long revision, Footprint reader) {
+    return blocks(readTerm, revision, reader);
   }
 
   /** Returns the lowest revision at which a batch in flight may commit; {@link Long#MAX_VALUE} without one. */
@@ -85,9 +92,9 @@ public final class InFlightWrites {
   }
 
   /** Called when the batch has received its revisions. */
-  void stamped(Batch batch, RevisionBatch revisions) {
-    batch.stamp(revisions);
-    batch.enter(Batch.Stage.STAMPED, context.now());
+  void onRevisionsAssigned(Batch batch, RevisionBatch revisions) {
+    batch.assignRevisions(revisions);
+    batch.enter(Batch.Stage.REVISIONS_ASSIGNED, context.now());
     changed = true;
   }
 

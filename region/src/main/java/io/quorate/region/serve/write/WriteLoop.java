@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * mailbox.
  */
 public final class WriteLoop implements WriteQueue {
-  private static final Logger log = LoggerFactory.getLogger(WriteLoop.class);
+  private static final Logger LOG = LoggerFactory.getLogger(WriteLoop.class);
 
   /** Number of commands in flight at which later ones wait and share an entry. */
   private static final int FEW_COMMANDS = 8;
@@ -56,7 +56,7 @@ public final class WriteLoop implements WriteQueue {
   private final ArrayDeque<Call> queue = new ArrayDeque<>();
   private long queuedBytes;
   /** Batches that are not proposed yet, in the order of their requests to the oracle. */
-  private final ArrayDeque<Batch> asked = new ArrayDeque<>();
+  private final ArrayDeque<Batch> awaitingProposal = new ArrayDeque<>();
   /** The term in which this replica is the leader and has applied all earlier entries; 0 if none. */
   private long term;
 
@@ -118,7 +118,7 @@ public final class WriteLoop implements WriteQueue {
 
   /** Returns whether no queued write and no write in flight may change what the reader reads. */
   public boolean touchesNothing(Footprint reader) {
-    return queue.isEmpty() && !inFlight.holdsBack(0, Long.MAX_VALUE, reader);
+    return queue.isEmpty() && !inFlight.blocks(0, Long.MAX_VALUE, reader);
   }
 
   /** Starts new batches from the queue, up to the limit of entries in flight. */
@@ -130,7 +130,7 @@ public final class WriteLoop implements WriteQueue {
         && !waitsForMore(now)) {
       List<Call> calls = take();
       if (!calls.isEmpty()) {
-        ask(calls, now);
+        requestRevisions(calls, now);
       }
     }
   }
@@ -175,7 +175,7 @@ public final class WriteLoop implements WriteQueue {
       }
       queue.removeFirst();
       queuedBytes -= call.bytes();
-      if (!call.answered()) {
+      if (!call.hasResponded()) {
         calls.add(call);
         bytes += call.bytes();
       }
@@ -183,13 +183,13 @@ public final class WriteLoop implements WriteQueue {
     return calls;
   }
 
-  private void ask(List<Call> calls, long now) {
+  private void requestRevisions(List<Call> calls, long now) {
     calls.forEach(call -> call.reached(StageTimes.Stage.QUEUE, now));
-    if (!Batch.needsStamps(calls)) {
-      Batch unstamped = new Batch(calls, InFlightBatch.unstamped(term), now);
-      inFlight.add(unstamped);
-      asked.addLast(unstamped);
-      unstamped.enter(Batch.Stage.STAMPED, now);
+    if (!Batch.needsRevisions(calls)) {
+      Batch withoutRevisions = new Batch(calls, InFlightBatch.withoutRevisions(term), now);
+      inFlight.add(withoutRevisions);
+      awaitingProposal.addLast(withoutRevisions);
+      withoutRevisions.enter(Batch.Stage.REVISIONS_ASSIGNED, now);
       proposeInOrder();
       return;
     }
@@ -198,23 +198,23 @@ public final class WriteLoop implements WriteQueue {
       writes.add(Footprint.writesOf(call.command()));
     }
     InFlightBatch inFlightBatch =
-        InFlightBatch.asking(term, oracle.newestKnown().revision(), writes);
+        InFlightBatch.awaitingRevisions(term, oracle.newestKnown().revision(), writes);
     Batch batch = new Batch(calls, inFlightBatch, now);
     inFlight.add(batch);
-    asked.addLast(batch);
+    awaitingProposal.addLast(batch);
     var unused = oracle
         .next(Math.max(1, calls.size()), Call.traces(calls))
         .whenComplete((revisionBatch, failure) ->
-            context.postNonBlocking(() -> onStamps(batch, revisionBatch, failure)));
+            context.postNonBlocking(() -> onRevisions(batch, revisionBatch, failure)));
   }
 
-  private void onStamps(
+  private void onRevisions(
       Batch batch, @Nullable RevisionBatch revisionBatch, @Nullable Throwable failure) {
-    if (batch.stage != Batch.Stage.ASKING) {
+    if (batch.stage != Batch.Stage.REQUESTING_REVISIONS) {
       return;
     }
     if (revisionBatch == null || revisionBatch.first() < batch.inFlightBatch.lowest()) {
-      asked.remove(batch);
+      awaitingProposal.remove(batch);
       inFlight.end(batch);
       RegionError error = context
           .errors()
@@ -224,22 +224,23 @@ public final class WriteLoop implements WriteQueue {
                   : "it returned " + revisionBatch.first() + ", below a revision seen before");
       batch.calls.forEach(call -> call.fail(error));
     } else {
-      inFlight.stamped(batch, revisionBatch);
+      inFlight.onRevisionsAssigned(batch, revisionBatch);
     }
     proposeInOrder();
   }
 
   private void proposeInOrder() {
-    while (!asked.isEmpty() && asked.getFirst().stage == Batch.Stage.STAMPED) {
-      propose(asked.removeFirst());
+    while (!awaitingProposal.isEmpty()
+        && awaitingProposal.getFirst().stage == Batch.Stage.REVISIONS_ASSIGNED) {
+      propose(awaitingProposal.removeFirst());
     }
   }
 
   private void propose(Batch batch) {
-    if (batch.isStamped() && batch.revisionBatch().first() <= lastProposed) {
+    if (batch.hasRevisions() && batch.revisionBatch().first() <= lastProposed) {
       // A later request received smaller revisions, as after a change of PD's leader.
       inFlight.end(batch);
-      restamp(batch.calls);
+      retryWithNewRevisions(batch.calls);
       return;
     }
     long epochVersion = context.descriptor().epoch().version();
@@ -247,7 +248,7 @@ public final class WriteLoop implements WriteQueue {
     List<LoggedCommand> commands = new ArrayList<>(batch.calls.size());
     for (int i = 0; i < batch.calls.size(); i++) {
       Call call = batch.calls.get(i);
-      if (!call.answered()) {
+      if (!call.hasResponded()) {
         calls.add(call);
         commands.add(batch.command(i, epochVersion));
       }
@@ -258,7 +259,7 @@ public final class WriteLoop implements WriteQueue {
       inFlight.end(batch);
       return;
     }
-    if (batch.isStamped()) {
+    if (batch.hasRevisions()) {
       lastProposed = batch.revisionBatch().last();
     }
     batch.proposed = calls;
@@ -283,9 +284,10 @@ public final class WriteLoop implements WriteQueue {
     if (result != null) {
       inFlight.end(batch);
       long now = context.now();
-      groupCommitPolicy.answered(batch.proposed.size(), queue.size(), now - batch.begun, now);
+      groupCommitPolicy.onCompleted(
+          batch.proposed.size(), queue.size(), now - batch.startNanos, now);
       if (!batch.isFence()) {
-        answer(batch.proposed, result.outcomes());
+        respond(batch.proposed, result.outcomes());
       }
       inFlight.dropSuperseded(term);
       return;
@@ -306,7 +308,7 @@ public final class WriteLoop implements WriteQueue {
     return cause instanceof LogException refusal ? refusal.kind() : LogException.Kind.INDETERMINATE;
   }
 
-  private void answer(List<Call> calls, List<Outcome> outcomes) {
+  private void respond(List<Call> calls, List<Outcome> outcomes) {
     if (calls.size() != outcomes.size()) {
       throw new IllegalStateException(
           calls.size() + " commands produced " + outcomes.size() + " outcomes");
@@ -324,31 +326,31 @@ public final class WriteLoop implements WriteQueue {
           calls.get(i).fail(context.errors().epochMismatch());
         }
       } else {
-        answer(calls.get(i), outcomes.get(i));
+        respond(calls.get(i), outcomes.get(i));
       }
     }
     if (!again.isEmpty()) {
-      restamp(again);
+      retryWithNewRevisions(again);
     }
   }
 
-  private void answer(Call call, Outcome outcome) {
+  private void respond(Call call, Outcome outcome) {
     OutcomeHandler handler = call.outcomeHandler();
     if (handler == null || !handler.handle(call, outcome)) {
-      responder.answer(call, outcome);
+      responder.respond(call, outcome);
     }
   }
 
   /** Puts the calls back at the head of the queue, in order, so that they receive new revisions. */
-  private void restamp(List<Call> calls) {
+  private void retryWithNewRevisions(List<Call> calls) {
     for (int i = calls.size() - 1; i >= 0; i--) {
       Call call = calls.get(i);
-      if (call.answered()) {
+      if (call.hasResponded()) {
         continue;
       }
       if (term == 0) {
         call.fail(context.errors().notLeader());
-      } else if (call.restamped() > config.maxRestamps()) {
+      } else if (call.countRevisionRetry() > config.maxRestamps()) {
         call.fail(context
             .errors()
             .busy("no revision above the written keys was obtained after " + config.maxRestamps()
@@ -364,13 +366,13 @@ public final class WriteLoop implements WriteQueue {
   public void onLeading(long newTerm) {
     term = newTerm;
     lastProposed = context.appliedRevision();
-    takeBackStamps();
+    requeueUnproposed();
     inFlight.dropSuperseded(term);
   }
 
   public void onLeadershipLost() {
     term = 0;
-    takeBackStamps();
+    requeueUnproposed();
     RegionError error = context.errors().notLeader();
     queue.forEach(call -> call.fail(error));
     queue.clear();
@@ -391,11 +393,11 @@ public final class WriteLoop implements WriteQueue {
    * Queues all batches again that are not proposed yet. Revisions are valid only in the term in which they were
    * requested.
    */
-  private void takeBackStamps() {
-    while (!asked.isEmpty()) {
-      Batch last = asked.removeLast();
+  private void requeueUnproposed() {
+    while (!awaitingProposal.isEmpty()) {
+      Batch last = awaitingProposal.removeLast();
       inFlight.end(last);
-      restamp(last.calls);
+      retryWithNewRevisions(last.calls);
     }
   }
 
@@ -405,15 +407,15 @@ public final class WriteLoop implements WriteQueue {
    */
   public void onSplit() {
     for (Call call : queue) {
-      turnAway(call);
+      reject(call);
     }
-    for (Batch batch : asked) {
-      batch.calls.forEach(this::turnAway);
+    for (Batch batch : awaitingProposal) {
+      batch.calls.forEach(this::reject);
     }
   }
 
-  private void turnAway(Call call) {
-    if (!call.answered() && !context.ownsKeys(call)) {
+  private void reject(Call call) {
+    if (!call.hasResponded() && !context.ownsKeys(call)) {
       call.fail(context.errors().epochMismatch());
     }
   }
@@ -428,16 +430,17 @@ public final class WriteLoop implements WriteQueue {
       for (Call call : proposed ? batch.proposed : batch.calls) {
         expire(call, now, proposed);
       }
-      if (batch.stage == Batch.Stage.ASKING
+      if (batch.stage == Batch.Stage.REQUESTING_REVISIONS
           && now - batch.since > config.oracleTimeout().toNanos()) {
-        onStamps(batch, null, new OracleException("no response within " + config.oracleTimeout()));
+        onRevisions(
+            batch, null, new OracleException("no response within " + config.oracleTimeout()));
       }
     }
     fence(now);
   }
 
   private void expire(Call call, long now, boolean proposed) {
-    if (!call.answered() && call.isPast(now)) {
+    if (!call.hasResponded() && call.isPast(now)) {
       call.fail(
           proposed
               ? new RegionError.Indeterminate(
@@ -455,11 +458,11 @@ public final class WriteLoop implements WriteQueue {
     for (Batch batch : inFlight.batches()) {
       if (batch.inFlightBatch.term() == term
           && now - batch.since > config.fenceAfter().toNanos()) {
-        log.info(
+        LOG.info(
             "proposal has an unknown outcome, fencing it: region={} highest_revision={}",
             context.descriptor().id(),
             batch.inFlightBatch.highest());
-        ask(List.of(), now);
+        requestRevisions(List.of(), now);
         return;
       }
     }

@@ -46,7 +46,7 @@ final class LogCodecTest {
   }
 
   @Test
-  void anEntryComesBackAsItWas() {
+  void entrySurvivesARoundTrip() {
     assertThat(LogCodec.decode(LogCodec.encode(entry()))).isEqualTo(entry());
   }
 
@@ -54,16 +54,16 @@ final class LogCodecTest {
   void everyFlippedBitIsFound() {
     byte[] bytes = LogCodec.encode(entry());
     for (int i = 0; i < bytes.length * 8; i++) {
-      byte[] damaged = bytes.clone();
-      damaged[i / 8] ^= (byte) (1 << i % 8);
-      assertThatThrownBy(() -> LogCodec.decode(damaged))
+      byte[] corrupt = bytes.clone();
+      corrupt[i / 8] ^= (byte) (1 << i % 8);
+      assertThatThrownBy(() -> LogCodec.decode(corrupt))
           .isInstanceOf(CorruptDataException.class)
           .hasMessageStartingWith("corrupt log entry: ");
     }
   }
 
   @Test
-  void anUnknownFormatStopsWithAClearWord() {
+  void unknownFormatFailsWithAClearMessage() {
     byte[] bytes = LogCodec.encode(entry());
     bytes[0] = 9;
     assertThatThrownBy(() -> LogCodec.decode(bytes))
@@ -71,7 +71,7 @@ final class LogCodecTest {
   }
 
   @Test
-  void anUnknownRuleVersionStopsWithAClearWord() {
+  void unknownRuleVersionFailsWithAClearMessage() {
     byte[] bytes =
         LogCodec.encode(new LogCommands(LogCommands.KEY_OPERATION_RULES + 1, EPOCH, List.of()));
     assertThatThrownBy(() -> LogCodec.decode(bytes))
@@ -80,7 +80,7 @@ final class LogCodecTest {
   }
 
   @Test
-  void anEmptyEntryIsDamage() {
+  void emptyEntryIsCorrupt() {
     assertThatThrownBy(() -> LogCodec.decode(new byte[0])).isInstanceOf(CorruptDataException.class);
     assertThatThrownBy(
             () -> LogCodec.decode(new ByteWriter(8).putByte(1).putChecksum(0).toByteArray()))

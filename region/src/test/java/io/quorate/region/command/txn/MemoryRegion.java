@@ -27,14 +27,14 @@ final class MemoryRegion implements RegionView {
   private final RegionDescriptor descriptor;
   private final TreeMap<Bytes, TreeMap<Long, Version>> data = new TreeMap<>();
   private LockTable locks = new LockTable();
-  private long lastStamp;
-  private long floor;
+  private long lastRevision;
+  private long gcSafePoint;
 
   MemoryRegion(RegionDescriptor descriptor) {
     this.descriptor = descriptor;
   }
 
-  static RegionDescriptor shape(long id, KeyRange range, long version) {
+  static RegionDescriptor regionDescriptor(long id, KeyRange range, long version) {
     return new RegionDescriptor(new RegionId(id), range, new RegionEpoch(version, 1), List.of());
   }
 
@@ -50,19 +50,19 @@ final class MemoryRegion implements RegionView {
     applyResult.locks().forEach(pending::add);
     locks.apply(pending.changes());
     if (applyResult.outcome() instanceof Outcome.Done done) {
-      lastStamp = Math.max(lastStamp, Math.max(loggedCommand.revision(), done.revision()));
+      lastRevision = Math.max(lastRevision, Math.max(loggedCommand.revision(), done.revision()));
     }
     return applyResult.outcome();
   }
 
-  void raiseFloor(long to) {
-    floor = to;
+  void raiseGcSafePoint(long to) {
+    gcSafePoint = to;
   }
 
   /** Removes the versions that newer ones have replaced at or below the GC safe point, and the tombstones there. */
   void clean() {
     for (TreeMap<Long, Version> versions : data.values()) {
-      Map.Entry<Long, Version> kept = versions.floorEntry(floor);
+      Map.Entry<Long, Version> kept = versions.floorEntry(gcSafePoint);
       if (kept != null) {
         versions.headMap(kept.getKey()).clear();
         if (!kept.getValue().isLive()) {
@@ -73,26 +73,26 @@ final class MemoryRegion implements RegionView {
     data.values().removeIf(Map::isEmpty);
   }
 
-  MemoryRegion part(RegionDescriptor shape) {
-    MemoryRegion part = new MemoryRegion(shape);
+  MemoryRegion part(RegionDescriptor descriptor) {
+    MemoryRegion part = new MemoryRegion(descriptor);
     data.forEach((key, versions) -> {
-      if (shape.range().contains(key)) {
+      if (descriptor.range().contains(key)) {
         part.data.put(key, new TreeMap<>(versions));
       }
     });
-    part.locks = LockTable.of(locks.part(shape.range()));
-    part.lastStamp = lastStamp;
-    part.floor = floor;
+    part.locks = LockTable.of(locks.part(descriptor.range()));
+    part.lastRevision = lastRevision;
+    part.gcSafePoint = gcSafePoint;
     return part;
   }
 
-  static MemoryRegion union(RegionDescriptor shape, MemoryRegion left, MemoryRegion right) {
-    MemoryRegion whole = new MemoryRegion(shape);
+  static MemoryRegion union(RegionDescriptor descriptor, MemoryRegion left, MemoryRegion right) {
+    MemoryRegion whole = new MemoryRegion(descriptor);
     for (MemoryRegion side : List.of(left, right)) {
       whole.data.putAll(side.data);
       whole.locks.apply(side.locks.part(side.descriptor.range()));
-      whole.lastStamp = Math.max(whole.lastStamp, side.lastStamp);
-      whole.floor = Math.max(whole.floor, side.floor);
+      whole.lastRevision = Math.max(whole.lastRevision, side.lastRevision);
+      whole.gcSafePoint = Math.max(whole.gcSafePoint, side.gcSafePoint);
     }
     return whole;
   }
@@ -103,13 +103,27 @@ final class MemoryRegion implements RegionView {
   }
 
   @Override
+  public long gcSafePoint() {
+    return gcSafePoint;
+  }
+
+  /** @deprecated use {@link #gcSafePoint} */
+  @Deprecated
+  @Override
   public long floor() {
-    return floor;
+    return gcSafePoint();
   }
 
   @Override
+  public long lastRevision() {
+    return lastRevision;
+  }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
+  @Override
   public long lastStamp() {
-    return lastStamp;
+    return lastRevision();
   }
 
   @Override

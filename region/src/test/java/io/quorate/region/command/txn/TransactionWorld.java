@@ -44,7 +44,7 @@ final class TransactionWorld {
   private static final int KEYS = 12;
 
   /** A command that waits to be applied, in the order of revision requests. */
-  private record Proposal(LoggedCommand loggedCommand, Consumer<Outcome> answer) {}
+  private record Proposal(LoggedCommand loggedCommand, Consumer<Outcome> onResponse) {}
 
   /** A region with its replicas and its queue of proposals. */
   private static final class Place {
@@ -61,7 +61,7 @@ final class TransactionWorld {
   /** A read with its revision and result. */
   private record Seen(KeyRange range, long revision, Map<Bytes, Long> versions) {}
 
-  private record Promise(KeyRange range, long revision) {}
+  private record Resolved(KeyRange range, long revision) {}
 
   /** A transaction and its coordinator. */
   final class Coordinator {
@@ -74,7 +74,7 @@ final class TransactionWorld {
     boolean dead;
     boolean gaveUp;
     boolean committing;
-    long told;
+    long reported;
 
     Bytes primary() {
       return writes.get(0).key();
@@ -148,11 +148,11 @@ final class TransactionWorld {
 
     private void onCommit(Outcome outcome) {
       if (outcome instanceof Outcome.Done done && done.result() instanceof Result.Committed at) {
-        told = at.revision();
-        decided(this, told);
+        reported = at.revision();
+        decided(this, reported);
         resolve(
             id,
-            new ResolveLocks.Resolution(id, ResolveLocks.Fate.COMMITTED, told, List.of()),
+            new ResolveLocks.Resolution(id, ResolveLocks.Fate.COMMITTED, reported, List.of()),
             spans());
       }
     }
@@ -176,10 +176,10 @@ final class TransactionWorld {
   private final List<Runnable> wire = new ArrayList<>();
   private final List<Coordinator> coordinators = new ArrayList<>();
   private final Map<TxnId, Coordinator> byId = new HashMap<>();
-  private final Map<TxnId, Long> fates = new HashMap<>();
+  private final Map<TxnId, Long> decisions = new HashMap<>();
   private final Map<Bytes, TreeMap<Long, Version>> history = new TreeMap<>();
   private final List<Seen> seen = new ArrayList<>();
-  private final List<Promise> promises = new ArrayList<>();
+  private final List<Resolved> resolvedRevisions = new ArrayList<>();
   private long oracle = 1;
   private long nextRegion = 2;
 
@@ -188,8 +188,8 @@ final class TransactionWorld {
     regions.put(
         Bytes.EMPTY,
         new Place(
-            new MemoryRegion(MemoryRegion.shape(1, KeyRange.ALL, 1)),
-            new MemoryRegion(MemoryRegion.shape(1, KeyRange.ALL, 1))));
+            new MemoryRegion(MemoryRegion.regionDescriptor(1, KeyRange.ALL, 1)),
+            new MemoryRegion(MemoryRegion.regionDescriptor(1, KeyRange.ALL, 1))));
     split();
   }
 
@@ -202,7 +202,7 @@ final class TransactionWorld {
   }
 
   int committed() {
-    return (int) fates.values().stream().filter(revision -> revision > 0).count();
+    return (int) decisions.values().stream().filter(revision -> revision > 0).count();
   }
 
   // ------------------------------------------------------------------ steps
@@ -214,12 +214,12 @@ final class TransactionWorld {
       case 5, 6, 7, 8, 9 -> deliver();
       case 10, 11, 12, 13 -> applyOne();
       case 14 -> plainWrite();
-      case 15 -> meetLock();
+      case 15 -> onLockConflict();
       case 16 -> read();
-      case 17 -> promise();
+      case 17 -> resolveRevision();
       case 18 -> {
         if (random.nextInt(4) == 0) {
-          raiseFloor();
+          raiseGcSafePoint();
         }
       }
       default -> {
@@ -257,14 +257,14 @@ final class TransactionWorld {
       return;
     }
     Coordinator one = coordinators.get(random.nextInt(coordinators.size()));
-    if (one.dead || one.told > 0) {
+    if (one.dead || one.reported > 0) {
       return;
     }
     if (random.nextInt(30) == 0) {
       one.dead = true;
     } else if (one.committing) {
       // There was no response, or the commit revision was too low. Send the commit again.
-      if (!fates.containsKey(one.id)) {
+      if (!decisions.containsKey(one.id)) {
         one.commit();
       }
     } else if (one.isPrewritten()) {
@@ -313,57 +313,57 @@ final class TransactionWorld {
   }
 
   /** A client finds a lock and handles it: as a reader, or because the lock is too old. */
-  private void meetLock() {
+  private void onLockConflict() {
     Place place = anyPlace();
     List<Lock> locks = new ArrayList<>(place.one.locks().writes(KeyRange.ALL, 100));
     locks.addAll(place.one.locks().allReads());
     if (!locks.isEmpty()) {
       Lock lock = locks.get(random.nextInt(locks.size()));
       boolean push = random.nextBoolean();
-      send(() -> ask(lock, push));
+      send(() -> request(lock, push));
     }
   }
 
-  private void ask(Lock lock, boolean push) {
+  private void request(Lock lock, boolean push) {
     Bytes primary = lock.lockHolder().primary();
-    Coordinator whose = byId.get(lock.txn());
-    Command question = push
+    Coordinator owner = byId.get(lock.txn());
+    Command query = push
         ? new PrimaryTxnCommand.Push(lock.txn(), primary, oracle)
         : new PrimaryTxnCommand.Abandon(lock.txn(), lock.lockHolder().start(), primary);
-    propose(primary, question, outcome -> {
+    propose(primary, query, outcome -> {
       if (!(outcome instanceof Outcome.Done done)
           || !(done.result() instanceof Result.TxnState state)) {
         return;
       }
-      ResolveLocks.Fate fate = switch (state.kind()) {
+      ResolveLocks.Fate decision = switch (state.kind()) {
         case COMMITTED -> ResolveLocks.Fate.COMMITTED;
         case ROLLED_BACK -> ResolveLocks.Fate.ROLLED_BACK;
         case LIVE -> ResolveLocks.Fate.PUSHED;
         case ABSENT -> null;
       };
-      if (fate == null) {
+      if (decision == null) {
         return;
       }
       if (state.kind() == Result.TxnState.Kind.ROLLED_BACK) {
-        decided(whose, 0);
+        decided(owner, 0);
       }
       resolve(
           lock.txn(),
-          new ResolveLocks.Resolution(lock.txn(), fate, state.revision(), List.of()),
-          whose == null ? List.of(lock.range()) : whose.spans());
+          new ResolveLocks.Resolution(lock.txn(), decision, state.revision(), List.of()),
+          owner == null ? List.of(lock.range()) : owner.spans());
     });
   }
 
-  private void resolve(TxnId txn, ResolveLocks.Resolution fate, List<KeyRange> spans) {
+  private void resolve(TxnId txn, ResolveLocks.Resolution resolution, List<KeyRange> spans) {
     for (KeyRange span : spans) {
       send(() -> overParts(
           span,
           part -> propose(
               part.start(),
-              new ResolveLocks(List.of(
-                  new ResolveLocks.Resolution(txn, fate.fate(), fate.revision(), List.of(part)))),
+              new ResolveLocks(List.of(new ResolveLocks.Resolution(
+                  txn, resolution.fate(), resolution.revision(), List.of(part)))),
               outcome -> assertThat(outcome)
-                  .as("what is decided can be carried out: " + fate)
+                  .as("what is decided can be carried out: " + resolution)
                   .isNotInstanceOf(Outcome.Refused.class))));
     }
   }
@@ -379,7 +379,7 @@ final class TransactionWorld {
         .anyMatch(one ->
             one.loggedCommand().revision() > 0 && one.loggedCommand().revision() <= revision);
     KeyRange range = place.one.descriptor().range();
-    if (inFlight || revision < place.one.floor()) {
+    if (inFlight || revision < place.one.gcSafePoint()) {
       return;
     }
     if (LockConflicts.ofRead(place.one.locks(), List.of(range), revision, List.of())
@@ -395,22 +395,23 @@ final class TransactionWorld {
     seen.add(new Seen(range, revision, versions));
   }
 
-  private void promise() {
+  private void resolveRevision() {
     Place place = anyPlace();
     long inFlight = place.queue.stream()
         .mapToLong(one -> one.loggedCommand().revision())
-        .filter(stamp -> stamp > 0)
+        .filter(revision -> revision > 0)
         .min()
         .orElse(Long.MAX_VALUE);
     long lowest = Math.min(inFlight, place.one.locks().lowestCommit());
-    promises.add(new Promise(place.one.descriptor().range(), Math.min(oracle, lowest - 1)));
+    resolvedRevisions.add(
+        new Resolved(place.one.descriptor().range(), Math.min(oracle, lowest - 1)));
   }
 
-  private void raiseFloor() {
+  private void raiseGcSafePoint() {
     Place place = anyPlace();
     for (MemoryRegion replica : List.of(place.one, place.other)) {
-      replica.raiseFloor(new AdvanceGcSafePoint(oracle - oracle % 7)
-          .judge(replica.floor(), replica.lastStamp(), replica.locks().lowestCommit()));
+      replica.raiseGcSafePoint(new AdvanceGcSafePoint(oracle - oracle % 7)
+          .judge(replica.gcSafePoint(), replica.lastRevision(), replica.locks().lowestCommit()));
     }
     place.one.clean();
   }
@@ -424,19 +425,20 @@ final class TransactionWorld {
   }
 
   private void split() {
-    Bytes cut = keys().get(1 + random.nextInt(KEYS - 1));
-    Place whole = at(cut);
+    Bytes splitKey = keys().get(1 + random.nextInt(KEYS - 1));
+    Place whole = at(splitKey);
     KeyRange range = whole.one.descriptor().range();
-    if (range.start().equals(cut)) {
+    if (range.start().equals(splitKey)) {
       return;
     }
     drain(whole);
     long version = whole.one.descriptor().epoch().version() + 1;
-    var low = MemoryRegion.shape(nextRegion++, new KeyRange(range.start(), cut), version);
-    var high = MemoryRegion.shape(
-        whole.one.descriptor().id().value(), new KeyRange(cut, range.end()), version);
+    var low =
+        MemoryRegion.regionDescriptor(nextRegion++, new KeyRange(range.start(), splitKey), version);
+    var high = MemoryRegion.regionDescriptor(
+        whole.one.descriptor().id().value(), new KeyRange(splitKey, range.end()), version);
     regions.put(range.start(), new Place(whole.one.part(low), whole.other.part(low)));
-    regions.put(cut, new Place(whole.one.part(high), whole.other.part(high)));
+    regions.put(splitKey, new Place(whole.one.part(high), whole.other.part(high)));
   }
 
   private void merge() {
@@ -450,7 +452,7 @@ final class TransactionWorld {
             left.one.descriptor().epoch().version(),
             right.one.descriptor().epoch().version())
         + 1;
-    var whole = MemoryRegion.shape(
+    var whole = MemoryRegion.regionDescriptor(
         left.one.descriptor().id().value(),
         new KeyRange(
             left.one.descriptor().range().start(),
@@ -470,7 +472,7 @@ final class TransactionWorld {
       apply(place);
     }
     place.queue.forEach(
-        lost -> lost.answer().accept(new Outcome.EpochMismatch(place.one.descriptor())));
+        lost -> lost.onResponse().accept(new Outcome.EpochMismatch(place.one.descriptor())));
     place.queue.clear();
   }
 
@@ -494,15 +496,15 @@ final class TransactionWorld {
     }
   }
 
-  private void propose(Bytes key, Command command, Consumer<Outcome> answer) {
+  private void propose(Bytes key, Command command, Consumer<Outcome> onResponse) {
     Place place = at(key);
-    long stamp = 0;
-    if (LoggedCommand.needsStamp(command)) {
-      stamp = ++oracle;
+    long revision = 0;
+    if (LoggedCommand.needsRevision(command)) {
+      revision = ++oracle;
     }
     long version = place.one.descriptor().epoch().version();
-    place.queue.add(
-        new Proposal(new LoggedCommand(stamp, version, IdempotencyKey.NONE, command), answer));
+    place.queue.add(new Proposal(
+        new LoggedCommand(revision, version, IdempotencyKey.NONE, command), onResponse));
   }
 
   private void applyOne() {
@@ -528,12 +530,12 @@ final class TransactionWorld {
         .as("the order of asks is the order of revisions: " + loggedCommand)
         .isNotInstanceOf(Outcome.RevisionTooLow.class);
     for (Mutation mutation : written) {
-      note(mutation);
+      record(mutation);
     }
-    next.answer().accept(outcome);
+    next.onResponse().accept(outcome);
   }
 
-  private void note(Mutation mutation) {
+  private void record(Mutation mutation) {
     long revision = mutation.version().modRevision();
     TreeMap<Long, Version> versions =
         history.computeIfAbsent(mutation.key(), key -> new TreeMap<>());
@@ -541,18 +543,19 @@ final class TransactionWorld {
       assertThat(revision).as("versions come in order").isGreaterThan(versions.lastKey());
     }
     versions.put(revision, mutation.version());
-    for (Promise promise : promises) {
-      if (promise.range().contains(mutation.key())) {
+    for (Resolved resolvedRevision : resolvedRevisions) {
+      if (resolvedRevision.range().contains(mutation.key())) {
         assertThat(revision)
-            .as("nothing comes that was promised not to: " + mutation + " after " + promise)
-            .isGreaterThan(promise.revision());
+            .as("nothing comes that was promised not to: " + mutation + " after "
+                + resolvedRevision)
+            .isGreaterThan(resolvedRevision.revision());
       }
     }
   }
 
   private void decided(@Nullable Coordinator one, long revision) {
     if (one != null) {
-      Long before = fates.putIfAbsent(one.id, revision);
+      Long before = decisions.putIfAbsent(one.id, revision);
       assertThat(before == null || before == revision)
           .as("a transaction has one fate: " + before + " and " + revision)
           .isTrue();
@@ -579,7 +582,7 @@ final class TransactionWorld {
       regions.values().forEach(place -> {
         List<Lock> locks = new ArrayList<>(place.one.locks().writes(KeyRange.ALL, 1000));
         locks.addAll(place.one.locks().allReads());
-        locks.forEach(lock -> send(() -> ask(lock, false)));
+        locks.forEach(lock -> send(() -> request(lock, false)));
       });
     }
   }
@@ -590,7 +593,7 @@ final class TransactionWorld {
       assertThat(place.one.locks().lowestCommit()).isEqualTo(Long.MAX_VALUE);
     }
     for (Coordinator one : coordinators) {
-      checkWhole(one, fates.getOrDefault(one.id, 0L));
+      checkWhole(one, decisions.getOrDefault(one.id, 0L));
     }
     for (Seen one : seen) {
       one.versions()
@@ -614,10 +617,10 @@ final class TransactionWorld {
     for (ReadWriteSet.Write write : one.writes) {
       TreeMap<Long, Version> versions = history.getOrDefault(write.key(), new TreeMap<>());
       Bytes value = Bytes.utf8("t" + one.id);
-      boolean mine =
+      boolean own =
           versions.values().stream().anyMatch(version -> version.value().equals(value));
       if (committed == 0) {
-        assertThat(mine).as("a transaction that was rolled back wrote nothing").isFalse();
+        assertThat(own).as("a transaction that was rolled back wrote nothing").isFalse();
       } else {
         if (!write.intent().delete()) {
           Version version = versions.getOrDefault(committed, Version.NONE);

@@ -72,10 +72,11 @@ final class ExpiryProperties {
       int old = random.nextInt(revision + 1);
       // PD reports older revisions, less exactly.
       times.add(old, Math.min(now, assigned[old] + random.nextInt(5_000)), now);
-      int asked = random.nextInt(revision + 1);
+      int requested = random.nextInt(revision + 1);
       long slack =
-          RevisionTimes.STEP_MILLIS + 4 * (now - assigned[asked]) / RevisionTimes.AGE_PARTS;
-      assertThat(times.assignedBy(asked, now)).isBetween(assigned[asked], assigned[asked] + slack);
+          RevisionTimes.STEP_MILLIS + 4 * (now - assigned[requested]) / RevisionTimes.AGE_PARTS;
+      assertThat(times.assignedBy(requested, now))
+          .isBetween(assigned[requested], assigned[requested] + slack);
     }
     assertThat(times.size()).isLessThanOrEqualTo(32_768);
   }

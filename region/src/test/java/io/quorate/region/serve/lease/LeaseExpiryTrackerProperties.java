@@ -38,8 +38,8 @@ class LeaseExpiryTrackerProperties {
   }
 
   /** A proposal, with its effect on the log and its callback. */
-  private record Proposal(long id, long grant, Runnable apply, Told told) {
-    interface Told {
+  private record Proposal(long id, long grant, Runnable apply, Reported reported) {
+    interface Reported {
       void end(boolean done, boolean refused);
     }
   }
@@ -58,12 +58,12 @@ class LeaseExpiryTrackerProperties {
     final Map<Long, Long> endsBy = new HashMap<>();
 
     Deque<Proposal> pending = new ArrayDeque<>();
-    LeaseExpiryTracker book;
+    LeaseExpiryTracker tracker;
 
     World(long seed) {
       random = new Random(seed);
       now = random.nextLong() / 2;
-      book = new LeaseExpiryTracker(CONFIG, now);
+      tracker = new LeaseExpiryTracker(CONFIG, now);
     }
 
     long id() {
@@ -91,7 +91,7 @@ class LeaseExpiryTrackerProperties {
       now += random.nextInt(100) * MILLI;
       LeaseRecord lease = new LeaseRecord(id, ++lastRevision, ttl, 0, false, KeyRanges.NONE);
       log.put(id, lease);
-      book.learn(lease, now);
+      tracker.learn(lease, now);
       countedOn.put(id, sent + ttl * SECOND);
       endsBy.put(id, now + ttl * SECOND);
     }
@@ -100,7 +100,7 @@ class LeaseExpiryTrackerProperties {
       long sent = now;
       now += random.nextInt(300) * MILLI;
       LeaseRecord lease = log.get(id);
-      LeaseExpiryTracker.Renewal renewal = book.renew(id, now);
+      LeaseExpiryTracker.Renewal renewal = tracker.renew(id, now);
       if (renewal == LeaseExpiryTracker.Renewal.RENEWED) {
         if (lease == null) {
           throw new AssertionError("a lease that is gone is kept alive: " + id);
@@ -111,13 +111,13 @@ class LeaseExpiryTrackerProperties {
         if (lease == null) {
           throw new AssertionError("a lease that is gone has a note: " + id);
         }
-        LeaseExpiryTracker led = book;
+        LeaseExpiryTracker led = tracker;
         long grant = lease.grantRevision();
         pending.add(new Proposal(
             id,
             grant,
             () -> {
-              note(id, grant, 0);
+              record(id, grant, 0);
               // A keep-alive ends a hold, even if its client never receives a response.
               atMost(id, grant, now + lease.ttl() * SECOND);
             },
@@ -132,18 +132,18 @@ class LeaseExpiryTrackerProperties {
       long sent = now;
       now += random.nextInt(100) * MILLI;
       LeaseRecord lease = log.get(id);
-      LeaseExpiryTracker.Renewal renewal = book.hold(id, seconds, now);
+      LeaseExpiryTracker.Renewal renewal = tracker.hold(id, seconds, now);
       if (renewal == LeaseExpiryTracker.Renewal.GONE) {
         assertThat(lease).as("lease %s at %s", id, now).isNull();
       } else if (renewal == LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE && lease != null) {
-        LeaseExpiryTracker led = book;
+        LeaseExpiryTracker led = tracker;
         long grant = lease.grantRevision();
         long until = sent + seconds * SECOND;
         pending.add(new Proposal(
             id,
             grant,
             () -> {
-              note(id, grant, seconds);
+              record(id, grant, seconds);
               atMost(id, grant, until);
             },
             (done, refused) -> {
@@ -171,16 +171,16 @@ class LeaseExpiryTrackerProperties {
       }
     }
 
-    void note(long id, long grant, long remaining) {
+    void record(long id, long grant, long remaining) {
       LeaseRecord lease = log.get(id);
       if (lease != null && lease.grantRevision() == grant) {
         log.put(id, lease.withRemaining(remaining));
-        book.learn(lease.withRemaining(remaining), now);
+        tracker.learn(lease.withRemaining(remaining), now);
       }
     }
 
     LeaseExpiryTracker.Step step(int allowed) {
-      LeaseExpiryTracker led = book;
+      LeaseExpiryTracker led = tracker;
       LeaseExpiryTracker.Step step = led.step(now, allowed);
       for (LeaseRecord lease : step.expired()) {
         long id = lease.id();
@@ -192,7 +192,7 @@ class LeaseExpiryTrackerProperties {
             () -> {
               if (log.containsKey(id) && log.get(id).grantRevision() == grant) {
                 log.remove(id);
-                book.forget(id);
+                tracker.forget(id);
               }
             },
             (done, refused) -> {
@@ -201,12 +201,13 @@ class LeaseExpiryTrackerProperties {
               }
             }));
       }
-      for (LeaseOwnerCommand.Checkpoint.Note note : step.notes()) {
+      for (LeaseOwnerCommand.Checkpoint.Note checkpoint : step.notes()) {
         pending.add(new Proposal(
-            note.id(),
-            note.grantRevision(),
-            () -> note(note.id(), note.grantRevision(), note.remaining()),
-            (done, refused) -> led.noteEnded(note.id(), note.grantRevision(), !refused)));
+            checkpoint.id(),
+            checkpoint.grantRevision(),
+            () -> record(checkpoint.id(), checkpoint.grantRevision(), checkpoint.remaining()),
+            (done, refused) ->
+                led.noteEnded(checkpoint.id(), checkpoint.grantRevision(), !refused)));
       }
       return step;
     }
@@ -218,37 +219,37 @@ class LeaseExpiryTrackerProperties {
         return;
       }
       switch (random.nextInt(5)) {
-        case 0 -> next.told.end(false, true);
+        case 0 -> next.reported.end(false, true);
         case 1 -> {
           // The outcome is unknown. The proposal is still applied later, before all that follow
           // now.
-          next.told.end(false, false);
+          next.reported.end(false, false);
           Deque<Proposal> rest = pending;
           pending = new ArrayDeque<>();
           pending.add(new Proposal(next.id, next.grant, next.apply, (done, refused) -> {}));
           pending.addAll(rest);
         }
-        case 2 -> next.told.end(false, false);
+        case 2 -> next.reported.end(false, false);
         default -> {
           next.apply.run();
-          next.told.end(true, false);
+          next.reported.end(true, false);
         }
       }
     }
 
     /** Changes the leader. The new leader's log contains some of the pending proposals; the others are lost. */
     void elect() {
-      book = new LeaseExpiryTracker(CONFIG, now);
+      tracker = new LeaseExpiryTracker(CONFIG, now);
       for (int kept = random.nextInt(pending.size() + 1); kept > 0; kept--) {
         pending.remove().apply().run();
       }
       pending.clear();
       now += random.nextInt(2000) * MILLI;
-      book = new LeaseExpiryTracker(CONFIG, now);
-      long began = now;
+      tracker = new LeaseExpiryTracker(CONFIG, now);
+      long startedAt = now;
       log.values().forEach(lease -> {
-        book.inherit(lease, began);
-        long most = began
+        tracker.inherit(lease, startedAt);
+        long most = startedAt
             + Math.max(lease.ttl(), lease.remaining()) * SECOND
             + CONFIG.grace().toNanos();
         endsBy.merge(lease.id(), most, Math::max);
@@ -259,7 +260,7 @@ class LeaseExpiryTrackerProperties {
       while (!pending.isEmpty()) {
         Proposal next = pending.remove();
         next.apply.run();
-        next.told.end(true, false);
+        next.reported.end(true, false);
       }
       // Leases that expired in time, but whose revocation could not be written yet, are late by
       // this delay.
@@ -273,7 +274,7 @@ class LeaseExpiryTrackerProperties {
         pending.clear();
         all.forEach(proposal -> {
           proposal.apply.run();
-          proposal.told.end(true, false);
+          proposal.reported.end(true, false);
         });
         log.keySet()
             .forEach(id -> assertThat(now - left.getOrDefault(id, 0L))

@@ -12,30 +12,30 @@ class LeaseExpiryTrackerTest {
   private static final long SECOND = 1_000_000_000;
   private static final LeaseRecord LEASE = new LeaseRecord(7, 100, 10, 0, false, KeyRanges.NONE);
 
-  private final LeaseExpiryTracker book = new LeaseExpiryTracker(LeaseConfig.defaults(), 0);
+  private final LeaseExpiryTracker tracker = new LeaseExpiryTracker(LeaseConfig.defaults(), 0);
 
   @Test
-  void aLeaseThatIsBeingRevokedIsThereWithoutTimeUntilItsKeysAreGone() {
-    book.learn(LEASE, 0);
-    assertThat(book.secondsLeft(LEASE.id(), 3 * SECOND)).isEqualTo(7);
+  void leaseBeingRevokedHasNoTtlUntilItsKeysAreDeleted() {
+    tracker.learn(LEASE, 0);
+    assertThat(tracker.secondsLeft(LEASE.id(), 3 * SECOND)).isEqualTo(7);
 
-    book.learn(LEASE.ended(), 4 * SECOND);
-    assertThat(book.secondsLeft(LEASE.id(), 4 * SECOND)).isZero();
-    assertThat(book.secondsLeft(LEASE.id(), 60 * SECOND)).isZero();
-    assertThat(book.renew(LEASE.id(), 4 * SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.GONE);
+    tracker.learn(LEASE.ended(), 4 * SECOND);
+    assertThat(tracker.secondsLeft(LEASE.id(), 4 * SECOND)).isZero();
+    assertThat(tracker.secondsLeft(LEASE.id(), 60 * SECOND)).isZero();
+    assertThat(tracker.renew(LEASE.id(), 4 * SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.GONE);
 
-    book.forget(LEASE.id());
-    assertThat(book.secondsLeft(LEASE.id(), 60 * SECOND)).isEqualTo(-1);
+    tracker.forget(LEASE.id());
+    assertThat(tracker.secondsLeft(LEASE.id(), 60 * SECOND)).isEqualTo(-1);
   }
 
   @Test
   void aHeldLeaseNeedsNoKeepAliveUntilItsOwnerRenewsIt() {
-    book.learn(LEASE, 0);
-    assertThat(book.hold(LEASE.id(), 3600, SECOND))
+    tracker.learn(LEASE, 0);
+    assertThat(tracker.hold(LEASE.id(), 3600, SECOND))
         .isEqualTo(LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE);
-    book.learn(LEASE.withRemaining(3600), SECOND);
-    assertThat(book.held(LEASE.id(), LEASE.grantRevision(), 3600, SECOND)).isTrue();
-    assertThat(book.step(1800 * SECOND, 100).expired()).isEmpty();
+    tracker.learn(LEASE.withRemaining(3600), SECOND);
+    assertThat(tracker.held(LEASE.id(), LEASE.grantRevision(), 3600, SECOND)).isTrue();
+    assertThat(tracker.step(1800 * SECOND, 100).expired()).isEmpty();
 
     LeaseExpiryTracker next = new LeaseExpiryTracker(LeaseConfig.defaults(), 1800 * SECOND);
     next.inherit(LEASE.withRemaining(3600), 1800 * SECOND);
@@ -52,24 +52,24 @@ class LeaseExpiryTrackerTest {
 
   @Test
   void aReleasedLeaseExpiresAfterTheTimeThatItHadLeft() {
-    book.learn(LEASE, 0);
-    assertThat(book.hold(LEASE.id(), 3, 0)).isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
-    assertThat(book.secondsLeft(LEASE.id(), 0)).as("it was not held").isEqualTo(10);
+    tracker.learn(LEASE, 0);
+    assertThat(tracker.hold(LEASE.id(), 3, 0)).isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
+    assertThat(tracker.secondsLeft(LEASE.id(), 0)).as("it was not held").isEqualTo(10);
 
-    book.learn(LEASE.withRemaining(3600), 0);
-    book.held(LEASE.id(), LEASE.grantRevision(), 3600, 0);
-    assertThat(book.hold(LEASE.id(), 3, SECOND))
+    tracker.learn(LEASE.withRemaining(3600), 0);
+    tracker.held(LEASE.id(), LEASE.grantRevision(), 3600, 0);
+    assertThat(tracker.hold(LEASE.id(), 3, SECOND))
         .isEqualTo(LeaseExpiryTracker.Renewal.TAKE_BACK_NOTE);
-    book.learn(LEASE.withRemaining(3), SECOND);
-    book.held(LEASE.id(), LEASE.grantRevision(), 3, SECOND);
-    assertThat(book.step(3 * SECOND, 100).expired()).isEmpty();
-    assertThat(book.step(4 * SECOND, 100).expired()).hasSize(1);
+    tracker.learn(LEASE.withRemaining(3), SECOND);
+    tracker.held(LEASE.id(), LEASE.grantRevision(), 3, SECOND);
+    assertThat(tracker.step(3 * SECOND, 100).expired()).isEmpty();
+    assertThat(tracker.step(4 * SECOND, 100).expired()).hasSize(1);
   }
 
   @Test
   void theNextLeaderHasItTooWhileItIsBeingRevoked() {
-    book.inherit(LEASE.ended(), 0);
+    tracker.inherit(LEASE.ended(), 0);
 
-    assertThat(book.secondsLeft(LEASE.id(), SECOND)).isZero();
+    assertThat(tracker.secondsLeft(LEASE.id(), SECOND)).isZero();
   }
 }

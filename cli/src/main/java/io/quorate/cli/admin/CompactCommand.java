@@ -1,0 +1,63 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate compact}. */
+@Command(
+    name = "compact",
+    description = {
+      "Compacts the history: reads and watches below the revision are rejected from then on, in all regions.",
+      "Old versions that are no longer readable are deleted in the background."
+    })
+public final class CompactCommand implements Callable<Integer> {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "REV",
+      defaultValue = "0",
+      description = "The oldest revision that remains readable. Default: the newest.")
+  private long revision;
+
+  @Option(
+      names = "--physical",
+      description = "Wait until the old versions are deleted on all stores that are up.")
+  private boolean physical;
+
+  @Option(
+      names = "--patience",
+      paramLabel = "TIME",
+      defaultValue = "60s",
+      description = "With --physical: maximum time to wait. Default: ${DEFAULT-VALUE}.")
+  private Duration timeout = Duration.ZERO;
+
+  @Mixin
+  private ClientOptions cluster = new ClientOptions();
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    return cluster.withClient(client -> {
+      long to = revision == 0 ? client.snapshot().join().revision() : revision;
+      if (physical) {
+        client.compactAndRemove(to, timeout).join();
+      } else {
+        client.compact(to).join();
+      }
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("compacted", to);
+      output.print(json, out -> out.println("compacted revision " + to));
+      return ExitCode.OK;
+    });
+  }
+}

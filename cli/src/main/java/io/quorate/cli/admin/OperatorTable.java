@@ -1,0 +1,42 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.Output;
+import io.quorate.console.json.OperatorJson;
+import io.quorate.proto.OperatorStatus;
+import java.util.List;
+
+/** Prints operators as a table or as JSON. Pure. */
+final class OperatorTable {
+  private OperatorTable() {}
+
+  static void print(Output output, List<OperatorStatus> operators) {
+    output.print(operators.stream().map(OperatorJson::of).toList(), out -> {
+      out.printf(
+          "%-8s %-8s %-10s %-30s %-7s %s%n", "number", "region", "state", "by", "ms", "steps");
+      for (OperatorStatus each : operators) {
+        boolean runs = each.getState() == OperatorStatus.State.RUNNING;
+        out.printf(
+            "%-8d %-8d %-10s %-30s %-7d %s%n",
+            each.getNumber(),
+            each.getRegionId(),
+            each.getState(),
+            each.getPlannedBy(),
+            runs ? each.getAgeMs() : each.getTookMs(),
+            steps(each));
+        out.printf(
+            "  %s%s%n", each.getWhy(), each.getNote().isEmpty() ? "" : "; " + each.getNote());
+      }
+    });
+  }
+
+  /** Returns the steps in order, with a mark at the current one. */
+  private static String steps(OperatorStatus operator) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < operator.getStepsCount(); i++) {
+      boolean inProgress =
+          operator.getState() == OperatorStatus.State.RUNNING && i == operator.getStep();
+      text.append(i == 0 ? "" : ", ").append(inProgress ? "> " : "").append(operator.getSteps(i));
+    }
+    return text.toString();
+  }
+}

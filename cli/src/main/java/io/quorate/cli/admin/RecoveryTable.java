@@ -1,0 +1,99 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Wire;
+import io.quorate.proto.RecoveryResponse;
+import io.quorate.proto.ReplicaReport;
+import io.quorate.proto.StuckRegion;
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Prints regions without a majority, as a table or as JSON. */
+final class RecoveryTable {
+  private final ClientOptions cluster;
+
+  /**
+   * @param cluster determines how keys are printed
+   */
+  RecoveryTable(ClientOptions cluster) {
+    this.cluster = cluster;
+  }
+
+  void print(PrintWriter out, RecoveryResponse found) {
+    String lost = found.getLostStoresList().isEmpty()
+        ? "no store is lost"
+        : "lost stores: "
+            + found.getLostStoresList().stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(","));
+    out.println(lost + "; regions without a majority: " + found.getStuck());
+    if (found.getStuck() == 0) {
+      return;
+    }
+    out.println("newest revision that any store reported: " + found.getHighestRevision());
+    out.printf(
+        "%-8s %-12s %-17s %-40s %s%n",
+        "region", "state", "acknowledged", "survivors (store: log, revision)", "keys");
+    found
+        .getRegionsList()
+        .forEach(region -> out.printf(
+            "%-8s %-12s %-17s %-40s %s%s%n",
+            region.getRegion().getRegionId(),
+            region.getState(),
+            region.getWritesMayBeLost() ? "may be missing" : "all there",
+            region.getSurvivorsList().stream()
+                .map(RecoveryTable::survivor)
+                .collect(Collectors.joining("; ")),
+            keys(Wire.range(region.getRegion().getRange())),
+            region.getNote().isEmpty() ? "" : "  " + region.getNote()));
+    if (found.getStuck() > found.getRegionsCount()) {
+      out.println("… and " + (found.getStuck() - found.getRegionsCount()) + " more");
+    }
+  }
+
+  private static String survivor(ReplicaReport survivor) {
+    return "s" + survivor.getStoreId() + ": " + survivor.getLogTerm() + "/" + survivor.getLogIndex()
+        + ", " + survivor.getRevision();
+  }
+
+  private String keys(KeyRange range) {
+    return "[" + cluster.text(range.start()) + ", "
+        + (range.isUnbounded() ? "∞" : cluster.text(range.end())) + ")";
+  }
+
+  Map<String, Object> json(RecoveryResponse found) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("lost_stores", List.copyOf(found.getLostStoresList()));
+    json.put("stuck", found.getStuck());
+    json.put("highest_revision", found.getHighestRevision());
+    json.put("regions", found.getRegionsList().stream().map(this::json).toList());
+    return json;
+  }
+
+  private Map<String, Object> json(StuckRegion region) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    KeyRange range = Wire.range(region.getRegion().getRange());
+    json.put("region", region.getRegion().getRegionId());
+    cluster.put(json, "start", range.start());
+    cluster.put(json, "end", range.end());
+    json.put("state", region.getState().name());
+    json.put("writes_may_be_lost", region.getWritesMayBeLost());
+    json.put("note", region.getNote());
+    json.put(
+        "survivors",
+        region.getSurvivorsList().stream()
+            .map(survivor -> Map.of(
+                "store", survivor.getStoreId(),
+                "replica", survivor.getReplicaId(),
+                "log_term", survivor.getLogTerm(),
+                "log_index", survivor.getLogIndex(),
+                "applied_index", survivor.getAppliedIndex(),
+                "revision", survivor.getRevision()))
+            .toList());
+    return json;
+  }
+}

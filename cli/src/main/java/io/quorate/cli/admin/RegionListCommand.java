@@ -1,0 +1,36 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.client.placement.Located;
+import io.quorate.client.placement.PlacementClient;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code quorate region list}. */
+@Command(
+    name = "list",
+    description = "Prints the regions in key order, with the state of their last heartbeat.")
+final class RegionListCommand implements Callable<Integer> {
+  @Mixin
+  private ClientOptions cluster = new ClientOptions();
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    List<Located> regions = cluster.withPlacement(RegionListCommand::all);
+    RegionTable table = new RegionTable(cluster);
+    output.print(regions.stream().map(table::json).toList(), out -> table.print(out, regions));
+    return ExitCode.OK;
+  }
+
+  /** Returns all regions, read page by page. */
+  static List<Located> all(PlacementClient placement) {
+    return placement.listRegions().join();
+  }
+}

@@ -1,0 +1,78 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.client.placement.Located;
+import io.quorate.console.json.RegionJson;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Peer;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Prints regions as a table or as JSON. */
+final class RegionTable {
+  private final ClientOptions cluster;
+
+  /**
+   * @param cluster determines how keys are printed
+   */
+  RegionTable(ClientOptions cluster) {
+    this.cluster = cluster;
+  }
+
+  void print(PrintWriter out, List<Located> regions) {
+    out.printf(
+        "%-8s %-7s %-7s %-10s %-22s %s%n",
+        "region", "epoch", "leader", "bytes", "replicas", "keys");
+    regions.forEach(each -> out.printf(
+        "%-8s %-7s %-7s %-10d %-22s %s%n",
+        each.region().id(),
+        each.region().epoch(),
+        each.leader()
+            .filter(peer -> each.isLed())
+            .map(peer -> "s" + peer.store())
+            .orElse("-"),
+        each.approximateBytes(),
+        each.region().peers().stream().map(Peer::toString).collect(Collectors.joining(" ")),
+        keys(each.region().range())
+            + (each.isReadOnly() ? " read-only: a store is out of disk space" : "")));
+  }
+
+  /** Prints the results of the last consistency checks. */
+  void printChecks(PrintWriter out, List<Located> regions) {
+    out.printf(
+        "%-8s %-10s %-10s %-18s %-10s %-24s %s%n",
+        "region", "entry", "revision", "sum", "versions", "at", "replicas down");
+    regions.forEach(each -> each.check()
+        .ifPresent(check -> out.printf(
+            "%-8s %-10d %-10d %-18s %-10d %-24s %s%n",
+            each.region().id(),
+            check.getIndex(),
+            check.getRevision(),
+            Long.toHexString(check.getSum()),
+            check.getCount(),
+            Instant.ofEpochMilli(check.getAtMs()),
+            each.down().isEmpty() ? "-" : each.down())));
+    regions.forEach(each -> each.check().ifPresent(check -> {
+      String region = "region " + each.region().id();
+      check
+          .getFailedList()
+          .forEach(failed -> out.println(
+              region + ", replica " + failed.getReplicaId() + ": " + failed.getFailure()));
+      if (check.getWaitingReplicasCount() > 0) {
+        out.println(region + ": no result from replicas " + check.getWaitingReplicasList());
+      }
+    }));
+  }
+
+  private String keys(KeyRange range) {
+    return "[" + cluster.text(range.start()) + ", "
+        + (range.isUnbounded() ? "∞" : cluster.text(range.end())) + ")";
+  }
+
+  Map<String, Object> json(Located located) {
+    return RegionJson.of(located, cluster::put);
+  }
+}

@@ -1,0 +1,159 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.Failure;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.model.StoreId;
+import io.quorate.proto.OperatorStatus;
+import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStatus;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Waits until an operation of the placement driver is complete, and prints its progress. Blocks the command's thread.
+ *
+ * @param placement polled for the state
+ * @param progress receives one line per change
+ * @param timeout maximum total time
+ */
+record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeout) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  /** Number of ended operators that are searched for the awaited ones. */
+  private static final int ENDED_LISTED = 1_000;
+
+  /** Waits for operators and returns their final state, or their current one after the timeout. */
+  List<OperatorStatus> operators(List<OperatorStatus> ordered) {
+    Map<Long, OperatorStatus> known = new HashMap<>();
+    Map<Long, String> reported = new HashMap<>();
+    for (OperatorStatus operator : ordered) {
+      // An operator may end before its state is read for the first time.
+      String line = line(operator);
+      known.put(operator.getNumber(), operator);
+      reported.put(operator.getNumber(), line);
+      print(line);
+    }
+    await(() -> {
+      List<OperatorStatus> listed =
+          placement.admin().listOperators(ENDED_LISTED).join();
+      for (OperatorStatus operator : List.copyOf(known.values())) {
+        Optional<OperatorStatus> now = listed.stream().filter(is(operator)).findFirst();
+        known.put(operator.getNumber(), now.orElseGet(() -> forgotten(operator)));
+      }
+      known.forEach((number, operator) -> {
+        String line = line(operator);
+        if (!line.equals(reported.put(number, line))) {
+          print(line);
+        }
+      });
+      return known.values().stream()
+          .noneMatch(operator -> operator.getState() == OperatorStatus.State.RUNNING);
+    });
+    List<OperatorStatus> all = new ArrayList<>();
+    ordered.forEach(operator -> all.add(known.getOrDefault(operator.getNumber(), operator)));
+    return all;
+  }
+
+  /**
+   * Returns whether it is the same operator. Numbers are unique only within one leader's term, so region and steps are
+   * compared, too.
+   */
+  private static Predicate<OperatorStatus> is(OperatorStatus operator) {
+    return other -> other.getNumber() == operator.getNumber()
+        && other.getRegionId() == operator.getRegionId()
+        && other.getStepsList().equals(operator.getStepsList());
+  }
+
+  private static OperatorStatus forgotten(OperatorStatus operator) {
+    return operator.getState() != OperatorStatus.State.RUNNING
+        ? operator
+        : operator.toBuilder()
+            .setState(OperatorStatus.State.CANCELLED)
+            .setNote("the PD leader changed and the new one does not know this operator")
+            .build();
+  }
+
+  private static String line(OperatorStatus operator) {
+    String region = "region " + operator.getRegionId() + ": ";
+    if (operator.getState() == OperatorStatus.State.RUNNING) {
+      int step = Math.min(operator.getStep(), operator.getStepsCount() - 1);
+      return region + "step " + (step + 1) + " of " + operator.getStepsCount() + ", "
+          + operator.getSteps(step);
+    }
+    return region
+        + operator.getState()
+        + (operator.getNote().isEmpty() ? "" : ": " + operator.getNote());
+  }
+
+  /** Waits until the store is retired. Returns false after the timeout. */
+  boolean retired(StoreId store) {
+    return store(
+        store,
+        status -> status.getStore().getState() == StoreState.RETIRED,
+        status -> "store " + store + " is " + status.getStore().getState() + ", holds "
+            + status.getStats().getRegionCount() + " replicas");
+  }
+
+  /** Waits until the store leads no region. Returns false after the timeout. */
+  boolean leadsNothing(StoreId store) {
+    return store(
+        store,
+        status -> status.getStats().getLeaderCount() == 0,
+        status -> "store " + store + " is " + status.getStore().getState() + ", leads "
+            + status.getStats().getLeaderCount() + " regions");
+  }
+
+  private interface Words {
+    String of(StoreStatus status);
+  }
+
+  private boolean store(StoreId store, Predicate<StoreStatus> done, Words words) {
+    String[] reported = {""};
+    return await(() -> {
+      Optional<StoreStatus> now = placement.listStores().join().stream()
+          .filter(status -> status.getStore().getStoreId() == store.value())
+          .findFirst();
+      now.map(words::of).filter(line -> !line.equals(reported[0])).ifPresent(line -> {
+        reported[0] = line;
+        print(line);
+      });
+      return now.filter(done).isPresent();
+    });
+  }
+
+  private void print(String line) {
+    progress.println(line);
+    progress.flush();
+  }
+
+  private boolean await(BooleanSupplier done) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      try {
+        if (done.getAsBoolean()) {
+          return true;
+        }
+      } catch (PlacementException | CompletionException e) {
+        print(
+            "no response from the placement driver, retrying: " + Failure.of(e).message());
+      }
+      if (System.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      new CompletableFuture<Void>()
+          .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.quorate.cli.auth;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.AdministerResponse;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Sends requests about users and roles to PD and prints the results, for {@code user} and {@code role}. Blocks the
+ * command's thread.
+ */
+final class Administration {
+  private Administration() {}
+
+  static AdministerResponse administer(
+      ClientOptions cluster, Consumer<AdministerRequest.Builder> call) {
+    AdministerRequest.Builder request = AdministerRequest.newBuilder();
+    call.accept(request);
+    return cluster.withPlacement(pd -> pd.auth().administer(request.build()).join());
+  }
+
+  /** Prints what was changed for the user or role. */
+  static int done(Output output, String kind, String name, String what) {
+    output.print(Map.of(kind, name), out -> out.println(kind + " " + name + " " + what));
+    return ExitCode.OK;
+  }
+
+  /** Prints the names in the response. */
+  static int names(
+      ClientOptions cluster,
+      Output output,
+      String kinds,
+      Consumer<AdministerRequest.Builder> call) {
+    AdministerResponse response = administer(cluster, call);
+    output.print(
+        Map.of(kinds, response.getNamesList()),
+        out -> response.getNamesList().forEach(out::println));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,130 @@
+package io.quorate.cli.common;
+
+import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.json.BytesWriter;
+import io.quorate.client.json.KeyJson;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.client.transport.TransportConfig;
+import io.quorate.model.Bytes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options that all client commands share. Filled in by picocli. */
+public final class ClientOptions {
+  @Option(
+      names = "--pd",
+      paramLabel = "HOST:PORT,…",
+      defaultValue = "${env:QUORATE_PD:-127.0.0.1:2381}",
+      description = "Placement drivers of the cluster. Default: QUORATE_PD, else 127.0.0.1:2381.")
+  private String pd = "";
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      defaultValue = "10s",
+      description = "Timeout of the whole request. Default: ${DEFAULT-VALUE}.")
+  private Duration timeout = Duration.ZERO;
+
+  @Option(names = "--hex", description = "Keys and values are given and printed in hexadecimal.")
+  private boolean hex;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME[:PASSWORD]",
+      defaultValue = "${env:QUORATE_USER:-}",
+      description =
+          "User name, if authentication is enabled. Without a password, QUORATE_PASSWORD is used, else the command prompts for it. Default: QUORATE_USER.")
+  private String user = "";
+
+  @Mixin
+  private ClientTlsOptions tls = new ClientTlsOptions();
+
+  public Duration timeout() {
+    return timeout;
+  }
+
+  /** Runs a function with a client of the cluster. */
+  public <T> T withClient(Function<QuorateClient, T> work) {
+    return withClient(pd, user, work);
+  }
+
+  /** Runs the work with a client of another cluster, with the same timeouts and certificates. */
+  public <T> T withClient(String pd, String user, Function<QuorateClient, T> work) {
+    TransportConfig transport = tls.transport();
+    if (transport.tls().isEmpty() && pd.contains("https://")) {
+      throw new IllegalArgumentException("'" + pd + "' requires TLS: set --cacert");
+    }
+    ClientConfig anonymous = ClientConfig.of(pd.replace("https://", ""))
+        .withTimeouts(timeout, timeout.dividedBy(4))
+        .withTransport(transport);
+    ClientConfig config = user.isEmpty()
+        ? anonymous
+        : anonymous.withCredentials(Credentials.user(Passwords.name(user), Passwords.of(user)));
+    try (QuorateClient client = QuorateClient.open(config)) {
+      return work.apply(client);
+    } catch (QuorateException | PlacementException | CompletionException e) {
+      Failure failure = Failure.of(e);
+      throw failure.exitCode() == ExitCode.UNAVAILABLE
+          ? new CommandFailedException(new Failure(
+              failure.message() + "; check that the cluster is running and that --pd " + pd
+                  + " is right",
+              failure.exitCode()))
+          : e;
+    }
+  }
+
+  /** Runs a function with a client of the placement drivers. */
+  public <T> T withPlacement(Function<PlacementClient, T> work) {
+    return withClient(client -> work.apply(client.placement()));
+  }
+
+  /** Converts a key or value from the command line. */
+  public Bytes bytes(String text) {
+    return bytes(text, hex);
+  }
+
+  public static Bytes bytes(String text, boolean hex) {
+    if (!hex) {
+      return Bytes.wrap(RawText.encode(text));
+    }
+    try {
+      return Bytes.fromHex(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not hexadecimal, which --hex requires", e);
+    }
+  }
+
+  /** Formats bytes for display: as text if they are printable. */
+  public String text(Bytes bytes) {
+    return hex ? bytes.toHex() : bytes.toString();
+  }
+
+  /** Formats a value for {@code get}, which prints it unchanged even if it is not printable. */
+  public Bytes raw(Bytes bytes) {
+    return hex ? Bytes.utf8(bytes.toHex()) : bytes;
+  }
+
+  public Map<String, Object> json(KeyValue kv) {
+    return KeyJson.of(kv, this::put);
+  }
+
+  /** Adds bytes as text under {@code name} if they are UTF-8, otherwise in hexadecimal under {@code name_hex}. */
+  public void put(Map<String, Object> object, String name, Bytes bytes) {
+    if (hex) {
+      object.put(name, bytes.toHex());
+      return;
+    }
+    BytesWriter.TEXT.put(object, name, bytes);
+  }
+}

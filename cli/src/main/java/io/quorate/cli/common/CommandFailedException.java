@@ -1,0 +1,15 @@
+package io.quorate.cli.common;
+
+/** Ends a command with the message and exit code of a {@link Failure}. */
+public final class CommandFailedException extends RuntimeException {
+  private final transient Failure failure;
+
+  public CommandFailedException(Failure failure) {
+    super(failure.message(), null, false, false);
+    this.failure = failure;
+  }
+
+  Failure failure() {
+    return failure;
+  }
+}

@@ -1,0 +1,75 @@
+package io.quorate.cli.common;
+
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+/** Reads a password from the command line, the environment or the terminal. Runs on the main thread. */
+public final class Passwords {
+  private static final String VARIABLE = "QUORATE_PASSWORD";
+  private static final int INPUT_BYTES_MAX = 64 << 10;
+
+  private Passwords() {}
+
+  /** Returns the name in {@code NAME[:PASSWORD]}. */
+  public static String name(String user) {
+    int colon = user.indexOf(':');
+    return colon < 0 ? user : user.substring(0, colon);
+  }
+
+  /** Returns the password in {@code NAME[:PASSWORD]}, or from the environment, or prompts for it. */
+  public static String of(String user) {
+    String given = System.getenv(VARIABLE);
+    if (user.indexOf(':') >= 0) {
+      return user.substring(user.indexOf(':') + 1);
+    } else if (given != null) {
+      return given;
+    }
+    return typed("Password of " + user + ": ", "use --user NAME:PASSWORD, or set " + VARIABLE);
+  }
+
+  /** Returns a new password. Unless it is given, prompts for it twice without echo, to detect typing errors. */
+  public static String chosen(String user, boolean fromStandardInput) {
+    if (fromStandardInput) {
+      if (user.indexOf(':') >= 0) {
+        throw new IllegalArgumentException(
+            "NAME:PASSWORD and --password-stdin cannot be used together");
+      }
+      return firstLine(System.in);
+    }
+    if (user.indexOf(':') >= 0) {
+      return user.substring(user.indexOf(':') + 1);
+    }
+    String advice = "use NAME:PASSWORD, or --password-stdin";
+    String first = typed("New password of " + user + ": ", advice);
+    if (!first.equals(typed("Repeat the new password: ", advice))) {
+      throw new IllegalArgumentException("the two passwords differ");
+    }
+    return first;
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // The console is null on Java 17.
+  private static String typed(String prompt, String advice) {
+    Console console = System.console();
+    char[] typed = console == null ? null : console.readPassword("%s", prompt);
+    if (typed == null) {
+      throw new IllegalArgumentException("there is no terminal to enter a password: " + advice);
+    }
+    return new String(typed);
+  }
+
+  public static String firstLine(InputStream in) {
+    String line;
+    try {
+      line = RawText.decode(in.readNBytes(INPUT_BYTES_MAX)).lines().findFirst().orElse("");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (line.isEmpty() || !RawText.isUtf8(line)) {
+      throw new IllegalArgumentException(
+          "the first line of standard input must be a password in UTF-8");
+    }
+    return line;
+  }
+}

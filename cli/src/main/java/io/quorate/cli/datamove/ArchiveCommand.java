@@ -1,0 +1,113 @@
+package io.quorate.cli.datamove;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.datamove.archive.ArchiveLoop;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate archive}. */
+@Command(
+    name = "archive",
+    description = {
+      "Archives every change of the cluster, with base backups, until interrupted. A later start continues.",
+      "'quorate restore DIR --to-revision REV' restores the cluster as of any archived revision."
+    },
+    subcommands = ArchiveCommand.Verify.class)
+public final class ArchiveCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "The archive, or an empty or missing directory; or s3://BUCKET/PREFIX.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      defaultValue = "default",
+      description = "Name of the archive among those of this cluster. Default: ${DEFAULT-VALUE}.")
+  private String name = "";
+
+  @Option(
+      names = "--base-every",
+      paramLabel = "TIME",
+      defaultValue = "24h",
+      description = "Time between two base backups. Default: ${DEFAULT-VALUE}.")
+  private Duration baseEvery = Duration.ZERO;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "TIME",
+      defaultValue = "7d",
+      description =
+          "Age up to which every revision can be restored. Older files are deleted. Default: ${DEFAULT-VALUE}.")
+  private Duration keep = Duration.ZERO;
+
+  @Option(
+      names = "--keep-history",
+      paramLabel = "TIME",
+      defaultValue = "6h",
+      description =
+          "How long the cluster keeps changes for this archive while it is not running, at most 24h. Default: ${DEFAULT-VALUE}.")
+  private Duration keepHistory = Duration.ZERO;
+
+  @Mixin
+  private TransferOptions transfer = new TransferOptions();
+
+  @Mixin
+  private StorageOptions storage = new StorageOptions();
+
+  @Mixin
+  private ClientOptions cluster = new ClientOptions();
+
+  @Override
+  public Integer call() {
+    Path to = directory;
+    if (to == null) {
+      throw new ParameterException(spec.commandLine(), "the directory of the archive is missing");
+    }
+    PrintWriter err = spec.commandLine().getErr();
+    ArchiveLoop.Settings settings = new ArchiveLoop.Settings(
+        storage.open(to), name, baseEvery, keep, keepHistory, transfer.parallel(), transfer.rate());
+    return cluster.withClient(client -> {
+      new ArchiveLoop(client, settings, err::println).run();
+      return ExitCode.OK;
+    });
+  }
+
+  /** {@code quorate archive verify}. */
+  @Command(
+      name = "verify",
+      description =
+          "Reads a whole archive, compares all checksums and prints the revisions that can be restored.")
+  static final class Verify implements Callable<Integer> {
+    @Parameters(paramLabel = "DIR", description = "The archive: a directory or s3://BUCKET/PREFIX.")
+    private Path directory = Path.of("");
+
+    @Mixin
+    private StorageOptions storage = new StorageOptions();
+
+    @Mixin
+    private Output output = new Output();
+
+    @Override
+    public Integer call() {
+      return VerifyCommand.verifyArchive(storage.open(directory), output);
+    }
+  }
+}

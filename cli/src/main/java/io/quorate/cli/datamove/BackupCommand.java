@@ -1,0 +1,68 @@
+package io.quorate.cli.datamove;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.datamove.backup.BackupLoop;
+import io.quorate.datamove.storage.FileStorage;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate backup}. */
+@Command(
+    name = "backup",
+    description = {
+      "Writes all keys as of one revision into a directory or an S3 bucket. The cluster remains available.",
+      "The backup is complete when manifest.json exists; it is written last."
+    })
+public final class BackupCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Parameters(
+      paramLabel = "DIR",
+      description = "Target directory or s3://BUCKET/PREFIX. It must be empty or not exist.")
+  private Path directory = Path.of("");
+
+  @Mixin
+  private TransferOptions transfer = new TransferOptions();
+
+  @Mixin
+  private StorageOptions storage = new StorageOptions();
+
+  @Mixin
+  private ClientOptions cluster = new ClientOptions();
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    int parallel = transfer.parallel();
+    PrintWriter err = spec.commandLine().getErr();
+    FileStorage target = storage.open(directory);
+    BackupLoop.Taken taken = cluster.withClient(
+        client -> new BackupLoop(client, target, parallel, transfer.rate(), err::println).run());
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("revision", taken.revision());
+    json.put("keys", taken.keys());
+    json.put("leases", taken.leases());
+    json.put("bytes", taken.bytes());
+    json.put("files", taken.files());
+    output.print(
+        json,
+        out -> out.println("backup of " + taken.keys() + " keys and " + taken.leases()
+            + " leases at revision " + taken.revision()
+            + " in " + target));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.cli.datamove;
+
+import io.quorate.cli.common.Passwords;
+import io.quorate.cli.server.EtcdTlsOptions;
+import io.quorate.client.migration.EtcdChannel;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.datamove.etcd.EtcdClient;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** User and TLS options of commands that use an etcd cluster. Filled in by picocli. */
+final class EtcdOptions {
+  @Option(
+      names = "--etcd-user",
+      paramLabel = "NAME[:PASSWORD]",
+      defaultValue = "",
+      description =
+          "User of etcd, if authentication is enabled there. Without a password, QUORATE_PASSWORD is used, else the command prompts for it.")
+  private String user = "";
+
+  @Mixin
+  private EtcdTlsOptions tls = new EtcdTlsOptions();
+
+  /** Opens a client for the members of a cluster. */
+  EtcdClient open(String members) {
+    Optional<EtcdClient.Login> login = user.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new EtcdClient.Login(Passwords.name(user), Passwords.of(user)));
+    return new EtcdClient(new EtcdChannel(Endpoint.parseList(members), tls.transport()), login);
+  }
+}

@@ -1,0 +1,166 @@
+package io.quorate.cli.datamove;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.datamove.archive.ArchiveSource;
+import io.quorate.datamove.backup.BackupSource;
+import io.quorate.datamove.backup.PrefixRestore;
+import io.quorate.datamove.backup.RestoreLoop;
+import io.quorate.datamove.backup.RestoreOptions;
+import io.quorate.datamove.backup.SnapshotSource;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.model.Bytes;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Restores a backup into a new cluster. Keys keep their revisions, versions and leases, users their passwords. New revisions start above them.",
+      "No client may write to the cluster during the restore.",
+      "--prefix restores some keys into a cluster that is in use. They get new revisions."
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Mixin
+  private SourceOptions from = new SourceOptions();
+
+  @Mixin
+  private TransferOptions transfer = new TransferOptions();
+
+  @Option(names = "--resume", description = "Continue an interrupted restore of the same backup.")
+  private boolean resume;
+
+  @Option(
+      names = "--to-revision",
+      paramLabel = "REV",
+      defaultValue = "0",
+      description = "Revision of an archive. Default: the last one.")
+  private long revision;
+
+  @Option(
+      names = "--to-time",
+      paramLabel = "TIME",
+      description =
+          "The last revision of an archive at this time, for example 2026-03-01T12:30:00Z, by the clock of the archiving host.")
+  private @Nullable Instant time;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      description = "Restore only keys with this prefix, into a cluster that has none of them.")
+  private @Nullable String prefix;
+
+  @Option(
+      names = "--into-prefix",
+      paramLabel = "KEY",
+      description = "Replace the prefix of the restored keys by this one.")
+  private @Nullable String intoPrefix;
+
+  @Option(
+      names = "--bump-revision",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Start N revisions above the backup's, and count all earlier ones as compacted, so that clients drop what they have cached from the lost cluster. Default: ${DEFAULT-VALUE}.")
+  private long bumpRevision;
+
+  @Option(
+      names = "--without-auth",
+      description =
+          "Restore no users and roles, and accept a cluster without authentication although the source required it.")
+  private boolean withoutAuth;
+
+  @Option(
+      names = "--lease-ttl",
+      paramLabel = "TIME",
+      description =
+          "Time to live of the leases in a snapshot of an older version, which does not record it. Default: 10m.")
+  private Duration leaseTtl = SnapshotSource.UNKNOWN_LEASE_TTL;
+
+  @Mixin
+  private ClientOptions cluster = new ClientOptions();
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    if (intoPrefix != null && prefix == null) {
+      throw new IllegalArgumentException("--into-prefix needs --prefix");
+    }
+    RestoreOptions options =
+        new RestoreOptions(transfer.parallel(), transfer.rate(), resume, bumpRevision, withoutAuth);
+    try (BackupSource source = from.archive().map(this::openArchive).orElseGet(this::openBackup)) {
+      return restore(source, options);
+    }
+  }
+
+  private BackupSource openArchive(FileStorage archive) {
+    if (revision < 0 || (revision > 0 && time != null)) {
+      throw new IllegalArgumentException(
+          "set --to-revision to a positive revision, or --to-time, but not both");
+    }
+    if (resume && revision == 0) {
+      throw new IllegalArgumentException(
+          "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
+    }
+    SourceOptions.loadRocksDb();
+    BackupSource source = ArchiveSource.at(
+        archive, time == null ? revision : ArchiveSource.revisionAt(archive, time));
+    spec.commandLine()
+        .getErr()
+        .println("restoring revision " + source.manifest().revision());
+    return source;
+  }
+
+  private BackupSource openBackup() {
+    if (revision != 0 || time != null) {
+      throw new IllegalArgumentException(
+          "--to-revision and --to-time need an archive; " + from + " is none");
+    }
+    return from.open(leaseTtl);
+  }
+
+  private int restore(BackupSource source, RestoreOptions options) {
+    PrintWriter err = spec.commandLine().getErr();
+    if (prefix != null) {
+      Bytes old = cluster.bytes(prefix);
+      Bytes into = intoPrefix == null ? old : cluster.bytes(intoPrefix);
+      long keys = cluster.withClient(
+          client -> new PrefixRestore(client, source, old, into, options, err::println).run());
+      long of = source.manifest().revision();
+      output.print(
+          Map.of("revision", of, "keys", keys),
+          out -> out.println("restored " + keys + " keys of revision " + of));
+      return ExitCode.OK;
+    }
+
+    RestoreLoop.Restored restored =
+        cluster.withClient(client -> new RestoreLoop(client, source, options, err::println).run());
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("revision", restored.revision());
+    json.put("keys", restored.keys());
+    json.put("leases", restored.leases());
+    output.print(
+        json,
+        out -> out.println("restored " + restored.keys() + " keys and " + restored.leases()
+            + " leases of revision " + restored.revision()));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,86 @@
+package io.quorate.cli.datamove;
+
+import io.quorate.client.backup.BackupException;
+import io.quorate.client.backup.SnapshotFile;
+import io.quorate.datamove.archive.ArchiveSource;
+import io.quorate.datamove.backup.BackupSource;
+import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.EtcdSnapshotSource;
+import io.quorate.datamove.backup.SnapshotSource;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.raft.storage.NativeLibrary;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Options that select a backup, an archive or a snapshot file. Filled in by picocli. */
+final class SourceOptions {
+  private static final int HEADER_BYTES = 32;
+
+  @Parameters(
+      paramLabel = "DIR|FILE",
+      description =
+          "Directory or s3://BUCKET/PREFIX of a backup or an archive, or a snapshot file of Quorate or of etcd 3.4 to 3.6.")
+  private Path path = Path.of("");
+
+  @Option(
+      names = "--skip-hash-check",
+      description =
+          "Accept a database of etcd without a checksum, such as a copy of member/snap/db.")
+  private boolean skipHashCheck;
+
+  @Mixin
+  private StorageOptions storage = new StorageOptions();
+
+  /** Returns the place if it contains an archive. */
+  Optional<FileStorage> archive() {
+    return Files.isRegularFile(path)
+        ? Optional.empty()
+        : Optional.of(storage.open(path)).filter(ArchiveSource::isArchive);
+  }
+
+  /**
+   * Opens a source that is not an archive.
+   *
+   * @param unknownLeaseTtl for snapshots that do not record the time to live of leases
+   */
+  BackupSource open(Duration unknownLeaseTtl) {
+    if (!Files.isRegularFile(path)) {
+      return BackupStore.open(storage.open(path));
+    }
+    byte[] start = start();
+    if (SnapshotFile.isSnapshot(start)) {
+      return new SnapshotSource(path, unknownLeaseTtl);
+    }
+    if (!EtcdSnapshotSource.isSnapshot(start)) {
+      throw new BackupException(
+          path + " is not a snapshot of Quorate or etcd: for a backup, give its directory");
+    }
+    loadRocksDb();
+    return new EtcdSnapshotSource(path, !skipHashCheck);
+  }
+
+  private byte[] start() {
+    try (InputStream in = Files.newInputStream(path)) {
+      return in.readNBytes(HEADER_BYTES);
+    } catch (IOException e) {
+      throw new BackupException("cannot read " + path + ": " + e, e);
+    }
+  }
+
+  /** RocksDB's own loader leaves a copy of its library behind if the process is killed. */
+  static void loadRocksDb() {
+    NativeLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  @Override
+  public String toString() {
+    return path.toString();
+  }
+}

@@ -1,0 +1,83 @@
+package io.quorate.cli.datamove;
+
+import io.quorate.auth.AuthImage;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.datamove.archive.ArchiveCheck;
+import io.quorate.datamove.backup.BackupCheck;
+import io.quorate.datamove.backup.BackupSource;
+import io.quorate.datamove.backup.Manifest;
+import io.quorate.datamove.backup.SnapshotSource;
+import io.quorate.datamove.storage.FileStorage;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code quorate verify}. */
+@Command(
+    name = "verify",
+    description =
+        "Reads a whole backup, archive or snapshot, compares all checksums and prints what can be restored.")
+public final class VerifyCommand implements Callable<Integer> {
+  @Mixin
+  private SourceOptions source = new SourceOptions();
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    return source
+        .archive()
+        .map(archive -> verifyArchive(archive, output))
+        .orElseGet(this::verifyBackup);
+  }
+
+  /** Verifies an archive, prints the result and returns the exit code. */
+  static int verifyArchive(FileStorage archive, Output output) {
+    ArchiveCheck.Result result = ArchiveCheck.run(archive);
+    output.print(result, out -> {
+      result
+          .restorable()
+          .forEach(
+              range -> out.println("restorable: revisions " + range.from() + " to " + range.to()));
+      out.println(result.bases() + " base backups, " + result.changes() + " changes");
+      if (!result.complete()) {
+        out.println(
+            "incomplete: the last changes cannot be restored, since a file or base backup before them is missing");
+      }
+    });
+    return result.complete() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  private int verifyBackup() {
+    try (BackupSource backup = source.open(SnapshotSource.UNKNOWN_LEASE_TTL)) {
+      BackupCheck.run(backup);
+      Manifest manifest = backup.manifest();
+      Optional<AuthImage> auth = backup.auth();
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("revision", manifest.revision());
+      json.put("keys", manifest.keys());
+      json.put("leases", manifest.leases().size());
+      auth.ifPresent(image -> {
+        json.put("users", image.users().size());
+        json.put("roles", image.roles().size());
+        json.put("auth_enabled", image.enabled());
+      });
+      output.print(json, out -> {
+        out.println("restorable: revision " + manifest.revision() + ", " + manifest.keys()
+            + " keys, " + manifest.leases().size() + " leases");
+        out.println(auth.map(VerifyCommand::text).orElse("users and roles are not recorded"));
+      });
+      return ExitCode.OK;
+    }
+  }
+
+  private static String text(AuthImage auth) {
+    return auth.users().size() + " users, " + auth.roles().size() + " roles, authentication "
+        + (auth.enabled() ? "enabled" : "disabled");
+  }
+}

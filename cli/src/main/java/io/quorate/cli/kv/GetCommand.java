@@ -1,0 +1,69 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.client.KeyValue;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate get}. */
+@Command(
+    name = "get",
+    description = "Prints the value of a key. Exits with 1 if the key does not exist.")
+public final class GetCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "KEY", description = "The key.")
+  private String key = "";
+
+  @Option(
+      names = "--rev",
+      paramLabel = "R",
+      defaultValue = "0",
+      description = "Read at revision R. Default: the newest.")
+  private long revision;
+
+  @Option(
+      names = {"-n", "--no-newline"},
+      description = "Print only the bytes of the value, without a line break after them.")
+  private boolean noNewline;
+
+  @Mixin
+  private ClientOptions cluster = new ClientOptions();
+
+  @Mixin
+  private Output output = new Output();
+
+  @Override
+  public Integer call() {
+    Bytes wanted = cluster.bytes(key);
+    return cluster.withClient(client -> {
+      RangeResult result = client
+          .range(KeyRange.single(wanted), RangeOptions.DEFAULT.at(revision))
+          .join();
+      Optional<KeyValue> found = result.kvs().stream().findFirst();
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("revision", result.revision());
+      json.put("found", found.isPresent());
+      found.ifPresent(kv -> json.putAll(cluster.json(kv)));
+      output.print(
+          json,
+          out -> found.ifPresent(kv -> {
+            Output.printBytes(out, cluster.raw(kv.value()));
+            if (!noNewline) {
+              out.println();
+            }
+          }));
+      return found.isPresent() ? ExitCode.OK : ExitCode.NO;
+    });
+  }
+}

@@ -1,0 +1,154 @@
+package io.quorate.cli.local;
+
+import io.quorate.cli.common.ConfigLine;
+import io.quorate.cli.server.ProcessMemory;
+import io.quorate.embedded.NotServingException;
+import io.quorate.memory.MemoryBudget;
+import io.quorate.memory.MemoryBudget.Role;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * A local cluster of real processes in one directory. Blocks the command's thread.
+ *
+ * @param directory contains the layout, and the configuration, log, pid file and data of each process
+ */
+public record ClusterHost(Path directory) {
+
+  /** Returns the layout of the cluster in the directory, if there is one. */
+  public Optional<ClusterLayout> layout() {
+    Path file = directory.resolve(ClusterLayout.FILE);
+    try {
+      return Files.exists(file)
+          ? Optional.of(ClusterLayout.decode(Files.readString(file)))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public ProcessHost process(String name) {
+    return new ProcessHost(directory, name);
+  }
+
+  /**
+   * Writes the layout and the configuration of each process. Existing configurations are kept, since the user may have
+   * changed them.
+   */
+  void write(ClusterLayout layout) {
+    try {
+      Files.createDirectories(directory);
+      Files.writeString(directory.resolve(ClusterLayout.FILE), layout.encode());
+      for (int member = 1; member <= layout.pds(); member++) {
+        writeOnce(process(layout.pdName(member)), pdConfig(layout, member));
+      }
+      for (int store = 1; store <= layout.stores(); store++) {
+        writeOnce(process(layout.storeName(store)), storeConfig(layout, store));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void writeOnce(ProcessHost process, String config) throws IOException {
+    if (!Files.exists(process.configFile())) {
+      Files.writeString(process.configFile(), withoutOverridden(config));
+    }
+  }
+
+  /** Keeps the last line of each option, so that a setting replaces a generated line. */
+  private static String withoutOverridden(String config) {
+    Map<String, String> lines = new LinkedHashMap<>();
+    config
+        .lines()
+        .forEach(line -> lines.put(
+            line.replaceFirst("=.*", "").replaceFirst("^max-replicas$", "replicas"), line + "\n"));
+    return String.join("", lines.values());
+  }
+
+  private String pdConfig(ClusterLayout layout, int member) {
+    return "id=" + member + "\n"
+        + "listen=" + layout.pdAddress(member) + "\n"
+        + "metrics-listen=" + layout.pdMetrics(member) + "\n"
+        + "peers=" + layout.pdPeers() + "\n"
+        + "data-dir="
+        + ConfigLine.escape(process(layout.pdName(member)).dataDirectory().toString()) + "\n"
+        + "bootstrap-stores=" + layout.bootstrapStores() + "\n"
+        + layout.shape().encode()
+        + layout.pdSettings();
+  }
+
+  private String storeConfig(ClusterLayout layout, int store) {
+    return "listen=" + layout.storeAddress(store) + "\n"
+        + "peer-listen=" + layout.storePeerAddress(store) + "\n"
+        + "metrics-listen=" + layout.storeMetrics(store) + "\n"
+        + "pd=" + layout.pdAddresses() + "\n"
+        + "data-dir="
+        + ConfigLine.escape(process(layout.storeName(store)).dataDirectory().toString()) + "\n"
+        + layout.storeSettings();
+  }
+
+  /** Starts the processes that are not running. */
+  List<ProcessHost> startMissing(ClusterLayout layout, JavaCommand java) {
+    long machine = ProcessMemory.machineBytes();
+    List<ProcessHost> started = new ArrayList<>();
+    for (String name : layout.names()) {
+      ProcessHost process = process(name);
+      if (process.running().isEmpty()) {
+        layout.portsOf(name).forEach(port -> refuseUsedPort(name, port));
+        String kind = name.startsWith("pd-") ? "pd" : "store";
+        Role role = kind.equals("pd") ? Role.PLACEMENT_DRIVER : Role.STORE;
+        process.start(
+            java.quorate(List.of(kind, "run", "--config", process.configFile().toString())),
+            MemoryBudget.ofOneAmong(role, layout.stores(), layout.pds(), machine));
+        started.add(process);
+      }
+    }
+    return started;
+  }
+
+  /** Fails if a port is in use. Otherwise clients could connect to another process on it. */
+  private static void refuseUsedPort(String name, int port) {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    } catch (IOException e) {
+      throw new NotServingException("port " + port + " of " + name + " is in use (" + e.getMessage()
+          + "): stop the process that uses it, or choose another --base-port and --dir");
+    }
+  }
+
+  /**
+   * Stops all stores, then all placement drivers.
+   *
+   * @return number of processes that were running
+   */
+  int stop(ClusterLayout layout, Duration timeout) {
+    List<String> stores =
+        IntStream.rangeClosed(1, layout.stores()).mapToObj(layout::storeName).toList();
+    List<String> pds =
+        IntStream.rangeClosed(1, layout.pds()).mapToObj(layout::pdName).toList();
+    return stopAll(stores, timeout) + stopAll(pds, timeout);
+  }
+
+  private int stopAll(List<String> names, Duration timeout) {
+    List<ProcessHandle> running =
+        names.stream().flatMap(name -> process(name).running().stream()).toList();
+    // Send all signals first, so that the processes stop in parallel.
+    running.forEach(ProcessHandle::destroy);
+    names.forEach(name -> process(name).stop(timeout));
+    return running.size();
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.cli.local;
+
+import io.quorate.auth.ClusterKey;
+import io.quorate.client.Credentials;
+import io.quorate.embedded.NotServingException;
+import io.quorate.embedded.ReadinessLoop;
+import java.time.Duration;
+
+/**
+ * Waits until a local cluster is ready, or until one of its processes has died. Blocks the command's thread.
+ *
+ * @param cluster directory of the cluster
+ * @param layout its processes
+ */
+record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
+  void awaitServing(Duration timeout) {
+    new ReadinessLoop(
+            layout.pdAddresses(),
+            layout
+                .keyFile()
+                .map(cluster.directory()::resolve)
+                .map(ClusterKey::read)
+                .map(Credentials::system))
+        .await(timeout, this::giveUpIfOneDied);
+  }
+
+  private void giveUpIfOneDied() {
+    for (String name : layout.names()) {
+      ProcessHost process = cluster.process(name);
+      if (process.running().isEmpty()) {
+        throw new NotServingException(
+            name + " did not start: " + process.lastLogLine() + " (see " + process.logFile() + ")");
+      }
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.quorate.cli.local;
+
+import io.quorate.auth.ClusterKey;
+import io.quorate.cli.server.MemoryOptions;
+import io.quorate.cli.server.ProcessLoop;
+import io.quorate.cli.server.ProcessMemory;
+import io.quorate.cli.server.ProcessMeters;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.embedded.PortPlan;
+import io.quorate.memory.MemoryBudget;
+import io.quorate.memory.RequestMemory;
+import io.quorate.raft.storage.RaftDatabaseConfig;
+import io.quorate.store.StoreConfig;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate dev}: a whole cluster in this process. */
+@Command(
+    name = "dev",
+    sortOptions = false,
+    description = {
+      "Runs a complete cluster in this process until Ctrl-C: placement drivers and stores on loopback ports.",
+      "Prints all addresses, and a line with 'ready' when the cluster is ready."
+    })
+public final class DevCommand implements Callable<Integer> {
+  /** Behind the ports of the first store and placement driver, which use up to four. */
+  private static final int CONSOLE_PORT = 5;
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  @Option(
+      names = "--stores",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Number of stores. Default: ${DEFAULT-VALUE}.")
+  private int stores;
+
+  @Option(
+      names = "--pds",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Number of placement drivers: 1, 3 or 5. Default: ${DEFAULT-VALUE}.")
+  private int pds;
+
+  @Option(
+      names = "--port",
+      paramLabel = "P",
+      defaultValue = "2379",
+      description =
+          "Store i serves clients on P+10(i-1) and peers on the port after it, PD j listens on P+10(j-1)+2. 0: use any free ports. Default: ${DEFAULT-VALUE}.")
+  private int port;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description =
+          "Data directory. Existing data is used again. Default: a temporary directory that is deleted at the end.")
+  private @Nullable Path dataDir;
+
+  @Option(
+      names = "--console",
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description =
+          "Serve the web page of the cluster, on P+5 or, if that port is in use, any free one. Default: ${DEFAULT-VALUE}.")
+  private boolean console;
+
+  @Mixin
+  private NewClusterOptions fresh = new NewClusterOptions();
+
+  @Mixin
+  private MemoryOptions memory = new MemoryOptions();
+
+  @Override
+  public Integer call() {
+    int shares = Math.max(1, stores); // the builder refuses a number below 1
+    MemoryBudget budget =
+        MemoryBudget.ofLocalCluster(memory.total(MemoryBudget.Role.LOCAL_CLUSTER), shares);
+    RaftDatabaseConfig database = ProcessMemory.database(budget, shares)
+        .withWalBypassAfterBytes(StoreConfig.WAL_BYPASS_AFTER_BYTES);
+    long heap = ProcessMemory.heapBytes();
+    long cacheBytes = MemoryBudget.newestVersionBytes(heap) / shares;
+    long requestBytes =
+        Math.max(RequestMemory.LEAST_BYTES, MemoryBudget.requestBytes(heap) / shares);
+    EmbeddedCluster.Builder builder = EmbeddedCluster.builder()
+        .stores(stores)
+        .pds(pds)
+        .ports(port == 0 ? PortPlan.anyFree() : new PortPlan(port))
+        .splitKeys(fresh.shape().keys())
+        .replicas(fresh.shape().replicas())
+        .storeMeters(() -> new ProcessMeters().registry())
+        .configureStores(config -> config
+            .withBounds(
+                cacheBytes,
+                config.limits().withMemory(requestBytes, RequestMemory.DEFAULT_PATIENCE))
+            .withDatabase(database))
+        .configurePds(config -> config.withHistory(fresh.retention().limits()))
+        .readyTimeout(fresh.timeout());
+    if (dataDir != null) {
+      builder.dataDir(dataDir.toAbsolutePath().normalize());
+    }
+    builder.clusterKey(fresh.key().key().orElseGet(this::ownKey));
+    return new ProcessLoop(spec.commandLine())
+        .run("cluster", () -> start(builder), running -> listing(running.cluster(), running));
+  }
+
+  private DevConsole start(EmbeddedCluster.Builder builder) {
+    EmbeddedCluster cluster = builder.start();
+    return console
+        ? DevConsole.start(cluster, port == 0 ? 0 : port + CONSOLE_PORT)
+        : new DevConsole(cluster, Optional.empty());
+  }
+
+  /** Returns the cluster's own key, without which authentication could not be enabled. */
+  private ClusterKey ownKey() {
+    return dataDir == null
+        ? ClusterKey.random()
+        : ClusterKey.read(ClusterKeyFile.makeIfOwn(
+            ClusterKeyFile.path(dataDir.toAbsolutePath().normalize())));
+  }
+
+  private String listing(EmbeddedCluster cluster, DevConsole page) {
+    StringBuilder text = new StringBuilder();
+    for (int pd = 1; pd <= pds; pd++) {
+      text.append("pd ")
+          .append(pd)
+          .append("     ")
+          .append(cluster.pdAddress(pd))
+          .append('\n');
+    }
+    for (int store = 1; store <= stores; store++) {
+      text.append("store ")
+          .append(store)
+          .append("  clients ")
+          .append(cluster.storeAddress(store))
+          .append("  peers ")
+          .append(cluster.storePeerAddress(store))
+          .append('\n');
+    }
+    return text
+        + page.listing()
+        + "data     "
+        + (dataDir == null ? "temporary" : dataDir.toAbsolutePath().normalize()) + "\n"
+        + "clients: --pd " + cluster.pdAddresses();
+  }
+}

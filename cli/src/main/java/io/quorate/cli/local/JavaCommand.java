@@ -1,0 +1,62 @@
+package io.quorate.cli.local;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Command line that starts another process of this program. It uses the launcher if there is one, since that sets the
+ * JVM options.
+ *
+ * @param prefix command line up to the program's own arguments
+ */
+record JavaCommand(List<String> prefix) {
+  private static final String MAIN_CLASS = "io.quorate.cli.Quorate";
+
+  /**
+   * Starts a new session, so that Ctrl-C and the end of the terminal do not stop processes that outlive the command.
+   */
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  /** System property with JVM options for processes that are started without the launcher, as in tests. */
+  private static final String OPTIONS = "quorate.process.options";
+
+  JavaCommand {
+    prefix = List.copyOf(prefix);
+  }
+
+  /** Returns the command line with which this process was started. */
+  static JavaCommand likeThisProcess() {
+    List<String> prefix = new ArrayList<>();
+    if (Files.isExecutable(SETSID)) {
+      prefix.add(SETSID.toString());
+    }
+    Optional<Path> launcher = Optional.ofNullable(System.getProperty("quorate.launcher"))
+        .map(Path::of)
+        .or(() -> Optional.ofNullable(System.getProperty("quorate.home"))
+            .map(home -> Path.of(home, "quorate")))
+        .filter(Files::isExecutable);
+    if (launcher.isPresent()) {
+      prefix.add(launcher.get().toString());
+    } else {
+      prefix.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      if (Runtime.version().feature() >= 24) {
+        prefix.add("--enable-native-access=ALL-UNNAMED");
+      }
+      Stream.of(System.getProperty(OPTIONS, "").split(" ", -1))
+          .filter(option -> !option.isEmpty())
+          .forEach(prefix::add);
+      prefix.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), MAIN_CLASS));
+    }
+    return new JavaCommand(prefix);
+  }
+
+  List<String> quorate(List<String> arguments) {
+    List<String> line = new ArrayList<>(prefix);
+    line.addAll(arguments);
+    return line;
+  }
+}

@@ -1,0 +1,44 @@
+package io.quorate.cli.local;
+
+import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.server.KeyOptions;
+import io.quorate.cli.server.RetentionOptions;
+import io.quorate.cli.server.ShapeOptions;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Options of commands that start a whole cluster. Filled in by picocli. */
+final class NewClusterOptions {
+  @Mixin
+  private ShapeOptions shape = new ShapeOptions();
+
+  @Mixin
+  private RetentionOptions retention = new RetentionOptions();
+
+  @Mixin
+  private KeyOptions key = new KeyOptions();
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      defaultValue = "90s",
+      description = "Maximum time to wait until the cluster is ready. Default: ${DEFAULT-VALUE}.")
+  private Duration timeout = Duration.ZERO;
+
+  ClusterShape shape() {
+    return shape.shape();
+  }
+
+  RetentionOptions retention() {
+    return retention;
+  }
+
+  KeyOptions key() {
+    return key;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+}

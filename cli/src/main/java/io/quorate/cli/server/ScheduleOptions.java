@@ -1,0 +1,67 @@
+package io.quorate.cli.server;
+
+import io.quorate.cli.common.Quantities;
+import io.quorate.placement.schedule.ScheduleConfig;
+import io.quorate.placement.schedule.Setting;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Creates the scheduler options of {@code pd run} from the list of {@link Setting}s, which contains their names,
+ * defaults and descriptions.
+ */
+public final class ScheduleOptions {
+  private ScheduleOptions() {}
+
+  /** Adds the options to the {@code run} subcommand of {@code pd}. */
+  public static void addTo(@Nullable CommandLine pd) {
+    CommandSpec run = Objects.requireNonNull(
+            Objects.requireNonNull(pd).getSubcommands().get("run"))
+        .getCommandSpec();
+    for (Setting setting : Setting.values()) {
+      // This option also applies to new clusters and already exists.
+      if (setting == Setting.MAX_REPLICAS) {
+        continue;
+      }
+      String byDefault = setting.byDefault().isEmpty() ? "none" : setting.byDefault();
+      run.addOption(OptionSpec.builder("--" + setting.key())
+          .type(String.class)
+          .paramLabel(setting.kind().placeholder())
+          .defaultValue(setting.byDefault())
+          .description((setting.description() + " Default: " + byDefault + ".").replace("%", "%%"))
+          .build());
+    }
+  }
+
+  /** Returns the values from the command line and the file. */
+  static ScheduleConfig limits(CommandSpec run) {
+    Map<String, String> given = new HashMap<>();
+    for (Setting setting : Setting.values()) {
+      OptionSpec option = run.findOption("--" + setting.key());
+      if (option != null && option.getValue() instanceof String text) {
+        given.put(setting.key(), withOneUnit(setting.kind(), text));
+      }
+    }
+    return ScheduleConfig.defaults().with(given);
+  }
+
+  /** Lets the settings take the same durations and sizes as the other options. */
+  private static String withOneUnit(Setting.Kind kind, String text) {
+    try {
+      return switch (kind) {
+        case TIME -> Quantities.withOneUnit(Quantities.duration(text));
+        case BYTES -> Long.toString(Quantities.bytes(text));
+        default -> text;
+      };
+    } catch (TypeConversionException e) {
+      // The message of the scheduler names the setting.
+      return text;
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.quorate.cli.server;
+
+import io.quorate.model.KeepAlive;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Options that all server processes share: TLS, authentication, metrics and the configuration file. Filled in by
+ * picocli.
+ */
+final class ServerOptions {
+  @Mixin
+  private ServerTlsOptions tls = new ServerTlsOptions();
+
+  @Mixin
+  private KeyOptions key = new KeyOptions();
+
+  @Mixin
+  private MetricsOptions metrics = new MetricsOptions();
+
+  @Option(
+      names = "--grpc-keepalive-interval",
+      paramLabel = "TIME",
+      defaultValue = "2s",
+      description =
+          "Time without data on a connection after which a keepalive ping is sent. Default: ${DEFAULT-VALUE}.")
+  private Duration keepAliveInterval = Duration.ZERO;
+
+  @Option(
+      names = "--grpc-keepalive-timeout",
+      paramLabel = "TIME",
+      defaultValue = "4s",
+      description =
+          "Time without a response to the ping after which a connection to another process is closed. Client connections are closed after twice this time. Default: ${DEFAULT-VALUE}.")
+  private Duration keepAliveTimeout = Duration.ZERO;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description =
+          "Properties file with any of these options as name=value. Command line options take precedence.")
+  @SuppressWarnings("UnusedVariable") // Used by ConfigFile before the command line is parsed.
+  private @Nullable Path config;
+
+  ServerTlsOptions tls() {
+    return tls;
+  }
+
+  KeyOptions key() {
+    return key;
+  }
+
+  KeepAlive keepAlive() {
+    return new KeepAlive(keepAliveInterval, keepAliveTimeout);
+  }
+
+  MetricsOptions metrics() {
+    return metrics;
+  }
+}

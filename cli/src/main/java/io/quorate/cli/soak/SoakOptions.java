@@ -1,0 +1,100 @@
+package io.quorate.cli.soak;
+
+import io.quorate.cli.local.LocalClusterHost;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/** Options of all soak tests: the cluster, the duration, and the faults' timing. Filled in by picocli. */
+final class SoakOptions {
+  @Option(
+      names = "--dir",
+      required = true,
+      paramLabel = "DIR",
+      description = "Directory of the cluster.")
+  private Path directory = Path.of("");
+
+  @Option(
+      names = "--minutes",
+      paramLabel = "M",
+      defaultValue = "5",
+      description = "Total duration. The current round is completed. Default: ${DEFAULT-VALUE}.")
+  private int minutes;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "S",
+      defaultValue = "0",
+      description =
+          "Random seed of the first round. Each further round adds 1. Default: 0, which uses the current time.")
+  private long seed;
+
+  @Option(
+      names = "--stores",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Stores. Default: ${DEFAULT-VALUE}.")
+  private int stores;
+
+  @Option(
+      names = "--regions",
+      paramLabel = "N",
+      defaultValue = "8",
+      description = "Regions. Default: ${DEFAULT-VALUE}.")
+  private int regions;
+
+  @Option(
+      names = "--down",
+      paramLabel = "TIME",
+      defaultValue = "2500ms",
+      description =
+          "Duration of a fault. It must exceed the election timeout. Default: ${DEFAULT-VALUE}.")
+  private Duration down = Duration.ZERO;
+
+  @Option(
+      names = "--recovery",
+      paramLabel = "TIME",
+      defaultValue = "60s",
+      description =
+          "Maximum recovery time after a fault. Increase it on a busy machine. Default: ${DEFAULT-VALUE}.")
+  private Duration recovery = Duration.ZERO;
+
+  @Option(names = "--set", paramLabel = "NAME=VALUE", description = "See 'cluster start'.")
+  private Map<String, String> settings = new LinkedHashMap<>();
+
+  Path directory() {
+    return directory;
+  }
+
+  Duration duration() {
+    return Duration.ofMinutes(minutes);
+  }
+
+  /** Returns the seed of the first round. */
+  long firstSeed() {
+    return seed == 0 ? System.currentTimeMillis() : seed;
+  }
+
+  int stores() {
+    return stores;
+  }
+
+  int regions() {
+    return regions;
+  }
+
+  Duration down() {
+    return down;
+  }
+
+  Duration recovery() {
+    return recovery;
+  }
+
+  LocalClusterHost cluster(int pds, int basePort, List<String> splitKeys) {
+    return LocalClusterHost.at(directory, stores, pds, basePort, splitKeys, settings);
+  }
+}

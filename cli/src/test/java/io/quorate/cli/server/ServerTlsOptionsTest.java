@@ -1,0 +1,64 @@
+package io.quorate.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.client.transport.ListenerTls;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Checks for which options clients must present a certificate. */
+class ServerTlsOptionsTest {
+  @Command
+  private static final class Server {
+    @Mixin
+    private final ServerTlsOptions tls = new ServerTlsOptions();
+  }
+
+  private static ListenerTls clients(String... more) {
+    Server server = new Server();
+    var unused = new CommandLine(server).parseArgs(more);
+    return server.tls.clients().orElseThrow();
+  }
+
+  @Test
+  void authorityAloneRequiresCertificatesWithoutMappingUsers() {
+    ListenerTls tls = clients("--cert-file=c", "--key-file=k", "--trusted-ca-file=a");
+    assertThat(tls.demanding()).isTrue();
+    assertThat(tls.namesUsers()).isFalse();
+  }
+
+  @Test
+  void theDemandCanBeTakenBack() {
+    ListenerTls tls =
+        clients("--cert-file=c", "--key-file=k", "--trusted-ca-file=a", "--client-cert-auth=false");
+    assertThat(tls.demanding()).isFalse();
+    assertThat(clients("--cert-file=c", "--key-file=k").demanding()).isFalse();
+  }
+
+  @Test
+  void certificatesIdentifyUsersWhenEnabled() {
+    for (String demand : new String[] {"--client-cert-auth", "--client-cert-auth=true"}) {
+      ListenerTls tls = clients(demand, "--cert-file=c", "--key-file=k");
+      assertThat(tls.demanding() && tls.namesUsers()).as(demand).isTrue();
+    }
+    assertThatThrownBy(() -> clients("--client-cert-auth")).hasMessageContaining("--cert-file");
+  }
+
+  @Test
+  void onlyThePeerPortIsLimitedToTheAuthoritiesOfPeers() {
+    Server server = new Server();
+    var unused = new CommandLine(server)
+        .parseArgs(
+            "--cert-file=c",
+            "--key-file=k",
+            "--trusted-ca-file=clients",
+            "--peer-trusted-ca-file=peers");
+    assertThat(server.tls.clients().orElseThrow().alsoTrusted()).contains(Path.of("peers"));
+    assertThat(server.tls.outbound().orElseThrow().alsoTrusted()).contains(Path.of("clients"));
+    assertThat(server.tls.peers().orElseThrow().alsoTrusted()).isEmpty();
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.soak.load;
+
+import io.quorate.concurrent.DaemonThreads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
+
+/** Threads that each repeat a step until they are stopped. Owned by one thread. */
+public final class RepeatedSteps {
+  private static final long POLL_NANOS = 50_000_000;
+
+  private final List<Thread> threads = new ArrayList<>();
+  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+  private volatile boolean stopped;
+
+  /**
+   * Starts a thread.
+   *
+   * @param pause pause after each step
+   * @param step receives the number of the turn, starting at 0
+   */
+  public void start(String name, Duration pause, IntConsumer step) {
+    Thread thread = DaemonThreads.unstarted(
+        () -> {
+          for (int turn = 0; !stopped; turn++) {
+            try {
+              step.accept(turn);
+            } catch (RuntimeException e) {
+              failures.add(name + ": " + e);
+            }
+            park(pause);
+          }
+        },
+        name);
+    threads.add(thread);
+    thread.start();
+  }
+
+  /** Waits for the given time, but returns early after {@link #stop}. */
+  public void park(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    for (long left = time.toNanos(); left > 0 && !stopped; left = end - System.nanoTime()) {
+      LockSupport.parkNanos(Math.min(left, POLL_NANOS));
+    }
+  }
+
+  /** Stops the threads and waits for the running steps. */
+  public void stop() {
+    stopped = true;
+    for (Thread thread : threads) {
+      try {
+        thread.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted while stopping thread " + thread.getName(), e);
+      }
+    }
+  }
+
+  /** Returns the exceptions thrown by steps. */
+  public List<String> failures() {
+    return List.copyOf(failures);
+  }
+}
