@@ -147,6 +147,7 @@ public final class SimKeyspace {
         case PUT -> each.setPut(put(op.getPut(), at));
         case DELETE_RANGE -> each.setDeleteRange(delete(op.getDeleteRange(), at));
         case TXN -> each.setTxn(txn(op.getTxn(), at));
+        case UPDATE -> throw new IllegalArgumentException("updates are not simulated");
         case KIND_NOT_SET -> throw new IllegalArgumentException("empty operation");
       }
       response.addResponses(each);
