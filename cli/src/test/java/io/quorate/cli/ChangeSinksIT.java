@@ -271,7 +271,7 @@ class ChangeSinksIT {
   @Test
   void aTopicHasEachDeletionOfALargeRevisionOnceAfterAStopInsideIt() throws Exception {
     int keys = Integer.getInteger("quorate.test.deletions", 12_000);
-    String prefix = "many/" + "k".repeat(400);
+    String prefix = "many/" + "k".repeat(5_000_000 / keys);
     Map<Bytes, Bytes> values = new HashMap<>();
     IntStream.range(0, keys).forEach(i -> values.put(Bytes.utf8(prefix + i), Bytes.EMPTY));
     long before = client
@@ -284,6 +284,7 @@ class ChangeSinksIT {
     client.delete(Bytes.utf8("many/end")).join();
     String[] options = {
       "many/",
+      "--prefix",
       "--to-kafka",
       kafka.address(),
       "--topic",

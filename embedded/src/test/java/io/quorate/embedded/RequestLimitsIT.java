@@ -284,6 +284,16 @@ class RequestLimitsIT {
   }
 
   @Test
+  void aDeletionOfFewerButLongKeysIsRefusedToo() {
+    String prefix = "wide/" + "k".repeat(30_000);
+    fill(prefix, 100, 1);
+    KeyRange keys = KeyRange.prefix(Bytes.utf8(prefix));
+    assertThatThrownBy(() -> cluster.client().blocking().deleteRange(keys, DeleteOptions.DEFAULT))
+        .hasMessageContaining("divide the range");
+    assertThat(cluster.client().blocking().count(keys)).isEqualTo(100);
+  }
+
+  @Test
   void aDeletionOfTooManyKeysOfOneRegionDeletesNothing() throws Exception {
     DeleteRangeRequest all = DeleteRangeRequest.newBuilder()
         .setKey(ByteString.copyFromUtf8("short/"))

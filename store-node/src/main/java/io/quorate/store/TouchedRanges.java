@@ -32,6 +32,14 @@ final class TouchedRanges {
   /** Estimated bytes of the objects around a key that is read, or around a deleted key with its tombstone. */
   private static final long KEY_BYTES = 256;
 
+  /** Length of a deleted key that {@link #KEY_BYTES} includes. */
+  private static final long SHORT_KEY_BYTES = 128;
+
+  /** A deleted key is in its mutation, its tombstone and its entry of the change index. */
+  private static final long KEY_COPIES = 3;
+
+  private static final int SAMPLE_KEYS = 256;
+
   private final RegionDispatch regions;
   private final Envelope from;
   private final Request request;
@@ -78,10 +86,14 @@ final class TouchedRanges {
   }
 
   private void add(DeleteRangeRequest delete) {
-    add(RangeRequest.newBuilder()
-        .setRange(delete.getRange())
-        .setCountOnly(!delete.getPrevious())
-        .build());
+    RangeRequest.Builder keys = RangeRequest.newBuilder().setRange(delete.getRange());
+    if (delete.getPrevious()) {
+      add(keys.build());
+    } else if (!Wire.range(delete.getRange()).isSingle()) {
+      // The only read that counts the keys. Its first keys stand for the length of all.
+      left.add(
+          keys.setKeysOnly(true).setLimit(SAMPLE_KEYS).setSerializable(true).build());
+    }
   }
 
   private void add(RangeRequest range) {
@@ -135,6 +147,14 @@ final class TouchedRanges {
   /** Returns the size of a page. A failed read counts as 0, since the request itself will fail in the same way. */
   private static long bytes(Response response, RangeRequest range) {
     RangeResponse found = response.getRange();
+    if (!range.getSkipCount()) {
+      double length = found.getKvsList().stream()
+          .mapToInt(kv -> kv.getKey().size())
+          .average()
+          .orElse(0);
+      return found.getCount()
+          * (KEY_BYTES + KEY_COPIES * Math.max(0, (long) length - SHORT_KEY_BYTES));
+    }
     return range.getCountOnly()
         ? found.getCount() * KEY_BYTES
         : found.getSerializedSize() + found.getKvsCount() * KEY_BYTES;
@@ -143,7 +163,10 @@ final class TouchedRanges {
   private void rest(Response response, RangeRequest range) {
     RangeResponse page = response.getRange();
     long limit = range.getLimit();
-    if (!page.getMore() || page.getKvsCount() == 0 || (limit > 0 && page.getKvsCount() >= limit)) {
+    if (!range.getSkipCount()
+        || !page.getMore()
+        || page.getKvsCount() == 0
+        || (limit > 0 && page.getKvsCount() >= limit)) {
       return;
     }
     KeyValue last = page.getKvs(page.getKvsCount() - 1);
