@@ -445,18 +445,21 @@ final class GcProperties {
   /** The number that decides about the compaction of files. */
   @Test
   void deletedDataCountsUntilFilesAreRewritten() {
-    World world = new World(1, uncached);
-    Part part = world.parts.get(0);
-    for (int i = 0; i < 50; i++) {
-      world.write(part, 20);
-    }
-    world.raise(part, Long.MAX_VALUE);
-    GcPass pass = part.region.clean().orElseThrow();
-    while (!pass.step(1_000)) {}
-    assertThat(pass.removed()).isPositive();
-    assertThat(pass.removedInFiles()).isGreaterThanOrEqualTo(pass.removed());
+    // The count is per file, so other regions must not share the files.
+    try (TestStore store = new TestStore(directory.resolve("own"), SharedStoreConfig.defaults())) {
+      World world = new World(1, store);
+      Part part = world.parts.get(0);
+      for (int i = 0; i < 50; i++) {
+        world.write(part, 20);
+      }
+      world.raise(part, Long.MAX_VALUE);
+      GcPass pass = part.region.clean().orElseThrow();
+      while (!pass.step(1_000)) {}
+      assertThat(pass.removed()).isPositive();
+      assertThat(pass.removedInFiles()).isGreaterThanOrEqualTo(pass.removed());
 
-    new RangeCompactor(uncached.store()).compact(part.region.descriptor());
-    assertThat(pass.removedInFiles()).isZero();
+      new RangeCompactor(store.store()).compact(part.region.descriptor());
+      assertThat(pass.removedInFiles()).isZero();
+    }
   }
 }
