@@ -288,7 +288,7 @@
           <configuration>
             <forkCount>${cluster.test.forks}</forkCount>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
-            <systemPropertyVariables><quorate.process.options>-XX:TieredStopAtLevel=1</quorate.process.options></systemPropertyVariables>
+            <systemPropertyVariables><quorate.process.options>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quorate.process.options></systemPropertyVariables>
           </configuration>
           <executions>
             <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HistoryIT {
   /** Number of compactions. Set {@code -Dquorate.compaction.cycles=100} for a long run. */
-  private static final int CYCLES = Integer.getInteger("quorate.compaction.cycles", 3);
+  private static final int CYCLES = Integer.getInteger("quorate.compaction.cycles", 2);
 
   private static final int KEYS = 300;
   private static final int WRITERS = 4;

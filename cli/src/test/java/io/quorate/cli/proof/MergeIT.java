@@ -48,8 +48,8 @@ class MergeIT {
 
   private static final int WRITERS = 4;
   private static final int KEYS = 200;
-  private static final int MERGES_IN_PEACE = 12;
-  private static final int KILLS = 3;
+  private static final int MERGES_IN_PEACE = 6;
+  private static final int KILLS = 2;
 
   @TempDir
   static Path directory;

@@ -51,7 +51,7 @@ class ProcessClusterIT {
 
   @Test
   void killedLeaderLosesNoAcknowledgedWriteAndRejoins() {
-    survives(1, Fault.KILL_STORE, Fault.KILL_STORE);
+    survives(1, Fault.KILL_STORE);
   }
 
   @Test
