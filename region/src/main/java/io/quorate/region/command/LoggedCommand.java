@@ -116,4 +116,10 @@ public record LoggedCommand(
         || command instanceof LeaseCommand
         || command instanceof Append;
   }
+
+  /** @deprecated use {@link #idempotencyKey} */
+  @Deprecated
+  public IdempotencyKey name() {
+    return idempotencyKey;
+  }
 }

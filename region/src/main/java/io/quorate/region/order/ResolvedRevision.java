@@ -33,4 +33,10 @@ public record ResolvedRevision(
     }
     return other.revision > revision ? other : this;
   }
+
+  /** @deprecated use {@link #lastRevision} */
+  @Deprecated
+  public long lastStamp() {
+    return lastRevision;
+  }
 }
