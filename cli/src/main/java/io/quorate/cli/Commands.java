@@ -26,6 +26,7 @@ import io.quorate.cli.kv.DelCommand;
 import io.quorate.cli.kv.ElectCommand;
 import io.quorate.cli.kv.GetAllCommand;
 import io.quorate.cli.kv.GetCommand;
+import io.quorate.cli.kv.ImportCommand;
 import io.quorate.cli.kv.LeaseCommand;
 import io.quorate.cli.kv.LockCommand;
 import io.quorate.cli.kv.NumberCommand;
@@ -72,6 +73,7 @@ final class Commands {
       Map.entry("max", NumberCommand.Max.class),
       Map.entry("append", AppendCommand.class),
       Map.entry("range", RangeCommand.class),
+      Map.entry("import", ImportCommand.class),
       Map.entry("txn", TxnCommand.class),
       Map.entry("locks", LocksCommand.class),
       Map.entry("compact", CompactCommand.class),

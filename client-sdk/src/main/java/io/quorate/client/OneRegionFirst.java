@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Runs an operation in one region and falls back to several regions if its keys span them. Stateless. */
@@ -13,13 +14,20 @@ final class OneRegionFirst {
    */
   static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> one, Supplier<CompletableFuture<T>> several) {
+    return orElse(one, RefusalCode.SPANS_REGIONS, refused -> several.get());
+  }
+
+  /** Returns the result of the first way, or of the other one if the first is refused with the code. */
+  static <T> CompletableFuture<T> orElse(
+      CompletableFuture<T> one,
+      RefusalCode code,
+      Function<RefusedException, CompletableFuture<T>> other) {
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused = one.whenComplete((value, failure) -> {
       if (failure == null) {
         result.complete(value);
-      } else if (failure instanceof RefusedException refused
-          && refused.code() == RefusalCode.SPANS_REGIONS) {
-        var unusedToo = several.get().whenComplete((found, cause) -> {
+      } else if (failure instanceof RefusedException refused && refused.code() == code) {
+        var unusedToo = other.apply(refused).whenComplete((found, cause) -> {
           if (cause == null) {
             result.complete(found);
           } else {

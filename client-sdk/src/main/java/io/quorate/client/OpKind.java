@@ -10,6 +10,7 @@ enum OpKind {
   RANGE,
   TXN,
   RESTORE,
+  IMPORT,
   LEASE,
   PREWRITE,
   COMMIT,

@@ -414,19 +414,7 @@ public final class QuorateClient implements AutoCloseable {
 
   CompletableFuture<DeleteResult> delete(
       KeyRange range, DeleteOptions options, boolean direct, AnswerMemory memory) {
-    long deadline = regions.deadlineNanos(options.timeout());
-    return elseOverRegions(
-        regions.execute(
-            new RegionOperation.Delete(range, TxnOp.Delete.request(range, options)),
-            deadline,
-            direct),
-        () -> transactions
-            .commit(
-                new Txn(List.of(), List.of(TxnOp.delete(range, options)), List.of()),
-                deadline,
-                memory)
-            .thenApply(result -> (DeleteResult) result.results().get(0)),
-        direct);
+    return new Deletions(regions, transactions, callbacks).delete(range, options, direct, memory);
   }
 
   CompletableFuture<TxnResult> commit(
@@ -454,6 +442,10 @@ public final class QuorateClient implements AutoCloseable {
     return regions
         .bounded(future.handle((value, failure) -> true), regions.deadlineNanos(Optional.empty()))
         .thenCompose(done -> future);
+  }
+
+  RegionClient regions() {
+    return regions;
   }
 
   KeyOperations keys() {

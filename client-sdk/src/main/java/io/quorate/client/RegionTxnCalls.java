@@ -26,6 +26,7 @@ import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Resolution;
 import io.quorate.proto.ResolveLocksRequest;
+import io.quorate.proto.ResolveLocksResponse;
 import io.quorate.proto.Response;
 import io.quorate.proto.RollbackRequest;
 import io.quorate.proto.TxnHeartbeatRequest;
@@ -217,7 +218,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
         .build();
     return events(
         part,
-        resolve(resolution, part.span(), deadlineNanos)
+        resolve(resolution, part.span(), /* all= */ true, deadlineNanos)
             .thenApply(released -> new CommitEvent.Committed(part.number(), revision)),
         revision);
   }
@@ -282,18 +283,28 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
   @Override
   public CompletableFuture<Integer> resolve(
       TransactionId id, PrimaryState state, List<KeyRange> ranges, long deadlineNanos) {
+    return resolve(resolution(id, state), ranges, /* all= */ false, deadlineNanos);
+  }
+
+  @Override
+  public CompletableFuture<Integer> resolveAll(
+      TransactionId id, PrimaryState state, List<KeyRange> ranges, long deadlineNanos) {
+    return resolve(resolution(id, state), ranges, /* all= */ true, deadlineNanos);
+  }
+
+  private static Resolution resolution(TransactionId id, PrimaryState state) {
     Resolution.Builder resolution = Resolution.newBuilder().setTxnId(id.id().toByteString());
     if (state instanceof PrimaryState.Committed committed) {
       resolution.setCommitted(committed.revision());
     } else {
       resolution.setRolledBack(true);
     }
-    return resolve(resolution.build(), ranges, deadlineNanos);
+    return resolution.build();
   }
 
   /** Resolves the locks in each region of the ranges. Plans again where a region was split or merged meanwhile. */
   private CompletableFuture<Integer> resolve(
-      Resolution without, List<KeyRange> ranges, long deadlineNanos) {
+      Resolution without, List<KeyRange> ranges, boolean all, long deadlineNanos) {
     CompletableFuture<List<Piece>> pieces = CompletableFuture.completedFuture(List.of());
     for (KeyRange range : ranges) {
       pieces = pieces.thenCombine(regions.plan(range, deadlineNanos), (known, more) -> {
@@ -302,16 +313,16 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
         return both;
       });
     }
-    return pieces.thenCompose(all -> {
+    return pieces.thenCompose(planned -> {
       CompletableFuture<Integer> released = CompletableFuture.completedFuture(0);
-      for (Piece piece : all) {
+      for (Piece piece : planned) {
         Resolution one =
             without.toBuilder().addRanges(Wire.range(piece.range())).build();
         released = released.thenCombine(
-            resolve(one, piece.range(), deadlineNanos)
+            resolve(one, piece.range(), all, deadlineNanos)
                 .exceptionallyCompose(
                     failure -> isSpanning(failure) && deadlineNanos - System.nanoTime() > 0
-                        ? resolve(without, List.of(piece.range()), deadlineNanos)
+                        ? resolve(without, List.of(piece.range()), all, deadlineNanos)
                         : CompletableFuture.failedFuture(failure)),
             Integer::sum);
       }
@@ -319,7 +330,33 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
     });
   }
 
+  /** @param all whether to continue until a deleted range has no key left. Each step has the time of the first one */
   private CompletableFuture<Integer> resolve(
+      Resolution resolution, KeyRange span, boolean all, long deadlineNanos) {
+    CompletableFuture<Integer> released = new CompletableFuture<>();
+    resolve(resolution, span, all, deadlineNanos - System.nanoTime(), released);
+    return released;
+  }
+
+  private void resolve(
+      Resolution resolution,
+      KeyRange span,
+      boolean all,
+      long stepNanos,
+      CompletableFuture<Integer> released) {
+    var unused = resolveOnce(resolution, span, System.nanoTime() + stepNanos)
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
+            released.completeExceptionally(failure);
+          } else if (all && response.getMore()) {
+            resolve(resolution, span, all, stepNanos, released);
+          } else {
+            released.complete(response.getReleased());
+          }
+        });
+  }
+
+  private CompletableFuture<ResolveLocksResponse> resolveOnce(
       Resolution resolution, KeyRange span, long deadlineNanos) {
     ResolveLocksRequest body =
         ResolveLocksRequest.newBuilder().addResolutions(resolution).build();
@@ -331,7 +368,7 @@ final class RegionTxnCalls implements CommitRequests, LockRequests {
         body.getSerializedSize(),
         request -> request.setResolveLocks(body),
         Response.BodyCase.RESOLVE_LOCKS,
-        response -> response.getResolveLocks().getReleased(),
+        Response::getResolveLocks,
         deadlineNanos);
   }
 

@@ -46,7 +46,7 @@ record Restoring(RegionClient regions) {
             /* direct= */ true)
         .exceptionallyCompose(failure -> {
           boolean halves = CallResults.unwrap(failure) instanceof RefusedException refused
-              && refused.code() == RefusalCode.SPANS_REGIONS
+              && needsHalves(refused)
               && versions.size() > 1;
           int middle = versions.size() / 2;
           return halves
@@ -54,5 +54,11 @@ record Restoring(RegionClient regions) {
                   .thenCompose(done -> write(versions.subList(middle, versions.size()), newestWins))
               : CompletableFuture.failedFuture(failure);
         });
+  }
+
+  /** Returns whether a batch may pass in two parts. */
+  static boolean needsHalves(RefusedException refused) {
+    return refused.code() == RefusalCode.SPANS_REGIONS
+        || refused.code() == RefusalCode.REQUEST_TOO_LARGE;
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.proto.PrewriteRequest;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RollbackRequest;
 import io.quorate.proto.TxnDelete;
+import io.quorate.proto.TxnDeleteRange;
 import io.quorate.proto.TxnHeartbeatRequest;
 import io.quorate.proto.TxnMutation;
 import io.quorate.proto.TxnPut;
@@ -45,6 +46,12 @@ final class TxnMessages {
         .setBlind(write.blind());
     if (write.evaluated() instanceof TxnOp.Update update) {
       return mutation.setUpdate(update.change().message()).build();
+    }
+    if (write.evaluated() instanceof TxnOp.Delete delete) {
+      return mutation
+          .setDeleteRange(
+              TxnDeleteRange.newBuilder().setEnd(delete.range().end().toByteString()))
+          .build();
     }
     Bytes value = write.value();
     return value == null

@@ -23,7 +23,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
    * it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 5;
+  public static final int FEATURE_LEVEL_MAX = 6;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
@@ -33,6 +33,12 @@ public final class Protocol {
 
   /** Feature level from which regions evaluate times to live of keys, updates of numbers, appends and blind writes. */
   public static final int KEY_OPERATIONS = 5;
+
+  /** Feature level from which stores keep the newest version of each key in an index, which older builds would not update. */
+  public static final int HEAD_INDEX = 6;
+
+  /** Feature level from which regions accept range locks and imports. */
+  public static final int WHOLE_RANGES = 6;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
@@ -62,6 +68,7 @@ public final class Protocol {
     return switch (request.getBodyCase()) {
       case PUT -> request.getPut().getSerializedSize();
       case RESTORE -> request.getRestore().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
+      case IMPORT_KEYS -> request.getImportKeys().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
       default -> request.getSerializedSize();
     };
   }

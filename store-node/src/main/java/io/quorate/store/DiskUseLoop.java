@@ -2,10 +2,9 @@ package io.quorate.store;
 
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.raft.storage.DiskUse;
-import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.region.engine.StoreEngine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -15,23 +14,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the disk I/O that goes with heartbeats: measures the database, and begins with segments when the cluster allows them.
+ * Does the disk I/O that goes with heartbeats: measures the database, and begins with new formats when the cluster allows them.
  * The heartbeats must continue while the disk hangs, since they report the stall.
  * <p>Owner: {@link HeartbeatLoop}. Has its own thread. Thread-safe.
  */
 final class DiskUseLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskUseLoop.class);
 
-  private final RaftDatabase database;
+  private final StoreEngine engine;
   private final ScheduledExecutorService thread;
   private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("measuring the database or creating its segments failed", LOG::error);
+      new RepeatedFailureLog("measuring the database or changing its format failed", LOG::error);
 
   private volatile DiskUse use = new DiskUse(0, 0);
   private volatile long featureLevel;
 
-  DiskUseLoop(StoreId store, RaftDatabase database) {
-    this.database = database;
+  DiskUseLoop(StoreId store, StoreEngine engine) {
+    this.engine = engine;
     this.thread =
         Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("store-" + store + "-disk"));
   }
@@ -54,10 +53,8 @@ final class DiskUseLoop implements AutoCloseable {
 
   private void run() {
     try {
-      use = database.diskUse();
-      if (featureLevel >= Protocol.SEGMENTED_LOG) {
-        database.useSegments();
-      }
+      use = engine.database().diskUse();
+      engine.useFormatsOf(featureLevel);
     } catch (IOException | RuntimeException e) {
       // Catch all exceptions: one failed round must not stop the loop.
       failures.failed(e);

@@ -117,7 +117,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.recovery = recovery;
     this.processors = processors;
     this.latency = latency;
-    this.disk = new DiskUseLoop(self.store(), engine.database());
+    this.disk = new DiskUseLoop(self.store(), engine);
     this.onResponse = onResponse;
     this.onAuthFailure = onAuthFailure;
     this.clock = new ClockComparison(config.key(), System::currentTimeMillis);

@@ -18,6 +18,7 @@ import io.quorate.region.split.LoadHistory;
 import io.quorate.region.split.SizeHistory;
 import io.quorate.region.split.SpareProcessors;
 import io.quorate.region.split.SplitKeys;
+import io.quorate.region.split.SplitLimits;
 import io.quorate.region.storage.KeySizeHistogram;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,14 +113,25 @@ final class SplitLoop implements AutoCloseable {
   private void checkSizes() {
     List<RegionHost> led = engine.led();
     sizes.keySet().retainAll(ids(led));
+    Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : led) {
       RegionDescriptor now = region.descriptor();
       long bytes = region.approximateBytes();
       SizeHistory history = sizes.computeIfAbsent(now.id(), id -> new SizeHistory());
-      if (history.isDue(bytes, region.approximateKeys(), config.limits())) {
+      long liveKeys = region.approximateKeys();
+      if (!history.isDue(bytes, liveKeys, config.limits())) {
+        continue;
+      }
+      replicasPerStore = replicasPerStore.or(this::replicasPerStore);
+      if (replicasPerStore.isEmpty()) {
+        return;
+      }
+      SplitLimits limits =
+          config.limits().grownFor(replicasPerStore.get() / now.peers().size());
+      if (history.isDue(bytes, liveKeys, limits)) {
         KeySizeHistogram size = region.measure(config.maxVersions());
         history.measured(size, bytes);
-        List<Bytes> keys = SplitKeys.bySize(size, config.limits());
+        List<Bytes> keys = SplitKeys.bySize(size, limits);
         if (!keys.isEmpty()
             && !split(
                     region,
@@ -131,6 +143,20 @@ final class SplitLoop implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Returns the mean number of replicas on the live stores that have any; empty if PD does not respond. */
+  private Optional<Double> replicasPerStore() {
+    if (config.limits().maxBytes() == config.limits().bytes()) {
+      return Optional.of(0.0);
+    }
+    return await(placement.listStores(), "sizes of the stores")
+        .map(stores -> stores.stream()
+            .filter(store ->
+                store.getSilenceMs() < MAX_SILENCE_MILLIS && store.getStats().getRegionCount() > 0)
+            .mapToInt(store -> store.getStats().getRegionCount())
+            .average()
+            .orElse(engine.regions().size()));
   }
 
   private static Set<RegionId> ids(List<RegionHost> regions) {

@@ -2,6 +2,7 @@ package io.quorate.bench.load;
 
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
+import io.quorate.client.BulkImport;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.model.Bytes;
@@ -12,10 +13,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +35,7 @@ public final class LoadCommand implements Callable<Integer> {
   /** Kind of the requests. */
   enum Operation {
     LOAD,
+    IMPORT,
     PUT,
     GET,
     RANGE
@@ -48,7 +51,7 @@ public final class LoadCommand implements Callable<Integer> {
       names = "--op",
       defaultValue = "put",
       description =
-          "load (put every key once), put, get, range of 100 keys (default ${DEFAULT-VALUE}).")
+          "load (put every key once), import (the same by BulkImport), put, get, range of 100 keys (default ${DEFAULT-VALUE}).")
   String operation = "";
 
   @Option(
@@ -65,17 +68,13 @@ public final class LoadCommand implements Callable<Integer> {
           "How a client waits: async (like the clients of the compared systems) or threads (default ${DEFAULT-VALUE}).")
   String mode = "";
 
-  @Option(
-      names = "--keys",
-      defaultValue = "100000",
-      description = "Number of keys (default ${DEFAULT-VALUE}).")
-  int keys;
+  @Mixin
+  private DataSet data = new DataSet();
 
   @Option(
-      names = "--value-bytes",
-      defaultValue = "256",
-      description = "Value size (default ${DEFAULT-VALUE}).")
-  int valueBytes;
+      names = "--zipfian",
+      description = "Draw keys with YCSB's zipfian distribution instead of uniformly.")
+  boolean zipfian;
 
   @Option(
       names = "--jit",
@@ -93,7 +92,7 @@ public final class LoadCommand implements Callable<Integer> {
   @Option(
       names = "--series",
       description =
-          "With --op load: file for one JSON line per second and per minute. A summary is printed.")
+          "With --op load: file for one JSON line per second and per minute. A summary is printed; with --json and --pids, also a line like that of other runs.")
   @Nullable
   Path series;
 
@@ -101,68 +100,108 @@ public final class LoadCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Operation chosen = Operation.valueOf(operation.toUpperCase(Locale.ROOT));
     ClosedLoop.Mode waits = ClosedLoop.Mode.valueOf(mode.toUpperCase(Locale.ROOT));
-    byte[] noise = new byte[valueBytes];
-    new Random(1).nextBytes(noise);
-    Bytes value = Bytes.wrap(noise);
     boolean failed = false;
     try (QuorateClient client = target.open()) {
       if (chosen == Operation.LOAD) {
         return fill(client);
       }
+      if (chosen == Operation.IMPORT) {
+        return importAll(client);
+      }
       if (jit > 0) {
-        var unused = new ClosedLoop(request(client, chosen, value), waits, Collections.max(clients))
+        var unused = new ClosedLoop(request(client, chosen), waits, Collections.max(clients))
             .run("quorate", "jit", Duration.ofSeconds(jit), Duration.ZERO, List.of());
       }
       for (int count : clients) {
-        LoadResult result = new ClosedLoop(request(client, chosen, value), waits, count)
+        LoadResult result = new ClosedLoop(request(client, chosen), waits, count)
             .run(
                 "quorate",
-                chosen.name().toLowerCase(Locale.ROOT),
+                chosen.name().toLowerCase(Locale.ROOT) + (zipfian ? "-zipfian" : ""),
                 measurement.warmUp(),
                 measurement.time(),
                 measurement.pids());
-        System.out.println(measurement.json() ? result.toJson() : result);
+        print(result);
         failed |= result.errors() > 0;
       }
     }
     return failed ? 1 : 0;
   }
 
-  private ClosedLoop.Request request(QuorateClient client, Operation chosen, Bytes value) {
+  private ClosedLoop.Request request(QuorateClient client, Operation chosen) {
+    ToIntFunction<SplittableRandom> draw = data.distribution(zipfian);
     return switch (chosen) {
       case GET ->
         random -> {
-          Bytes key = key(random.nextInt(keys));
+          Bytes key = data.key(draw.applyAsInt(random));
           return client.get(key).thenAccept(found -> {
             if (found.isEmpty()) {
               throw new IllegalStateException(key + " does not exist: run --op load first");
             }
           });
         };
-      case RANGE -> random -> ranged(client, random);
-      default -> random -> client.put(key(random.nextInt(keys)), value);
+      case RANGE -> random -> ranged(client, data.key(draw.applyAsInt(random)));
+      default -> random -> client.put(data.key(draw.applyAsInt(random)), data.value(random));
     };
   }
 
-  private CompletableFuture<?> ranged(QuorateClient client, SplittableRandom random) {
-    KeyRange range = KeyRange.of(key(random.nextInt(keys)), Bytes.EMPTY);
+  private CompletableFuture<?> ranged(QuorateClient client, Bytes from) {
+    KeyRange range = KeyRange.of(from, Bytes.EMPTY);
     return client.range(range, RangeOptions.DEFAULT.withLimit(RANGE_KEYS).withoutCount());
   }
 
-  /** Returns a value that differs for each key and cannot be compressed. */
-  private Bytes distinctValue(int number) {
-    byte[] bytes = new byte[valueBytes];
-    new SplittableRandom(number).nextBytes(bytes);
-    return Bytes.wrap(bytes);
+  private Bytes value(int number) {
+    return data.value(new SplittableRandom(~number));
+  }
+
+  /** The time includes the sorting. */
+  private int importAll(QuorateClient client) throws Exception {
+    ProcessCost before = ProcessCost.of(measurement.pids());
+    long start = System.nanoTime();
+    try (BulkImport load = BulkImport.open(client, Path.of(System.getProperty("java.io.tmpdir")))) {
+      for (int number = 0; number < data.keys(); number++) {
+        load.add(data.key(number), value(number));
+      }
+      long keys = load.run(BulkImport.Options.DEFAULT, progress -> {});
+      print(new LoadResult(
+          "quorate",
+          "import",
+          inFlight,
+          keys,
+          0,
+          (System.nanoTime() - start) / 1e9,
+          new Histogram(1),
+          ProcessCost.of(measurement.pids()).since(before)));
+    }
+    return 0;
+  }
+
+  private void print(LoadResult result) {
+    System.out.println(measurement.json() ? result.toJson() : result);
   }
 
   private int fill(QuorateClient client) throws Exception {
     Path file = series == null ? Files.createTempFile("quorate-load", ".jsonl") : series;
     try (Series recorded = new Series(file)) {
-      long failed = new KeyFillLoop(
-              client, LoadCommand::key, this::distinctValue, recorded, inFlight)
-          .run(keys);
-      System.out.println(recorded.summary());
+      ProcessCost before = ProcessCost.of(measurement.pids());
+      long start = System.nanoTime();
+      long failed =
+          new KeyFillLoop(client, data::key, this::value, recorded, inFlight).run(data.keys());
+      double seconds = (System.nanoTime() - start) / 1e9;
+      if (measurement.json() && !measurement.pids().isEmpty()) {
+        System.err.println(recorded.summary());
+        print(new LoadResult(
+            "quorate",
+            "load",
+            inFlight,
+            data.keys() - failed,
+            failed,
+            seconds,
+            recorded.latency(),
+            ProcessCost.of(measurement.pids()).since(before)));
+      } else {
+        System.out.println(recorded.summary());
+      }
+
       return failed == 0 ? 0 : 1;
     } finally {
       if (series == null) {

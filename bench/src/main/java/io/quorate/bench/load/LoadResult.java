@@ -41,6 +41,7 @@ public record LoadResult(
     line.put("p99us", latency.getValueAtPercentile(99) / 1000);
     line.put("maxUs", latency.getMaxValue() / 1000);
     line.put("serverCpuMsPerOp", rounded(cpuMillisPerOperation(), 10_000));
+    line.put("writtenBytesPerOp", servers.writtenBytes() / Math.max(1, operations));
     line.put("rssMb", servers.residentBytes() >> 20);
     return line.toString();
   }

@@ -10,17 +10,23 @@ import java.util.List;
  *
  * @param cpuMillis total user and system time
  * @param residentBytes total resident memory
+ * @param writtenBytes total size of the writes that reach the disk
  */
-public record ProcessCost(long cpuMillis, long residentBytes) {
+public record ProcessCost(long cpuMillis, long residentBytes, long writtenBytes) {
+  public ProcessCost(long cpuMillis, long residentBytes) {
+    this(cpuMillis, residentBytes, 0);
+  }
   /** USER_HZ, which is 100 for every program on Linux. */
   private static final int TICK_MILLIS = 10;
 
   private static final int PAGE_BYTES = 4096;
+  private static final String WRITTEN = "write_bytes: ";
 
   /** Reads the counters of the processes. A process that has ended counts as zero. */
   public static ProcessCost of(List<Long> pids) {
     long cpu = 0;
     long resident = 0;
+    long written = 0;
     for (long pid : pids) {
       Path folder = Path.of("/proc", Long.toString(pid));
       try {
@@ -31,15 +37,20 @@ public record ProcessCost(long cpuMillis, long residentBytes) {
         cpu += (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS;
         resident += Long.parseLong(Files.readString(folder.resolve("statm")).split(" ", -1)[1])
             * PAGE_BYTES;
+        written += Files.readAllLines(folder.resolve("io")).stream()
+            .filter(line -> line.startsWith(WRITTEN))
+            .mapToLong(line -> Long.parseLong(line.substring(WRITTEN.length())))
+            .sum();
       } catch (IOException missing) {
         // The process has ended.
       }
     }
-    return new ProcessCost(cpu, resident);
+    return new ProcessCost(cpu, resident, written);
   }
 
-  /** Returns the CPU time since an earlier reading, and the current memory. */
+  /** Returns the CPU time and the writes since an earlier reading, and the current memory. */
   public ProcessCost since(ProcessCost earlier) {
-    return new ProcessCost(cpuMillis - earlier.cpuMillis, residentBytes);
+    return new ProcessCost(
+        cpuMillis - earlier.cpuMillis, residentBytes, writtenBytes - earlier.writtenBytes);
   }
 }

@@ -24,6 +24,8 @@ final class Series implements AutoCloseable {
   private final Recorder recorder = new Recorder(3);
   private final AtomicLong failures = new AtomicLong();
   private final Histogram minute = new Histogram(3);
+  private final Histogram all = new Histogram(3);
+  private final List<Long> perSecond = new ArrayList<>();
   private final List<Long> minuteP99Micros = new ArrayList<>();
   private long seconds;
   private long silentSeconds;
@@ -51,6 +53,8 @@ final class Series implements AutoCloseable {
       silentSeconds++;
     }
     minute.add(second);
+    all.add(second);
+    perSecond.add(second.getTotalCount());
     line("second", seconds, second);
     if (seconds % SECONDS_PER_MINUTE == 0) {
       minuteP99Micros.add(minute.getValueAtPercentile(99) / 1000);
@@ -84,7 +88,32 @@ final class Series implements AutoCloseable {
     line.put("secondsWithoutSuccess", silentSeconds).put("minutes", sorted.size());
     line.put("minuteP99MedianUs", median).put("minuteP99WorstUs", worst);
     line.put("worstByMedian", median == 0 ? 0 : Math.round(100.0 * worst / median) / 100.0);
+    tenths(perSecond).forEach(line.putArray("perSecondByTenth")::add);
     return line.toString();
+  }
+
+  Histogram latency() {
+    return all;
+  }
+
+  /** Returns the rate of each tenth of the operations, from the operations of each second. */
+  static List<Long> tenths(List<Long> perSecond) {
+    double tenth = perSecond.stream().mapToLong(Long::longValue).sum() / 10.0;
+    List<Long> rates = new ArrayList<>();
+    double start = 0;
+    long before = 0;
+    for (int second = 0; second < perSecond.size(); second++) {
+      long count = perSecond.get(second);
+      while (count > 0
+          && rates.size() < 10
+          && before + count >= Math.floor((rates.size() + 1) * tenth)) {
+        double end = second + ((rates.size() + 1) * tenth - before) / count;
+        rates.add(Math.round(tenth / (end - start)));
+        start = end;
+      }
+      before += count;
+    }
+    return rates;
   }
 
   @Override

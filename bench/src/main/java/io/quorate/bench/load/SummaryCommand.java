@@ -67,8 +67,8 @@ public final class SummaryCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Map<Setting, List<JsonNode>> runs = new TreeMap<>(read());
     System.out.println(
-        "| op | clients | system | ops/s | ours ÷ its | p50 ms | p99 ms | server CPU ms/op | RSS MB | errors | rounds |");
-    System.out.println("|---|---|---|---|---|---|---|---|---|---|---|");
+        "| op | clients | system | ops/s | ours ÷ its | p50 ms | p99 ms | server CPU ms/op | RSS MB | errors | rounds | written B/op |");
+    System.out.println("|---|---|---|---|---|---|---|---|---|---|---|---|");
     runs.forEach((setting, lines) -> System.out.println(row(setting, lines, runs)));
     if (!check) {
       return 0;
@@ -115,7 +115,7 @@ public final class SummaryCommand implements Callable<Integer> {
     double rate = median(lines, "opsPerSecond");
     return String.format(
         Locale.ROOT,
-        "| %s | %d | %s | %.0f | %s | %.2f | %.2f | %.4f | %.0f | %.0f | %d |",
+        "| %s | %d | %s | %.0f | %s | %.2f | %.2f | %.4f | %.0f | %.0f | %d | %.0f |",
         setting.operation(),
         setting.clients(),
         setting.system(),
@@ -128,7 +128,8 @@ public final class SummaryCommand implements Callable<Integer> {
         median(lines, "serverCpuMsPerOp"),
         median(lines, "rssMb"),
         lines.stream().mapToDouble(line -> line.path("errors").asDouble()).sum(),
-        lines.size());
+        lines.size(),
+        median(lines, "writtenBytesPerOp"));
   }
 
   private static double median(List<JsonNode> lines, String field) {

@@ -32,6 +32,11 @@ import picocli.CommandLine.Option;
 public final class YcsbCommand implements Callable<Integer> {
   private static final int EMBEDDED_STORES = 3;
   private static final int EMBEDDED_REGIONS = 8;
+  private static final int LOAD_IN_FLIGHT = 512;
+
+  /** Beyond it, operations at a fixed rate start late. That counts as their latency. */
+  private static final int MAX_IN_FLIGHT = 4096;
+
   private static final Pattern FAILED = Pattern.compile("Return=(?!OK)");
   private static final String DEFAULT_PLACEMENT = "127.0.0.1:2381";
 
@@ -86,6 +91,12 @@ public final class YcsbCommand implements Callable<Integer> {
       description = "Size of the single field of a record (default ${DEFAULT-VALUE}).")
   int fieldBytes;
 
+  @Option(
+      names = "--async",
+      description =
+          "Use the asynchronous client instead of YCSB's threads. With --rate, operations start at fixed times, and latency counts from these; without it, --threads operations are in progress.")
+  boolean async;
+
   @Option(names = "--skip-load", description = "Skip the load phase: the records already exist.")
   boolean skipLoad;
 
@@ -126,6 +137,9 @@ public final class YcsbCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     YcsbWorkload chosen = YcsbWorkload.named(workload);
+    if (async && (binding != null || json)) {
+      throw new IllegalArgumentException("--async does not go with --db or --json");
+    }
     if (binding != null) {
       return run(
           chosen, "", Map.of(), new YcsbBinding(binding, bindingPath, bindingOptions, properties));
@@ -158,7 +172,38 @@ public final class YcsbCommand implements Callable<Integer> {
 
   private int run(YcsbWorkload chosen, String reachable, Map<String, String> security)
       throws Exception {
-    return run(chosen, reachable, security, YcsbBinding.quorate(reachable, security));
+    return async
+        ? runAsync(chosen, reachable)
+        : run(chosen, reachable, security, YcsbBinding.quorate(reachable, security));
+  }
+
+  private int runAsync(YcsbWorkload chosen, String reachable) throws InterruptedException {
+    try (QuorateClient client =
+        QuorateClient.open(ClientConfig.of(reachable).withTransport(tls.transport()))) {
+      AsyncWorkload work = new AsyncWorkload(client, chosen, records, fieldBytes);
+      if (!skipLoad
+          && print("-- load", new OpenLoop(0, LOAD_IN_FLIGHT).run(work::load, records, 0)) != 0) {
+        return 1;
+      }
+      return print(
+          "-- run " + chosen,
+          new OpenLoop(rate, rate == 0 ? threads : MAX_IN_FLIGHT)
+              .run(work::next, operations, seconds));
+    }
+  }
+
+  /** Prints the measurements of a phase. Returns 1 if operations failed. */
+  private int print(String title, String measured) {
+    if (!json) {
+      System.out.println(title);
+    }
+    System.out.print(json || raw ? measured : YcsbText.table(measured));
+    if (FAILED.matcher(measured).find()) {
+      System.err.println(
+          "Some operations failed: see the lines with a Return= value other than OK.");
+      return 1;
+    }
+    return 0;
   }
 
   private int run(
@@ -185,17 +230,11 @@ public final class YcsbCommand implements Callable<Integer> {
           used,
           line ->
               (raw ? Optional.of(line) : YcsbText.progress(line)).ifPresent(System.err::println));
-      if (!json) {
-        System.out.println(phase == YcsbRun.Phase.LOAD ? "-- load" : "-- run " + run.workload());
-      }
-      String measured = Files.readString(export);
-      System.out.print(json || raw ? measured : YcsbText.table(measured));
-      if (code == 0 && FAILED.matcher(measured).find()) {
-        System.err.println(
-            "Some operations failed: see the lines with a Return= value other than OK.");
-        return 1;
-      }
-      return code;
+      int failed = print(
+          phase == YcsbRun.Phase.LOAD ? "-- load" : "-- run " + run.workload(),
+          Files.readString(export));
+      return code == 0 ? failed : code;
+
     } finally {
       Files.deleteIfExists(export);
     }

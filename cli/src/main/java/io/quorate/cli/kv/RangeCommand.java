@@ -4,6 +4,7 @@ import io.quorate.cli.common.ClientOptions;
 import io.quorate.cli.common.ExitCode;
 import io.quorate.cli.common.Output;
 import io.quorate.cli.common.RangeOfKeys;
+import io.quorate.cli.file.KeyFormat;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
@@ -60,6 +61,13 @@ public final class RangeCommand implements Callable<Integer> {
   @Option(names = "--descending", description = "Sort in descending order.")
   private boolean descending;
 
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "jsonl or csv: print keys and values as import reads them, without revisions, leases and times to live.")
+  private @Nullable KeyFormat format;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -70,7 +78,14 @@ public final class RangeCommand implements Callable<Integer> {
   public Integer call() {
     KeyRange range = keys.range(cluster, true);
     boolean paged = !countOnly && !descending && (sortBy == null || sortBy == SortTarget.KEY);
+    if (format != null && (keysOnly || countOnly || output.isJson())) {
+      throw new IllegalArgumentException(
+          "--format does not go with --keys-only, --count-only or --json");
+    }
     return cluster.withClient(client -> {
+      if (format != null) {
+        format.writeHeader(output.writer());
+      }
       if (paged) {
         printPages(client, range);
       } else {
@@ -118,7 +133,9 @@ public final class RangeCommand implements Callable<Integer> {
     PrintWriter out = output.writer();
     String separator = first ? "" : ",";
     for (KeyValue kv : kvs) {
-      if (output.isJson()) {
+      if (format != null) {
+        format.write(out, kv.key(), kv.value());
+      } else if (output.isJson()) {
         out.print(separator + Output.text(cluster.json(kv)));
         separator = ",";
       } else {

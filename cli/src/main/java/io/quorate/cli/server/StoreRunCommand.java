@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -137,17 +138,25 @@ public final class StoreRunCommand implements Callable<Integer> {
   @Option(
       names = "--region-split-size",
       paramLabel = "SIZE",
-      defaultValue = "96MiB",
       converter = Quantities.Size.class,
-      description = "Size above which a region is split. Default: ${DEFAULT-VALUE}.")
-  private long splitBytes;
+      description =
+          "Size above which a region is split while each store leads at most one. Default: 96MiB.")
+  private @Nullable Long splitBytes;
+
+  @Option(
+      names = "--region-max-split-size",
+      paramLabel = "SIZE",
+      converter = Quantities.Size.class,
+      description =
+          "The split size and keys double with each further region per store, up to this size. Default: 1GiB, or --region-split-size if that is given.")
+  private @Nullable Long maxSplitBytes;
 
   @Option(
       names = "--region-split-keys",
       paramLabel = "N",
-      defaultValue = "960000",
-      description = "Number of keys above which a region is split. Default: ${DEFAULT-VALUE}.")
-  private long splitKeys;
+      description =
+          "Number of keys above which a region is split. If it is given, it does not grow without --region-max-split-size. Default: 960000.")
+  private @Nullable Long splitKeys;
 
   @Option(
       names = "--split-load-threshold",
@@ -229,8 +238,7 @@ public final class StoreRunCommand implements Callable<Integer> {
         .withSpace(space.space())
         .withRequestLog(requestLog.config())
         .withRaft(new RaftTimings(raft.electionTimeout(), heartbeat, raft.silence()))
-        .withSplit(SplitConfig.defaults()
-            .withLimits(new SplitLimits(splitBytes, splitKeys, splitLoad, splitLoadBytes)))
+        .withSplit(SplitConfig.defaults().withLimits(splitLimits()))
         .withMoves(MoveLimits.defaults().withInstallRetries(installRetries))
         .withBounds(
             cacheBytes == null ? MemoryBudget.newestVersionBytes(heap) : cacheBytes,
@@ -240,5 +248,17 @@ public final class StoreRunCommand implements Callable<Integer> {
                 .withQueuedBytes(
                     maxQueuedBytes == null ? Math.min(QUEUED_BYTES, heap / 3) : maxQueuedBytes)
                 .withMemory(requestMemory.bytes(), requestMemory.timeout()));
+  }
+
+  private SplitLimits splitLimits() {
+    SplitLimits defaults = SplitLimits.defaults();
+    long bytes = Objects.requireNonNullElse(splitBytes, defaults.bytes());
+    long maxBytes = splitBytes == null && splitKeys == null ? defaults.maxBytes() : bytes;
+    return new SplitLimits(
+        bytes,
+        Objects.requireNonNullElse(splitKeys, defaults.keys()),
+        splitLoad,
+        splitLoadBytes,
+        Objects.requireNonNullElse(maxSplitBytes, maxBytes));
   }
 }

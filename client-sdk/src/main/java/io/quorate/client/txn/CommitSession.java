@@ -2,6 +2,7 @@ package io.quorate.client.txn;
 
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.CommitStep.Verdict;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ final class CommitSession {
   private final Head head;
   private final long deadlineNanos;
   private final Coordinator coordinator;
+  private final Function<List<Part>, CompletableFuture<Void>> whileLocked;
   private final CompletableFuture<Verdict> outcome = new CompletableFuture<>();
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger pending = new AtomicInteger();
@@ -69,9 +72,20 @@ final class CommitSession {
   private boolean inBackground;
   private @Nullable CompletableFuture<Void> deadline;
   private @Nullable CompletableFuture<Void> nextHeartbeat;
+  private @Nullable CompletableFuture<Void> prepared;
   private boolean dead;
 
   CommitSession(Context context, Head head, long deadlineNanos) {
+    this(context, head, deadlineNanos, parts -> CompletableFuture.allOf());
+  }
+
+  /** @param whileLocked runs once, when all parts are locked. The transaction commits after it, or is rolled back if it fails */
+  CommitSession(
+      Context context,
+      Head head,
+      long deadlineNanos,
+      Function<List<Part>, CompletableFuture<Void>> whileLocked) {
+    this.whileLocked = whileLocked;
     this.context = context;
     this.requests = context.requests();
     this.head = head;
@@ -212,12 +226,18 @@ final class CommitSession {
   }
 
   private CompletableFuture<CommitEvent> partition(Part part) {
-    return new RegionPartitioner(
-            requests, context.limits().partBytes(), part.writes(), part.reads(), settlingDeadline())
-        .partition()
-        .handle((pieces, failure) -> failure == null
-            ? new CommitEvent.Moved(part.number(), pieces)
-            : new CommitEvent.Silent(part.number(), message(failure)));
+    CompletableFuture<List<Part>> divided = part.writes().stream().anyMatch(KeyWrite::isRange)
+        ? RangeDeletion.parts(requests, part.span(), settlingDeadline())
+        : new RegionPartitioner(
+                requests,
+                context.limits().partBytes(),
+                part.writes(),
+                part.reads(),
+                settlingDeadline())
+            .partition();
+    return divided.handle((pieces, failure) -> failure == null
+        ? new CommitEvent.Moved(part.number(), pieces)
+        : new CommitEvent.Silent(part.number(), message(failure)));
   }
 
   private void resolve(CommitStep.Resolve resolve) {
@@ -240,6 +260,19 @@ final class CommitSession {
   }
 
   private void requestRevision() {
+    if (prepared == null) {
+      prepared = whileLocked.apply(coordinator.parts());
+    }
+    var unused = prepared.whenComplete((done, failure) -> {
+      if (failure == null) {
+        requestRevisionNow();
+      } else {
+        onEvent(new CommitEvent.TimeUp(message(Futures.cause(failure))));
+      }
+    });
+  }
+
+  private void requestRevisionNow() {
     var unused = requests.next(deadlineNanos).whenComplete((revision, failure) -> {
       if (failure == null) {
         onEvent(new CommitEvent.Stamped(revision));

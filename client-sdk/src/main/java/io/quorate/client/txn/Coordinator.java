@@ -123,6 +123,11 @@ public final class Coordinator {
     return taken();
   }
 
+  /** Returns the current parts, in any order. */
+  List<Part> parts() {
+    return slots.values().stream().map(slot -> slot.part).toList();
+  }
+
   /** Returns whether the attempt has ended and no further step will follow. */
   public boolean ended() {
     return phase == Phase.ENDED;

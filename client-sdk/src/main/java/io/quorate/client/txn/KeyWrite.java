@@ -1,9 +1,11 @@
 package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
+import io.quorate.client.DeleteOptions;
 import io.quorate.client.KeyValue;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.SequentialKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param sub position among the writes of the transaction, from 0; defines the order of its events
  * @param ttlMillis time to live; 0 for none
  * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
- * @param evaluated an update of the key, or the append for which the key is a placeholder; the region evaluates it, and
+ * @param evaluated an update of the key, the deletion of a range that starts at it, or the append for which the key is a placeholder; the region evaluates it, and
  *     {@code value} is null
  *
  * @hidden
@@ -50,6 +52,21 @@ public record KeyWrite(
   static KeyWrite append(TxnOp.Append append, long start, Bytes unique, int sub) {
     Bytes placeholder = SequentialKeys.of(append.prefix(), start).next().concat(unique);
     return new KeyWrite(placeholder, null, 0, sub, 0, true, append);
+  }
+
+  /** Returns the deletion of a range of any size, which must be within one region. */
+  static KeyWrite deleteRange(KeyRange range) {
+    return new KeyWrite(
+        range.start(), null, 0, 0, 0, true, TxnOp.delete(range, DeleteOptions.DEFAULT));
+  }
+
+  /** Returns the key, or the range of a deletion. */
+  KeyRange keys() {
+    return evaluated instanceof TxnOp.Delete delete ? delete.range() : KeyRange.single(key);
+  }
+
+  boolean isRange() {
+    return evaluated instanceof TxnOp.Delete;
   }
 
   KeyWrite at(int position) {

@@ -63,4 +63,10 @@ public interface LockRequests {
 
   /** Returns a future that completes after the delay, and fails when the client is closed. It may be cancelled. */
   CompletableFuture<Void> pause(long nanos);
+
+  /** Like {@link #resolve}, but completes only when no key of a deleted range remains. */
+  default CompletableFuture<Integer> resolveAll(
+      TransactionId id, PrimaryState state, List<KeyRange> ranges, long deadlineNanos) {
+    return resolve(id, state, ranges, deadlineNanos);
+  }
 }

@@ -235,7 +235,7 @@ public final class LockResolver {
       // The record may be deleted only if all spans of the transaction are known.
       boolean all = committed && !state.spans().isEmpty();
       return requests
-          .resolve(id, state, ranges, deadlineNanos)
+          .resolveAll(id, state, ranges, deadlineNanos)
           .thenCompose(released ->
               all ? requests.forget(id, deadlineNanos) : CompletableFuture.completedFuture(null))
           .thenApply(done -> true);

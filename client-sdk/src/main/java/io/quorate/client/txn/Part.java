@@ -3,6 +3,7 @@ package io.quorate.client.txn;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,6 +17,9 @@ import java.util.List;
  */
 @Internal
 public record Part(int number, List<KeyWrite> writes, List<KeyRange> reads) {
+  /** Maximum number of ranges in the record at the primary. Part of the protocol. */
+  private static final int SPANS_MAX = 1024;
+
   public Part {
     writes = List.copyOf(writes);
     reads = List.copyOf(reads);
@@ -45,7 +49,7 @@ public record Part(int number, List<KeyWrite> writes, List<KeyRange> reads) {
     Bytes end = writes.isEmpty() ? reads.get(0).end() : key().next();
     for (KeyWrite write : writes) {
       start = write.key().compareTo(start) < 0 ? write.key() : start;
-      Bytes after = write.key().next();
+      Bytes after = write.keys().end();
       end = KeyRange.compareEnds(after, end) > 0 ? after : end;
     }
     for (KeyRange read : reads) {
@@ -65,5 +69,18 @@ public record Part(int number, List<KeyWrite> writes, List<KeyRange> reads) {
       bytes += 16 + read.start().length() + read.end().length();
     }
     return bytes;
+  }
+
+  /** Returns a limited number of ranges that cover all locks. */
+  static List<KeyRange> spans(List<Part> parts) {
+    List<KeyRange> spans = new ArrayList<>();
+    int each = (parts.size() + SPANS_MAX - 1) / SPANS_MAX;
+    for (int i = 0; i < parts.size(); i += each) {
+      KeyRange first = parts.get(i).span();
+      KeyRange last = parts.get(Math.min(i + each, parts.size()) - 1).span();
+      boolean further = KeyRange.compareEnds(last.end(), first.end()) > 0;
+      spans.add(KeyRange.of(first.start(), further ? last.end() : first.end()));
+    }
+    return spans;
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.client.txn;
 
 import io.quorate.api.Internal;
 import io.quorate.client.AnswerMemory;
-import io.quorate.client.ClientClosedException;
+import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RangeOptions;
@@ -10,13 +10,10 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.client.UnavailableException;
 import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.client.txn.CommitStep.Done;
-import io.quorate.client.txn.CommitStep.NotDone;
 import io.quorate.client.txn.CommitStep.Refusal;
-import io.quorate.client.txn.CommitStep.Unknown;
 import io.quorate.client.txn.CommitStep.Verdict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
@@ -48,8 +45,6 @@ import java.util.stream.Stream;
  * is one entry of its log, on the condition that its reads have not changed. All others use a Coordinator.
  */
 public final class TransactionClient {
-  /** Maximum number of ranges in the record at the primary. Part of the protocol. */
-  private static final int SPANS_MAX = 1024;
 
   private static final int YIELDING_ATTEMPTS = 16;
 
@@ -260,6 +255,23 @@ public final class TransactionClient {
     });
   }
 
+  /** Deletes a range of any size at one revision. Needs feature level {@link Protocol#WHOLE_RANGES}. */
+  public CompletableFuture<DeleteResult> deleteAll(KeyRange range, long deadlineNanos) {
+    return deleteAll(range, retryBackoff.first(), deadlineNanos);
+  }
+
+  private CompletableFuture<DeleteResult> deleteAll(
+      KeyRange range, Attempt attempt, long deadlineNanos) {
+    return startRevision(attempt, deadlineNanos)
+        .thenCompose(start -> new RangeDeletion(context, range, deadlineNanos)
+            .run(attempt.id(), start)
+            .exceptionallyCompose(failure -> again(
+                attempt.at(start),
+                failure,
+                deadlineNanos,
+                next -> deleteAll(range, next, deadlineNanos))));
+  }
+
   private CompletableFuture<TxnResult> branch(Txn txn, Attempt attempt, StartReads reads) {
     StartState state = new StartState();
     return reads.fetch(TxnReads.ofCompares(txn), state).thenCompose(none -> {
@@ -369,12 +381,12 @@ public final class TransactionClient {
             .partition())
         .thenCompose(parts -> {
           TransactionId id = new TransactionId(attempt.id(), start, primary.key());
-          Head head = new Head(id, limits.lockTtl().toMillis(), spans(parts));
+          Head head = new Head(id, limits.lockTtl().toMillis(), Part.spans(parts));
           return parts.size() == 1 && !primary.isAppend()
               ? atOnce(attempt, head, parts.get(0), deadlineNanos)
               : new CommitSession(context, head, deadlineNanos)
                   .run(parts)
-                  .thenCompose(verdict -> result(id, verdict, writes));
+                  .thenCompose(verdict -> Verdicts.revision(requests, id, verdict, writes));
         })
         .whenComplete((revision, failure) -> latches.release(attempt.id()));
   }
@@ -406,21 +418,8 @@ public final class TransactionClient {
       } else {
         throw new IllegalStateException("a one-phase transaction returned " + event);
       }
-      return result(head.id(), verdict, part.writes());
+      return Verdicts.revision(requests, head.id(), verdict, part.writes());
     });
-  }
-
-  /** Returns a limited number of ranges that cover all locks. */
-  private static List<KeyRange> spans(List<Part> parts) {
-    List<KeyRange> spans = new ArrayList<>();
-    int each = (parts.size() + SPANS_MAX - 1) / SPANS_MAX;
-    for (int i = 0; i < parts.size(); i += each) {
-      KeyRange first = parts.get(i).span();
-      KeyRange last = parts.get(Math.min(i + each, parts.size()) - 1).span();
-      boolean further = KeyRange.compareEnds(last.end(), first.end()) > 0;
-      spans.add(KeyRange.of(first.start(), further ? last.end() : first.end()));
-    }
-    return spans;
   }
 
   /** Removes the reads of written keys, which have a write lock anyway. */
@@ -431,32 +430,6 @@ public final class TransactionClient {
       kept.removeIf(range -> range.isSingle() && written.contains(range.start()));
     }
     return kept;
-  }
-
-  private CompletableFuture<Long> result(TransactionId id, Verdict verdict, List<KeyWrite> writes) {
-    if (verdict instanceof Done done) {
-      return CompletableFuture.completedFuture(done.revision());
-    }
-    return CompletableFuture.failedFuture(
-        verdict instanceof Conflict conflict
-            ? new ConflictException(conflict, writes)
-            : failure(id, verdict));
-  }
-
-  private RuntimeException failure(TransactionId id, Verdict verdict) {
-    if (verdict instanceof Refusal refusal) {
-      return RefusedException.of(io.quorate.proto.Refusal.newBuilder()
-          .setCode(refusal.code())
-          .setMessage(refusal.message())
-          .build());
-    }
-    if (verdict instanceof Unknown unknown) {
-      return OutcomeUnknownException.of(id, unknown.why());
-    }
-    String reason = ((NotDone) verdict).why();
-    return requests.isClosed()
-        ? new ClientClosedException(reason)
-        : new UnavailableException(reason);
   }
 
   /**

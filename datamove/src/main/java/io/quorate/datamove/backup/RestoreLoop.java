@@ -6,12 +6,14 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.placement.RegionSpread;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.transfer.Batcher;
 import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.Retries;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -33,7 +36,16 @@ import java.util.function.Consumer;
  */
 @Api
 public final class RestoreLoop {
+  /** Batches of this size are ingested as files. */
+  private static final int BATCH_BYTES = 1280 << 10;
+
+  private static final int BATCH_KEYS = 10_000;
+
+  /** Size of a file from which its keys get a region of their own before they are written. */
+  private static final long OWN_REGION_BYTES = 48L << 20;
+
   private final QuorateClient client;
+  private final RegionSpread spread;
   private final BackupSource source;
   private final RestoreOptions options;
   private final RateLimiter rateLimiter;
@@ -81,6 +93,7 @@ public final class RestoreLoop {
   public RestoreLoop(
       QuorateClient client, BackupSource from, RestoreOptions options, Consumer<String> progress) {
     this.client = client;
+    this.spread = new RegionSpread(client.placement());
     this.source = from;
     this.options = options;
     this.rateLimiter = new RateLimiter(options.bytesPerSecond(), System::nanoTime);
@@ -166,10 +179,25 @@ public final class RestoreLoop {
   }
 
   private Long restore(BackupBarrier barrier, Manifest.BackupFile file) {
-    Batcher<KeyValue> requests = Batcher.ofRequests(kv -> kv, batch -> write(barrier, batch));
+    AtomicBoolean needsRegion = new AtomicBoolean(file.bytes() >= OWN_REGION_BYTES);
+    Batcher<KeyValue> requests = new Batcher<>(BATCH_KEYS, BATCH_BYTES, Batcher::bytes, batch -> {
+      if (needsRegion.getAndSet(false)) {
+        splitAt(batch.get(0).key());
+      }
+      write(barrier, batch);
+    });
     source.read(file, kvs -> kvs.forEach(requests::add));
     requests.flush();
     return file.keys();
+  }
+
+  private void splitAt(Bytes key) {
+    try {
+      spread.splitAt(List.of(key));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new BackupException("the restore was interrupted", e);
+    }
   }
 
   private void write(BackupBarrier barrier, List<KeyValue> batch) {

@@ -25,10 +25,13 @@ import org.rocksdb.WriteBufferManager;
 final class DatabaseOptions {
   private static final long MB = 1 << 20;
   private static final int BLOOM_BITS = 10;
-  private static final long FAMILY_BUFFER_MAX = 16 * MB;
+  private static final int AUTOMATIC_SHARDS = -1;
+
+  /** Share of the cache in which filters, indexes and blocks that were read twice are safe from blocks that are read once. */
+  private static final double HIGH_PRIORITY_SHARE = 0.5;
 
   /** Limits the buffers of one family, so that they cannot use the space of all families. */
-  private static final int FAMILY_BUFFER_DIVISOR = 6;
+  private static final int FAMILY_BUFFER_DIVISOR = 4;
 
   private final RaftDatabaseConfig config;
   private final Deque<AutoCloseable> opened;
@@ -45,7 +48,11 @@ final class DatabaseOptions {
   DatabaseOptions(RaftDatabaseConfig config, Deque<AutoCloseable> opened) {
     this.config = config;
     this.opened = opened;
-    this.cache = keep(new LRUCache(config.blockCacheBytes() + config.writeBufferBytes()));
+    this.cache = keep(new LRUCache(
+        config.blockCacheBytes() + config.writeBufferBytes(),
+        AUTOMATIC_SHARDS,
+        false,
+        HIGH_PRIORITY_SHARE));
     this.bloom = keep(new BloomFilter(BLOOM_BITS, false));
     this.writeBuffers = keep(new WriteBufferManager(config.writeBufferBytes(), cache));
   }
@@ -102,8 +109,7 @@ final class DatabaseOptions {
     return keep(options)
         .setTableFormatConfig(table)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setWriteBufferSize(
-            Math.min(FAMILY_BUFFER_MAX, config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR))
+        .setWriteBufferSize(config.writeBufferBytes() / FAMILY_BUFFER_DIVISOR)
         .setMaxWriteBufferNumber(3)
         .setLevelCompactionDynamicLevelBytes(true)
         .setMaxBytesForLevelBase(256 * MB)

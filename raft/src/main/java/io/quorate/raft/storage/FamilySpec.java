@@ -12,9 +12,16 @@ import org.rocksdb.ColumnFamilyOptions;
  *     the opening thread
  * @param sequencePrefixBytes length of a key prefix under which each new key is next to the previous one; 0 if there is
  *     none. RocksDB then keeps the position for each prefix instead of searching its write buffer. For few prefixes only
+ * @param onDemand whether the family exists only after {@link RaftDatabase#createFamily}. Until then, a version of the
+ *     application that does not know it can open the database
  */
 @Api
-public record FamilySpec(String name, Consumer<ColumnFamilyOptions> tune, int sequencePrefixBytes) {
+public record FamilySpec(
+    String name, Consumer<ColumnFamilyOptions> tune, int sequencePrefixBytes, boolean onDemand) {
+  public FamilySpec(String name, Consumer<ColumnFamilyOptions> tune, int sequencePrefixBytes) {
+    this(name, tune, sequencePrefixBytes, false);
+  }
+
   public FamilySpec(String name, Consumer<ColumnFamilyOptions> tune) {
     this(name, tune, 0);
   }

@@ -3,6 +3,8 @@ package io.quorate.raft.storage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
@@ -30,22 +32,42 @@ final class KnownFamilies {
       Path directory, Map<String, ColumnFamilyOptions> specs, Deque<AutoCloseable> opened)
       throws RocksDBException {
     boolean segmented = false;
-    try (Options plain = new Options()) {
-      for (byte[] bytes : RocksDB.listColumnFamilies(plain, directory.toString())) {
-        String name = new String(bytes, StandardCharsets.UTF_8);
-        if (name.equals(SEGMENTS)) {
-          segmented = true;
-        } else if (!specs.containsKey(name)) {
-          throw new IllegalStateException(
-              "data directory " + directory + " contains the column family " + name
-                  + ", which this version does not support: run the newer version that wrote it");
-        }
+    for (String name : existing(directory)) {
+      if (name.equals(SEGMENTS)) {
+        segmented = true;
+      } else if (!specs.containsKey(name)) {
+        throw new IllegalStateException(
+            "data directory " + directory + " contains the column family " + name
+                + ", which this version does not support: run the newer version that wrote it");
       }
     }
+
     if (segmented) {
       specs.put(SEGMENTS, options(opened));
     }
     return segmented;
+  }
+
+  /** Removes the on-demand families that do not exist from those that are opened, and returns them. */
+  static Map<String, ColumnFamilyOptions> removeMissing(
+      Path directory, List<FamilySpec> callerFamilies, Map<String, ColumnFamilyOptions> specs)
+      throws RocksDBException {
+    List<String> existing = existing(directory);
+    Map<String, ColumnFamilyOptions> missing = new HashMap<>();
+    for (FamilySpec family : callerFamilies) {
+      if (family.onDemand() && !existing.contains(family.name())) {
+        missing.put(family.name(), specs.remove(family.name()));
+      }
+    }
+    return missing;
+  }
+
+  private static List<String> existing(Path directory) throws RocksDBException {
+    try (Options plain = new Options()) {
+      return RocksDB.listColumnFamilies(plain, directory.toString()).stream()
+          .map(name -> new String(name, StandardCharsets.UTF_8))
+          .toList();
+    }
   }
 
   /** Marks an open database. The mark is durable when the method returns. */

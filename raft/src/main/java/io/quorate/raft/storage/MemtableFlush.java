@@ -1,8 +1,6 @@
 package io.quorate.raft.storage;
 
 import io.quorate.api.Internal;
-import java.util.List;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,9 +18,9 @@ public final class MemtableFlush {
 
   /** Starts to flush all families and returns. The database must stay open during the flush. */
   public static void begin(RaftDatabase database) {
-    try (FlushOptions options =
-        new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-      database.db().flush(options, List.copyOf(database.families()));
+    try {
+      database.families().flush(/* wait= */ false);
+
     } catch (RocksDBException e) {
       // Not fatal: RocksDB retries flushes that failed because of a full disk. The space is only
       // freed later.

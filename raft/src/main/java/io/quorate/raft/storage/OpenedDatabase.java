@@ -22,14 +22,11 @@ import org.rocksdb.Status;
 /**
  * A RocksDB that was opened and has lost nothing that was synced.
  *
- * @param families by name
+ *
  * @param segmented whether the newest log entries are in segments
  */
 record OpenedDatabase(
-    RocksDB db,
-    Map<String, ColumnFamilyHandle> families,
-    SyncedSequenceFile syncMarker,
-    boolean segmented) {
+    RocksDB db, ColumnFamilies families, SyncedSequenceFile syncMarker, boolean segmented) {
   /** RocksDB has no status code for a locked directory, only these messages. */
   private static final List<String> LOCKED =
       List.of("While lock file", "lock hold by current process");
@@ -51,6 +48,8 @@ record OpenedDatabase(
       DatabaseOptions sizes = new DatabaseOptions(config, opened);
       Map<String, ColumnFamilyOptions> specs = sizes.families(callerFamilies);
       boolean segmented = checkFiles(directory, specs, opened);
+      Map<String, ColumnFamilyOptions> missing =
+          KnownFamilies.removeMissing(directory, callerFamilies, specs);
       long synced = SyncedSequenceFile.read(directory);
       List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
       specs.forEach((name, spec) ->
@@ -69,7 +68,8 @@ record OpenedDatabase(
       for (String name : specs.keySet()) {
         families.put(name, handles.get(families.size()));
       }
-      return new OpenedDatabase(db, families, syncMarker, segmented);
+      return new OpenedDatabase(
+          db, new ColumnFamilies(db, families, missing), syncMarker, segmented);
     } catch (RocksDBException e) {
       throw explain(directory, e);
     } catch (IOException e) {

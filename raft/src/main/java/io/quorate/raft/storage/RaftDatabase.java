@@ -6,7 +6,6 @@ import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,7 @@ public final class RaftDatabase implements AutoCloseable {
 
   private final Path directory;
   private final RocksDB db;
-  private final Map<String, ColumnFamilyHandle> families;
+  private final ColumnFamilies families;
   private final Deque<AutoCloseable> opened;
   private final WalBypass bypass;
   private final LogWriter writer;
@@ -75,7 +74,7 @@ public final class RaftDatabase implements AutoCloseable {
     this.syncMarker = files.syncMarker();
     this.config = config;
     this.name = Objects.toString(directory.getFileName(), "root");
-    this.bypass = new WalBypass(db, families.values(), config.walBypassAfterBytes());
+    this.bypass = new WalBypass(db, families, config.walBypassAfterBytes());
     opened.push(bypass);
     this.writer = new LogWriter(
         db,
@@ -179,16 +178,22 @@ public final class RaftDatabase implements AutoCloseable {
 
   /** Returns an opened family. */
   public ColumnFamilyHandle family(String name) {
-    ColumnFamilyHandle handle = families.get(name);
-    if (handle == null) {
-      throw new IllegalArgumentException(
-          "no column family " + name + ", known are " + families.keySet());
-    }
-    return handle;
+    return families.get(name);
   }
 
-  Collection<ColumnFamilyHandle> families() {
-    return families.values();
+  /** Returns whether the family exists. */
+  public boolean hasFamily(String name) {
+    return families.byName().containsKey(name);
+  }
+
+  /** Creates an {@linkplain FamilySpec#onDemand on-demand} family unless it exists, and returns it. Blocks on disk I/O. */
+  public synchronized ColumnFamilyHandle createFamily(String name) {
+    run("creating a family failed", () -> families.create(name, opened));
+    return family(name);
+  }
+
+  ColumnFamilies families() {
+    return families;
   }
 
   ColumnFamilyHandle logFamily() {
@@ -356,7 +361,7 @@ public final class RaftDatabase implements AutoCloseable {
   public Map<String, Long> properties() {
     return call(
         "reading properties failed",
-        () -> DatabaseProperties.readAll(db, families, writer.stats()));
+        () -> DatabaseProperties.readAll(db, families.byName(), writer.stats()));
   }
 
   /** Returns the disk space that the database uses. Blocks on disk I/O. */

@@ -1,13 +1,10 @@
 package io.quorate.raft.storage;
 
-import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -23,7 +20,7 @@ import org.rocksdb.WriteOptions;
  */
 final class WalBypass implements AutoCloseable {
   private final RocksDB db;
-  private final List<ColumnFamilyHandle> families;
+  private final ColumnFamilies families;
   private final long afterBytes;
   private final WriteOptions logged = new WriteOptions();
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
@@ -48,9 +45,9 @@ final class WalBypass implements AutoCloseable {
    * @param families all families that are written
    * @param afterBytes see {@link RaftDatabaseConfig#walBypassAfterBytes}
    */
-  WalBypass(RocksDB db, Collection<ColumnFamilyHandle> families, long afterBytes) {
+  WalBypass(RocksDB db, ColumnFamilies families, long afterBytes) {
     this.db = db;
-    this.families = List.copyOf(families);
+    this.families = families;
     this.afterBytes = afterBytes;
   }
 
@@ -116,9 +113,7 @@ final class WalBypass implements AutoCloseable {
 
   /** Flushes all families. A flush of only some would make parts of unlogged batches durable. */
   void flush() throws RocksDBException {
-    try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
-      db.flush(options, families);
-    }
+    families.flush(/* wait= */ true);
   }
 
   /** Returns the newest value of the key if all writes are logged or flushed, otherwise the newest flushed one. */

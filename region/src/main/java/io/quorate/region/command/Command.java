@@ -7,7 +7,15 @@ import java.util.Optional;
 
 /** A command in a region's log. Each record contains its data and the rule that applies it. */
 public sealed interface Command extends Operation
-    permits Put, Update, Append, DeleteRange, Txn, Restore, LeaseCommand, TransactionCommand {
+    permits Put,
+        Update,
+        Append,
+        DeleteRange,
+        Txn,
+        Restore,
+        Import,
+        LeaseCommand,
+        TransactionCommand {
   /**
    * Applies the command to the state. {@link LoggedCommand} has already checked the revision, the epoch and the key
    * range.

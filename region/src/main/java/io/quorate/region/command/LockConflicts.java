@@ -14,6 +14,7 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the locks and newer writes that block a command or a read. Stateless. */
@@ -41,10 +42,24 @@ public final class LockConflicts {
    */
   public static Optional<Refusal> ofRead(
       LockView locks, List<KeyRange> ranges, long revision, List<TxnId> past) {
+    return ofRead(locks, ranges, revision, past, lock -> false);
+  }
+
+  /**
+   * Same, for a reader that applies some committed deletions of ranges itself. No other reader may pass those.
+   *
+   * @param applied returns whether the reader applies the lock
+   */
+  public static Optional<Refusal> ofRead(
+      LockView locks,
+      List<KeyRange> ranges,
+      long revision,
+      List<TxnId> past,
+      Predicate<WriteLock> applied) {
     List<Lock> conflict = new ArrayList<>(0);
     for (KeyRange range : ranges) {
-      for (WriteLock lock : locks.holdingBack(range, revision, MAX_NAMED + past.size())) {
-        if (!past.contains(lock.txn())) {
+      for (WriteLock lock : locks.holdingBack(range, revision, Integer.MAX_VALUE)) {
+        if (lock.isCommittedDeletion() ? !applied.test(lock) : !past.contains(lock.txn())) {
           conflict.add(lock);
         }
       }
@@ -116,9 +131,9 @@ public final class LockConflicts {
     List<Lock> conflict = new ArrayList<>(0);
     if (!locks.isEmpty()) {
       for (ReadWriteSet.Write write : what.writes()) {
-        KeyRange key = KeyRange.single(write.key());
-        addWrites(locks, key, own, conflict);
-        addReads(locks, key, own, conflict);
+        KeyRange keys = write.keys();
+        addWrites(locks, keys, own, conflict);
+        addReads(locks, keys, own, conflict);
       }
       for (KeyRange range : what.reads()) {
         // A range may contain many locks of the transaction itself, which are no conflicts. So the

@@ -76,6 +76,11 @@ public sealed interface Result {
     }
   }
 
+  /** Result of an import. */
+  record Imported() implements Result {
+    public static final Imported DONE = new Imported();
+  }
+
   /** Result of a prewrite. */
   record Prewritten() implements Result {
     public static final Prewritten DONE = new Prewritten();
@@ -89,8 +94,17 @@ public sealed interface Result {
     public static final RolledBack DONE = new RolledBack();
   }
 
-  /** Result of a lock resolution, with the number of released locks. */
-  record Released(int locks) implements Result {}
+  /**
+   * Result of a lock resolution.
+   *
+   * @param locks number of released locks
+   * @param more whether keys of a deleted range remain
+   */
+  record Released(int locks, boolean more) implements Result {
+    public Released(int locks) {
+      this(locks, false);
+    }
+  }
 
   /** Result of a deletion of transaction records. */
   record Forgotten() implements Result {

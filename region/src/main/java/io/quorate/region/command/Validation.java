@@ -65,6 +65,9 @@ public final class Validation {
     if (operation instanceof Read read) {
       return check(read.query());
     }
+    if (operation instanceof Import batch) {
+      return batch.malformed();
+    }
     if (operation instanceof Restore restore) {
       return restore.malformed();
     }

@@ -5,28 +5,45 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.region.history.GcLoop;
 import io.quorate.region.storage.RangeCompactor;
 import io.quorate.region.storage.SharedStore;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the files of regions after garbage collection, one region at a time, on a thread of its own. Thread-safe.
+ * Compacts the files of regions after garbage collection and after their removal, one region at a time, on a thread of its own. Thread-safe.
  */
 final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionHost.class);
   private static final int CLOSE_SECONDS = 60;
 
+  /** Interval of the search for files of removed replicas. Replicas that leave within it share a compaction. */
+  private static final int UNOWNED_SECONDS = 20;
+
   private final RangeCompactor compactor;
-  private final ExecutorService thread;
+  private final ScheduledExecutorService thread;
   private final AtomicBoolean busy = new AtomicBoolean();
 
   CompactionHost(SharedStore store) {
     this.compactor = new RangeCompactor(store);
-    this.thread = Executors.newSingleThreadExecutor(DaemonThreads.named("region-compaction"));
+    this.thread =
+        Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("region-compaction"));
+  }
+
+  void start() {
+    var unused = thread.scheduleWithFixedDelay(
+        this::compactUnowned, UNOWNED_SECONDS, UNOWNED_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void compactUnowned() {
+    try {
+      compactor.compactUnowned();
+    } catch (IllegalStateException e) {
+      LOG.warn("file compaction of removed replicas failed: cause={}", e.getMessage());
+    }
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.memory.Spool;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -71,6 +72,7 @@ public final class StoreEngine implements AutoCloseable {
   private final SplitRegionStarter splits;
   private final CompactionHost compactions;
   private final GcLoop history;
+  private final ThrottleLoop throttle;
   private final MergeLoop merges;
   private final MergedRegions merged = new MergedRegions();
   private final RegionCreator creator;
@@ -117,6 +119,7 @@ public final class StoreEngine implements AutoCloseable {
             parts.applyHook(), splits, new MergeCallbacks(), threads.readers(), watchFactory),
         new LifecycleCallbacks(),
         this);
+    this.throttle = new ThrottleLoop(store, parts.metrics());
     Oracle oracle = parts.oracle().apply(highest(found.values()));
     this.services = new StoreServices(
         config.region(),
@@ -132,7 +135,8 @@ public final class StoreEngine implements AutoCloseable {
         new SharedLeaseContext(config.leases(), System.nanoTime()),
         resolvedRevisions(oracle),
         parts.space(),
-        readRounds);
+        readRounds,
+        throttle.throttle());
     this.compactions = new CompactionHost(store);
     this.history = new GcLoop(
         config.cleaning(),
@@ -207,6 +211,8 @@ public final class StoreEngine implements AutoCloseable {
     });
     threads.everyTick(this::tick);
     history.start();
+    compactions.start();
+    throttle.start();
     LOG.info("store engine started: store={} regions={}", self, hosts.size());
   }
 
@@ -430,6 +436,16 @@ public final class StoreEngine implements AutoCloseable {
     return readRounds;
   }
 
+  /** Starts to use the stored formats that the cluster's feature level allows. Blocks on disk I/O. */
+  public void useFormatsOf(long featureLevel) {
+    if (featureLevel >= Protocol.SEGMENTED_LOG) {
+      database.useSegments();
+    }
+    if (featureLevel >= Protocol.HEAD_INDEX) {
+      store.useHeadIndex(database);
+    }
+  }
+
   /** Removes old versions; to be told how far it may. */
   public GcLoop history() {
     return history;
@@ -445,6 +461,7 @@ public final class StoreEngine implements AutoCloseable {
       closed = true;
     }
     history.close();
+    throttle.close();
     compactions.close();
     splits.close();
     life.close();

@@ -5,11 +5,12 @@ import java.time.Duration;
 /**
  * Limits for garbage collection on one store.
  *
- * @param recordsPerSecond maximum number of checked index entries and versions per second, over all regions
+ * @param recordsPerSecond number of checked index entries and versions per second, over all regions, in addition to twice the
+ *     rate of writes
  * @param recordsPerStep number of records after which the next region continues
  * @param floorsPerSecond maximum number of proposed GC safe points per second, over all led regions
  * @param tick interval between two rounds of work
- * @param compactAfter minimum number of removed versions before a region's files are compacted
+ * @param compactAfter minimum number of removed versions before a region's files are compacted, unless the files are large
  */
 public record CleaningLimits(
     int recordsPerSecond,
@@ -17,6 +18,9 @@ public record CleaningLimits(
     int floorsPerSecond,
     Duration tick,
     long compactAfter) {
+  /** Size of the files of a region from which few removed versions may be much data. */
+  private static final long LARGE_FILE_BYTES = 16L << 20;
+
   public CleaningLimits {
     if (recordsPerSecond < 1
         || recordsPerStep < 1
@@ -37,8 +41,18 @@ public record CleaningLimits(
    * @param removed removed versions that are still in the files; with many writes, RocksDB drops most of them itself
    * @param versions all versions in the files, including the removed ones
    */
-  boolean isWorthRewriting(long removed, long versions) {
-    return removed >= compactAfter && 2 * removed >= versions;
+  boolean isWorthRewriting(long removed, long versions, long fileBytes) {
+    return isMuch(removed, fileBytes) && 2 * removed >= versions;
+  }
+
+  /** Returns whether the removed versions may take enough space for a compaction. */
+  boolean isMuch(long removed, long fileBytes) {
+    return removed >= compactAfter || (removed > 0 && fileBytes >= LARGE_FILE_BYTES);
+  }
+
+  /** Returns the number of records to check in a tick. Garbage collection is faster than the writes, so it catches up. */
+  double recordsPerTick(long writtenSinceLastTick) {
+    return recordsPerSecond * (tick.toNanos() / 1e9) + 2.0 * writtenSinceLastTick;
   }
 
   public static CleaningLimits defaults() {

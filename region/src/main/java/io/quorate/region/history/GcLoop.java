@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes old versions from a store's regions. Proposes GC safe points for the regions led here, deletes versions below
- * them, and compacts files. All regions take turns at a limited rate.
+ * them, and compacts files. All regions take turns at a limited rate, which rises with the rate of writes. Also builds
+ * the index of newest versions.
  *
  * <p>Runs on a thread of its own; target and progress are thread-safe.
  */
@@ -78,6 +79,9 @@ public final class GcLoop implements AutoCloseable {
   private final Map<RegionId, Garbage> garbage = new HashMap<>();
   private final Set<RegionId> toRewrite = new LinkedHashSet<>();
   private final Set<RegionId> served = new HashSet<>();
+  private final IndexingTurns indexing = new IndexingTurns();
+  private boolean indexes;
+  private long written;
   private long removed;
   private double records;
   private double safePointBudget;
@@ -123,18 +127,22 @@ public final class GcLoop implements AutoCloseable {
       failures.failed(e);
       passes.clear();
     }
-    boolean idle = toRewrite.isEmpty() && progress.settled() == target.get();
+    boolean idle = !indexes && toRewrite.isEmpty() && progress.settled() == target.get();
     again(limits.tick().toNanos() * (idle ? IDLE_TICK_FACTOR : 1));
   }
 
   private void tick() {
     double seconds = limits.tick().toNanos() / 1e9;
-    records = Math.min(records, 0) + limits.recordsPerSecond() * seconds;
+
     safePointBudget =
         Math.min(safePointBudget + limits.floorsPerSecond() * seconds, limits.floorsPerSecond());
     long to = target.get();
     Collection<? extends GcReplica> all = regions.get();
+    long writtenNow = all.stream().mapToLong(GcReplica::writtenVersions).sum();
+    records = Math.min(records, 0) + limits.recordsPerTick(Math.max(0, writtenNow - written));
+    written = writtenNow;
     forgetAllBut(all);
+    indexes = indexing.tick(all);
     proposeGcSafePoints(all, to);
     boolean worked = true;
     while (records > 0 && worked && !closing) {
@@ -209,13 +217,14 @@ public final class GcLoop implements AutoCloseable {
 
   /** Checks from time to time whether a compaction of the region's files is worthwhile. */
   private void weigh(GcReplica region, Garbage since, GcPass pass) {
-    if (since.removed() - since.visited() < limits.compactAfter()) {
+    long unchecked = since.removed() - since.visited();
+    if (unchecked == 0 || !limits.isMuch(unchecked, region.approximateBytes())) {
       return;
     }
     RegionId id = region.descriptor().id();
     garbage.put(id, new Garbage(since.removed(), since.removed()));
     long there = Math.min(since.removed(), pass.removedInFiles());
-    if (limits.isWorthRewriting(there, region.approximateVersions())) {
+    if (limits.isWorthRewriting(there, region.approximateVersions(), region.approximateBytes())) {
       toRewrite.add(id);
     }
   }

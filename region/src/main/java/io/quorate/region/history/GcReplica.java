@@ -3,6 +3,7 @@ package io.quorate.region.history;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.storage.GcPass;
+import io.quorate.region.storage.HeadIndexer;
 import java.util.Optional;
 
 /** One region's replica, as seen by garbage collection. Thread-safe; only {@link #clean} blocks. */
@@ -29,6 +30,21 @@ public interface GcReplica {
 
   /** Starts a pass up to the GC safe point if there is something to remove. May briefly block on disk I/O. */
   Optional<GcPass> clean();
+
+  /** Starts to index the newest versions if some are not indexed yet. May briefly block. */
+  default Optional<HeadIndexer> indexHeads() {
+    return Optional.empty();
+  }
+
+  /** Returns the number of versions that this replica has written since it started. */
+  default long writtenVersions() {
+    return 0;
+  }
+
+  /** Estimates the size of the region's files. */
+  default long approximateBytes() {
+    return 0;
+  }
 
   /** Returns whether a log entry could raise the region's GC safe point towards the target. */
   default boolean isBehind(long target) {

@@ -35,6 +35,14 @@ public final class PendingVersions implements VersionSource {
     }
   }
 
+  /** Returns whether the version is the last one that was added for its key. */
+  public boolean isNewest(Bytes key, Version version) {
+    Pending pending = byKey.get(key);
+    return pending != null
+        && pending.version.modRevision() == version.modRevision()
+        && pending.version.sub() == version.sub();
+  }
+
   @Override
   public Version newest(Bytes key) {
     Pending pending = byKey.isEmpty() ? null : byKey.get(key);

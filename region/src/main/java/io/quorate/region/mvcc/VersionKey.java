@@ -10,8 +10,8 @@ import java.util.Arrays;
  * Stateless.
  *
  * <p>The zeros make every key at least as long as the prefix that the bloom filters use, so this prefix never contains
- * a byte of the revision. The filters are exact for keys up to 29 bytes; longer keys are filtered by their first 31
- * bytes. The tombstone bit is part of the key, so that a count reads no values.
+ * a byte of the revision. A seek is filtered by the first 31 bytes of a key, a point read by the whole storage
+ * key. The tombstone bit is part of the key, so that a count reads no values.
  */
 public final class VersionKey {
   /** Length of the prefix for bloom filters. No encoded key has a revision byte in it. */
@@ -36,6 +36,11 @@ public final class VersionKey {
     byte[] encoded = encode(keyspace, key, SUFFIX_BYTES);
     writeSuffix(encoded, encoded.length - SUFFIX_BYTES, revision, sub, tombstone);
     return encoded;
+  }
+
+  /** Returns the storage key of a version. */
+  public static byte[] encode(Keyspace keyspace, Bytes key, Version version) {
+    return encode(keyspace, key, version.modRevision(), version.sub(), !version.isLive());
   }
 
   /** Returns the position from which a seek finds the key's newest version at or below the revision. */

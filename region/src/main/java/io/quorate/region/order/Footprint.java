@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.Compare;
 import io.quorate.region.command.DeleteRange;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Put;
@@ -90,6 +91,8 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
       }
       txn.success().forEach(inner -> add(inner, reads, keys, ranges));
       txn.failure().forEach(inner -> add(inner, reads, keys, ranges));
+    } else if (operation instanceof Import batch) {
+      add(batch.span(), keys, ranges);
     } else if (operation instanceof Restore restore) {
       restore.kvs().forEach(kv -> keys.add(kv.key()));
     } else if (operation instanceof TransactionCommand transaction) {

@@ -18,6 +18,7 @@ import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.order.Admission;
 import io.quorate.region.order.Footprint;
+import io.quorate.region.serve.call.Alarm;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
@@ -45,6 +46,8 @@ final class AdmissionController {
   private final Oracle oracle;
   private final PermissionHook permissions;
   private final SpaceGate space;
+  private final WriteThrottle throttle;
+  private final Alarm alarm;
   private final RegionStore store;
   private final Paths paths;
   private final LoadSample load;
@@ -71,6 +74,8 @@ final class AdmissionController {
     this.oracle = services.oracle();
     this.permissions = services.permissions();
     this.space = services.space();
+    this.throttle = services.throttle();
+    this.alarm = services.alarm();
     this.store = context.store();
     this.paths = paths;
     this.load = load;
@@ -128,7 +133,7 @@ final class AdmissionController {
       paths.leases().followRevocation(call);
       long claims = command instanceof TransactionCommand txn ? txn.claims() : 0;
       whenSupported(
-          command, call, () -> whenHandedOut(claims, call, () -> admitWrite(call, command)));
+          command, call, () -> whenHandedOut(claims, call, () -> whenInTurn(call, command)));
     }
   }
 
@@ -178,6 +183,20 @@ final class AdmissionController {
             go.run();
           }
         }));
+  }
+
+  /** Admits a write when the store's throttle allows it. Only writes that add data wait, so commits and deletions pass. */
+  private void whenInTurn(Call call, Command command) {
+    long delay = SpaceDemand.of(command) && context.term() != 0
+        ? throttle.reserve(call.bytes(), context.now())
+        : 0;
+    if (delay == 0) {
+      admitWrite(call, command);
+    } else if (delay == WriteThrottle.REFUSED) {
+      call.fail(context.errors().busy("the store's compactions are behind its writes"));
+    } else {
+      alarm.after(delay, () -> context.post(() -> admitWrite(call, command)));
+    }
   }
 
   /** Returns whether the region holds too many locks or transaction records to accept another prewrite. */

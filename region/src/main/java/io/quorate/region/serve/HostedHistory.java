@@ -3,6 +3,7 @@ package io.quorate.region.serve;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.history.GcReplica;
 import io.quorate.region.storage.GcPass;
+import io.quorate.region.storage.HeadIndexer;
 import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.region.storage.RegionStore;
 import java.util.Optional;
@@ -52,5 +53,20 @@ record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
   @Override
   public Optional<GcPass> clean() {
     return store.clean();
+  }
+
+  @Override
+  public Optional<HeadIndexer> indexHeads() {
+    return store.indexHeads();
+  }
+
+  @Override
+  public long writtenVersions() {
+    return host.stats().writtenKeys();
+  }
+
+  @Override
+  public long approximateBytes() {
+    return store.approximateBytes();
   }
 }

@@ -19,6 +19,7 @@ import io.quorate.region.command.RegionEntry;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.command.codec.ControlCodec;
+import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.consistency.ConsistencyChecker;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.merge.MergeListener;
@@ -222,7 +223,10 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   @Override
   public Optional<Prepared<EntryResult>> prepare(List<LogEntry> entries) {
     for (LogEntry entry : entries) {
-      if (ControlCodec.isControl(entry.data().unsafeArray())) {
+      byte[] data = entry.data().unsafeArray();
+      // A bulk load waits for the disk, so it must not share the write of other regions.
+      if (ControlCodec.isControl(data)
+          || (data.length >= ApplySession.INGEST_BYTES && LogCodec.beginsWithBulkLoad(data))) {
         return Optional.empty();
       }
     }

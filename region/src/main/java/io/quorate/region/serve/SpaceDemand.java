@@ -2,6 +2,7 @@ package io.quorate.region.serve;
 
 import io.quorate.region.command.Append;
 import io.quorate.region.command.Command;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Restore;
@@ -26,6 +27,7 @@ final class SpaceDemand {
         || command instanceof Update
         || command instanceof Append
         || command instanceof Restore
+        || command instanceof Import
         || command instanceof LeaseOwnerCommand.Grant
         || (command instanceof Txn txn && (puts(txn.success()) || puts(txn.failure())))
         || (command instanceof Prewrite prewrite && puts(prewrite.what()))

@@ -27,6 +27,7 @@ import java.util.function.LongSupplier;
  * @param resolved requests resolved revisions for all regions
  * @param space which regions refuse writes for lack of disk space
  * @param readRounds counts the reads that share a confirmation of leadership
+ * @param throttle delays writes while compactions are behind
  */
 public record StoreServices(
     RegionHostConfig config,
@@ -42,4 +43,39 @@ public record StoreServices(
     SharedLeaseContext leases,
     ResolvedRevisionLoop resolved,
     SpaceGate space,
-    BatchCounter readRounds) {}
+    BatchCounter readRounds,
+    WriteThrottle throttle) {
+  /** Creates services that never delay writes. */
+  public StoreServices(
+      RegionHostConfig config,
+      MoveLimits moves,
+      Oracle oracle,
+      PermissionHook permissions,
+      Executor regionThreads,
+      Executor readerThreads,
+      Executor scanThreads,
+      LongSupplier clock,
+      Alarm alarm,
+      RegionListener listener,
+      SharedLeaseContext leases,
+      ResolvedRevisionLoop resolved,
+      SpaceGate space,
+      BatchCounter readRounds) {
+    this(
+        config,
+        moves,
+        oracle,
+        permissions,
+        regionThreads,
+        readerThreads,
+        scanThreads,
+        clock,
+        alarm,
+        listener,
+        leases,
+        resolved,
+        space,
+        readRounds,
+        new WriteThrottle());
+  }
+}

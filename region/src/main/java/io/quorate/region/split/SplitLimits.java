@@ -7,12 +7,22 @@ package io.quorate.region.split;
  * @param keys number of keys ({@code region-split-keys})
  * @param loadRequests requests per second, over several seconds ({@code split-load-threshold})
  * @param loadBytes bytes read and written per second, over several seconds
+ * @param maxBytes size up to which {@code bytes} grows with the cluster ({@code region-max-split-size})
  */
-public record SplitLimits(long bytes, long keys, long loadRequests, long loadBytes) {
+public record SplitLimits(long bytes, long keys, long loadRequests, long loadBytes, long maxBytes) {
+  /** Creates limits that do not grow. */
+  public SplitLimits(long bytes, long keys, long loadRequests, long loadBytes) {
+    this(bytes, keys, loadRequests, loadBytes, bytes);
+  }
+
   public SplitLimits {
     if (bytes < 1024 || keys < 2 || loadRequests < 1 || loadBytes < 1) {
       throw new IllegalArgumentException("split limits are too small: " + bytes + " bytes, " + keys
           + " keys, " + loadRequests + " requests/s, " + loadBytes + " bytes/s");
+    }
+    if (maxBytes < bytes) {
+      throw new IllegalArgumentException(
+          "the maximum split size " + maxBytes + " is below the split size " + bytes);
     }
   }
 
@@ -22,6 +32,23 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
    * mean smaller batches.
    */
   public static SplitLimits defaults() {
-    return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20);
+    return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30);
+  }
+
+  /**
+   * Returns the limits for a cluster of a given size. Small regions spread a young cluster over its stores. Once each store leads
+   * some, more groups only make batches smaller. So size and keys double with each further region per store.
+   *
+   * @param regionsPerStore number of the cluster's regions, divided by the number of its stores
+   */
+  public SplitLimits grownFor(double regionsPerStore) {
+    double factor =
+        Math.min((double) maxBytes / bytes, Math.pow(2, Math.max(0, regionsPerStore - 1)));
+    return new SplitLimits(
+        Math.min(maxBytes, Math.round(bytes * factor)),
+        Math.round(keys * factor),
+        loadRequests,
+        loadBytes,
+        maxBytes);
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.raft.storage.SharedWrite;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.DedupeView;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Mutation;
@@ -28,48 +29,58 @@ import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
-import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
 import io.quorate.region.transaction.PendingLocks;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a batch of committed entries in one write. Each entry sees the effects of earlier ones. Apply thread only.
- * Must be closed. Without {@link #commit()}, or the write of {@link #prepareCommit}, it has no effect.
+ * Without {@link #commit()}, or the write of {@link #prepareCommit}, it has no effect.
  */
 public final class ApplySession implements RegionView, AutoCloseable {
   /** Maximum size in bytes that is reserved for a write in advance. */
   private static final int MAX_GUESS = 64 << 20;
 
+  /** Size from which the versions of a bulk load are ingested as a file. */
+  public static final int INGEST_BYTES = 512 << 10;
+
   private final SharedStore store;
   private final RegionStore region;
   private final RegionStore.State before;
-  private final RocksView stored;
+  private final StoredVersions stored;
   private final PendingVersions pending;
   private final List<Mutation> mutations = new ArrayList<>();
   /** Mutations that are watch events: all except those restored from a backup. */
   private final List<Mutation> events = new ArrayList<>();
 
+  /** For each mutation that is a put, the version that it replaces, if the change index records them. */
+  private final List<Version> replaced = new ArrayList<>();
+
+  private final boolean recordsReplaced;
   private final PendingLeases leases;
   private final PendingDedupeEntries dedupeEntries;
   private final PendingLocks locks;
-  private @Nullable PointLookup lookup;
+
   private long index;
   private long term;
   private long lastRevision;
   private long bytes;
   private boolean committed;
 
+  /** Whether all mutations so far come from imports and restores. */
+  private boolean bulkLoad = true;
+
   ApplySession(SharedStore store, RegionStore region, RocksView stored, RegionStore.State before) {
     this.store = store;
     this.region = region;
-    this.stored = stored;
+    this.stored = new StoredVersions(store.cache(), stored);
+    this.recordsReplaced = store.heads() != null;
     this.before = before;
-    this.pending = new PendingVersions(new Stored());
+    this.pending = new PendingVersions(this.stored);
     this.leases = new PendingLeases(new StoredLeases(store, before.descriptor().id()));
     DedupeCache recent = region.dedupeCache();
     recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
@@ -103,17 +114,25 @@ public final class ApplySession implements RegionView, AutoCloseable {
     index = entryIndex;
     term = entryTerm;
     leases.enter(entryTerm);
+    stored.prefetch(commands.commands());
     List<Outcome> outcomes = new ArrayList<>(commands.commands().size());
     for (LoggedCommand loggedCommand : commands.commands()) {
       ApplyResult applyResult = loggedCommand.apply(this, entryIndex);
       for (Mutation mutation : applyResult.mutations()) {
+        replaced.add(
+            recordsReplaced && mutation.version().isLive()
+                ? pending.head(mutation.key())
+                : Version.NONE);
         pending.add(mutation.key(), mutation.version());
         mutations.add(mutation);
         if (!(loggedCommand.command() instanceof Restore)) {
           events.add(mutation);
         }
-        bytes += 100 + 2 * mutation.key().length() + mutation.version().value().length();
+        bytes += 200 + 3 * mutation.key().length() + mutation.version().value().length();
       }
+      bulkLoad &= applyResult.mutations().isEmpty()
+          || loggedCommand.command() instanceof Import
+          || loggedCommand.command() instanceof Restore;
       dedupeEntries.add(loggedCommand, applyResult);
       applyResult.leases().forEach(leases::add);
       applyResult.locks().forEach(change -> dedupeEntries.noteCommit(change, locks));
@@ -189,7 +208,14 @@ public final class ApplySession implements RegionView, AutoCloseable {
    *     versions
    */
   public void commit(Runnable shown) {
-    seal().writeAlone(store);
+    Ingestion ingestion = store.ingestion();
+    List<Mutation> file = ingestion == null ? List.of() : sortedForIngestion();
+    if (ingestion == null || file.isEmpty()) {
+      seal(/* ingested= */ false).writeAlone(store, () -> {});
+    } else {
+      seal(/* ingested= */ true)
+          .writeAlone(store, () -> ingestion.ingest(before.descriptor().id(), file));
+    }
     finishCommit(shown);
   }
 
@@ -198,7 +224,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
    * session may be closed before both.
    */
   public SharedWrite prepareCommit() {
-    return seal();
+    return seal(/* ingested= */ false);
   }
 
   /** Completes a commit after its write, see {@link #commit(Runnable)}. */
@@ -217,10 +243,40 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return locks.changes();
   }
 
-  private ApplyWrite seal() {
+  /** Returns the mutations in key order if they can be ingested as a file, otherwise none. */
+  private List<Mutation> sortedForIngestion() {
+    if (!bulkLoad
+        || mutations.stream()
+                .mapToLong(one -> one.key().length() + one.version().value().length())
+                .sum()
+            < INGEST_BYTES) {
+      return List.of();
+    }
+    List<Mutation> sorted =
+        mutations.stream().sorted(Comparator.comparing(Mutation::key)).toList();
+    boolean distinct = sorted.stream().allMatch(one -> pending.isNewest(one.key(), one.version()));
+    return distinct && Ingestion.isEmpty(stored, Ingestion.span(sorted)) ? sorted : List.of();
+  }
+
+  /** @param ingested whether the versions are in a file instead */
+  private ApplyWrite seal(boolean ingested) {
     committed = true;
     RegionMeta.Position position = new RegionMeta.Position(index, term, lastRevision);
-    return new ApplyWrite(region, records(position), () -> updateMemory(position));
+    return new ApplyWrite(
+        region, records(position, ingested), this::addHeads, () -> updateMemory(position));
+  }
+
+  /** Runs under the lock of the replica's ownership, so that an indexer either sees this write or can rely on its heads. */
+  private void addHeads(WriteBatchEncoder batch) {
+    HeadIndex heads = store.heads();
+    if (heads != null) {
+      for (Mutation mutation : mutations) {
+        // Only the last version of a key is needed.
+        if (pending.isNewest(mutation.key(), mutation.version())) {
+          heads.put(batch, mutation.key(), Head.of(mutation.version()));
+        }
+      }
+    }
   }
 
   private void updateMemory(RegionMeta.Position position) {
@@ -231,35 +287,44 @@ public final class ApplySession implements RegionView, AutoCloseable {
       region.counts().reset(lastRevision);
     }
     for (Mutation mutation : mutations) {
-      store.cache().written(mutation.key(), mutation.version());
+      if (bulkLoad) {
+        store.cache().remove(mutation.key());
+      } else {
+        store.cache().written(mutation.key(), mutation.version());
+      }
     }
     dedupeEntries.written(lastRevision);
     region.moveTo(before.at(position));
   }
 
   /** Encodes the whole write as bytes, so that one native call is enough. */
-  private WriteBatchEncoder records(RegionMeta.Position position) {
+  private WriteBatchEncoder records(RegionMeta.Position position, boolean ingested) {
     RegionId id = before.descriptor().id();
-    WriteBatchEncoder batch = new WriteBatchEncoder((int) Math.min(256 + bytes, MAX_GUESS));
-    for (Mutation mutation : mutations) {
+    WriteBatchEncoder batch =
+        new WriteBatchEncoder((int) Math.min(256 + (ingested ? bytes / 4 : bytes), MAX_GUESS));
+    for (int i = 0; i < mutations.size(); i++) {
+      Mutation mutation = mutations.get(i);
       Version version = mutation.version();
-      batch.put(
-          store.dataId(),
-          VersionKey.encode(
-              Keyspace.USER,
-              mutation.key(),
-              version.modRevision(),
-              version.sub(),
-              !version.isLive()),
-          VersionRecord.encode(
-              version, mutation.name().client(), mutation.name().sequence()));
+      if (!ingested) {
+        batch.put(
+            store.dataId(),
+            VersionKey.encode(Keyspace.USER, mutation.key(), version),
+            VersionRecord.encode(
+                version, mutation.name().client(), mutation.name().sequence()));
+      }
+
       batch.put(
           store.changesId(),
           ChangeRecord.key(id, version.modRevision(), version.sub()),
-          ChangeRecord.encode(mutation));
+          recordsReplaced && version.isLive()
+              ? ChangeRecord.encode(mutation, replaced.get(i))
+              : ChangeRecord.encode(mutation));
     }
     for (LeaseChange change : leases.changes()) {
       write(batch, change);
+    }
+    if (ingested) {
+      batch.delete(store.metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
     }
     dedupeEntries.write(batch);
     for (LockChange change : locks.changes()) {
@@ -370,47 +435,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return pending.walk(range, revision, values);
   }
 
+  /** Has no effect: a session holds no resources. */
   @Override
-  public void close() {
-    if (lookup != null) {
-      lookup.close();
-    }
-  }
-
-  /**
-   * The stored versions. Uses one iterator for all lookups of the session, since no other thread writes this region.
-   */
-  private final class Stored implements VersionSource {
-    @Override
-    public Version newest(Bytes key) {
-      Version cached = store.cache().get(key);
-      return cached == null ? stored.newest(key, lookup()) : cached;
-    }
-
-    @Override
-    public Version head(Bytes key) {
-      Version cached = store.cache().head(key);
-      return cached == null ? stored.head(key, lookup()) : cached;
-    }
-
-    private PointLookup lookup() {
-      PointLookup opened = lookup;
-      if (opened == null) {
-        opened = new PointLookup(store);
-        lookup = opened;
-      }
-      return opened;
-    }
-
-    @Override
-    public Version at(Bytes key, long revision) {
-      Version newest = newest(key);
-      return newest.modRevision() <= revision ? newest : stored.at(key, revision);
-    }
-
-    @Override
-    public KeyWalk walk(KeyRange range, long revision, boolean values) {
-      return stored.walk(range, revision, values);
-    }
-  }
+  public void close() {}
 }

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.raft.storage.SharedWrite;
 import io.quorate.raft.storage.WriteBatchEncoder;
+import java.util.function.Consumer;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -11,21 +12,33 @@ import org.rocksdb.WriteBatch;
 final class ApplyWrite implements SharedWrite {
   private final RegionStore region;
   private final WriteBatchEncoder records;
+  private final Consumer<WriteBatchEncoder> addLast;
   private final Runnable updateMemory;
 
-  ApplyWrite(RegionStore region, WriteBatchEncoder records, Runnable updateMemory) {
+  /** @param addLast adds records when the write begins */
+  ApplyWrite(
+      RegionStore region,
+      WriteBatchEncoder records,
+      Consumer<WriteBatchEncoder> addLast,
+      Runnable updateMemory) {
+    this.addLast = addLast;
     this.region = region;
     this.records = records;
     this.updateMemory = updateMemory;
   }
 
-  /** Makes a write of its own, unless the replica was merged or destroyed. */
-  void writeAlone(SharedStore store) {
+  /**
+   * Makes a write of its own, unless the replica was merged or destroyed.
+   *
+   * @param first runs before it, under the same lock
+   */
+  void writeAlone(SharedStore store, Runnable first) {
     if (!begin(region.ownership().acquire())) {
       return;
     }
     boolean written = false;
     try (WriteBatch batch = new WriteBatch(records.toBatch())) {
+      first.run();
       store.writeReplayable(batch);
       written = true;
     } finally {
@@ -45,6 +58,7 @@ final class ApplyWrite implements SharedWrite {
 
   private boolean begin(boolean owned) {
     if (owned) {
+      addLast.accept(records);
       region.sequence().begin();
     }
     return owned;

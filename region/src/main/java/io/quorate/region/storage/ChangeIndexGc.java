@@ -6,8 +6,9 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.region.mvcc.BigEndian;
 import io.quorate.region.mvcc.VersionKey;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -15,18 +16,32 @@ import org.rocksdb.Slice;
 
 /**
  * Removes old versions by the change index, from the GC checkpoint up to the goal, in steps. The index contains every
- * version of this span, and each key has at most one version below it. So only that one must be searched. Owned by a
+ * version of this span, and each key has at most one version below it. The first entry of a key names that one; after an entry of an older build it is searched. Owned by a
  * {@link GcPass}.
  */
 final class ChangeIndexGc implements GcPass.Work {
   private final SharedStore store;
   private final RegionDescriptor region;
   private final long goal;
+  private final Supplier<Removals> newRemovals;
   private long upTo;
   private long removed;
   private long visited;
 
-  ChangeIndexGc(SharedStore store, RegionDescriptor region, long collected, long goal) {
+  /**
+   * The changes of one key in a step.
+   *
+   * @param newest storage key of the last one
+   */
+  private record Span(ChangeRecord.Change first, byte[] newest) {}
+
+  ChangeIndexGc(
+      SharedStore store,
+      RegionDescriptor region,
+      long collected,
+      long goal,
+      Supplier<Removals> newRemovals) {
+    this.newRemovals = newRemovals;
     this.store = store;
     this.region = region;
     this.goal = goal;
@@ -35,10 +50,10 @@ final class ChangeIndexGc implements GcPass.Work {
 
   @Override
   public long step(int records) throws RocksDBException {
-    TreeMap<Bytes, byte[]> newest = new TreeMap<>();
+    TreeMap<Bytes, Span> newest = new TreeMap<>();
     long reached = goal;
-    try (GcPass.Removals removals = new GcPass.Removals(store);
-        Slice upper = new Slice(ChangeRecord.key(region.id(), goal + 1, 0));
+    Removals removals = newRemovals.get();
+    try (Slice upper = new Slice(ChangeRecord.key(region.id(), goal + 1, 0));
         ReadOptions options = new ReadOptions()
             .setTotalOrderSeek(true)
             .setFillCache(false)
@@ -65,9 +80,11 @@ final class ChangeIndexGc implements GcPass.Work {
               revision,
               BigEndian.getInt(place, 2 * Long.BYTES),
               recorded.delete());
-          byte @Nullable [] superseded = newest.put(recorded.key(), version);
-          if (superseded != null) {
-            removals.add(superseded);
+          Span earlier = newest.get(recorded.key());
+          newest.put(
+              recorded.key(), new Span(earlier == null ? recorded : earlier.first(), version));
+          if (earlier != null) {
+            removals.add(earlier.newest());
           }
         }
       }
@@ -85,19 +102,31 @@ final class ChangeIndexGc implements GcPass.Work {
    * Removes the versions below the span, which are older than all in it. A tombstone with no versions left under it is
    * removed last.
    */
-  private void removeBelow(Map<Bytes, byte[]> newest, GcPass.Removals removals)
-      throws RocksDBException {
+  private void removeBelow(Map<Bytes, Span> spans, Removals removals) throws RocksDBException {
     try (RocksIterator version = store.db().newIterator(store.data(), store.pointOptions())) {
-      for (Map.Entry<Bytes, byte[]> key : newest.entrySet()) {
-        byte[] kept = key.getValue();
-        version.seek(VersionKey.seekFrom(kept, upTo));
-        while (version.isValid() && VersionKey.sameKey(kept, version.key())) {
-          removals.add(version.key());
-          version.next();
+      for (Span span : spans.values()) {
+        byte[] kept = span.newest();
+        Optional<ChangeRevision> replaced = span.first().replaced();
+        // Copied changes may share a position and hide each other in the index. A version that is
+        // missed here would
+        // appear again without its tombstone, so the versions of a deleted key are always searched.
+        if (replaced.isEmpty() || VersionKey.isTombstone(kept)) {
+          version.seek(VersionKey.seekFrom(kept, upTo));
+          while (version.isValid() && VersionKey.sameKey(kept, version.key())) {
+            removals.add(version.key());
+            version.next();
+          }
+          version.status();
+        } else if (!replaced.get().equals(ChangeRecord.NOTHING)) {
+          removals.add(VersionKey.encode(
+              Keyspace.USER,
+              span.first().key(),
+              replaced.get().revision(),
+              replaced.get().sub(),
+              false));
         }
-        version.status();
         if (VersionKey.isTombstone(kept)) {
-          removals.add(kept);
+          removals.addTombstone(kept);
         }
       }
     }

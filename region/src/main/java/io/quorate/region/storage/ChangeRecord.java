@@ -1,19 +1,25 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
+import io.quorate.region.mvcc.Version;
+import java.util.Optional;
 
 /**
  * Encodes the column family {@code changes}: {@code region ‖ revision ‖ sub → format ‖ kind ‖ user key ‖ checksum}.
- * Stateless.
+ * Format 2 has the position of the replaced version before the key. Stateless.
  */
 final class ChangeRecord {
   private static final int FORMAT = 1;
+  private static final int FORMAT_WITH_REPLACED = 2;
   private static final int PUT = 1;
   private static final int DELETE = 2;
+
+  static final ChangeRevision NOTHING = new ChangeRevision(0, 0);
 
   private ChangeRecord() {}
 
@@ -22,8 +28,14 @@ final class ChangeRecord {
    *
    * @param key user key
    * @param delete whether the key was deleted
+   * @param replaced position of the live version that the change replaced: {@link #NOTHING} if there was none, empty if it
+   *     is not recorded
    */
-  record Change(Bytes key, boolean delete) {}
+  record Change(Bytes key, boolean delete, Optional<ChangeRevision> replaced) {
+    Change(Bytes key, boolean delete) {
+      this(key, delete, Optional.empty());
+    }
+  }
 
   static byte[] key(RegionId region, long revision, int sub) {
     return new ByteWriter(20)
@@ -48,13 +60,29 @@ final class ChangeRecord {
         .toByteArray();
   }
 
+  /** Encodes a change with the version that it replaced. Needs feature level {@link Protocol#HEAD_INDEX}. */
+  static byte[] encode(Mutation mutation, Version replaced) {
+    Version live = replaced.orAbsent();
+    return new ByteWriter(16 + mutation.key().length())
+        .putByte(FORMAT_WITH_REPLACED)
+        .putByte(mutation.version().isLive() ? PUT : DELETE)
+        .putVarint(live.modRevision())
+        .putVarint(live.sub())
+        .putRaw(mutation.key())
+        .putChecksum(0)
+        .toByteArray();
+  }
+
   static Change decode(byte[] record) {
     ByteReader in = new ByteReader(record, "change record").checkWhole();
     int format = in.takeByte();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITH_REPLACED) {
       throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     boolean delete = in.takeByte() == DELETE;
-    return new Change(in.takeRest(), delete);
+    Optional<ChangeRevision> replaced = format == FORMAT
+        ? Optional.empty()
+        : Optional.of(new ChangeRevision(in.takeVarint(), (int) in.takeVarint()));
+    return new Change(in.takeRest(), delete, replaced);
   }
 }

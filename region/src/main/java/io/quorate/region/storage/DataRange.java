@@ -38,6 +38,15 @@ final class DataRange {
     }
   }
 
+  /** Estimates the size of a range of storage keys in the files of any family. */
+  static long fileBytes(RocksDB db, ColumnFamilyHandle family, byte[] lower, byte[] upper) {
+    try (Slice from = new Slice(lower);
+        Slice to = new Slice(upper)) {
+      return db.getApproximateSizes(
+              family, List.of(new Range(from, to)), SizeApproximationFlag.INCLUDE_FILES)[0];
+    }
+  }
+
   /**
    * Counts the deletions that have not yet been compacted with the versions they delete: in the files of the range, and
    * in the memtables of all ranges.

@@ -2,6 +2,8 @@ package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
+import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -16,6 +18,7 @@ final class FullScanGc implements GcPass.Work {
   private final SharedStore store;
   private final KeyRange range;
   private final long goal;
+  private final Supplier<Removals> newRemovals;
   /** Storage key of the last visited version; null before the first one. */
   private byte @Nullable [] at;
   /** Whether a version of the current key at or below the goal was found. */
@@ -26,7 +29,8 @@ final class FullScanGc implements GcPass.Work {
   private long removed;
   private long visited;
 
-  FullScanGc(SharedStore store, KeyRange range, long goal) {
+  FullScanGc(SharedStore store, KeyRange range, long goal, Supplier<Removals> newRemovals) {
+    this.newRemovals = newRemovals;
     this.store = store;
     this.range = range;
     this.goal = goal;
@@ -34,8 +38,8 @@ final class FullScanGc implements GcPass.Work {
 
   @Override
   public long step(int records) throws RocksDBException {
-    try (GcPass.Removals removals = new GcPass.Removals(store);
-        Slice lower = new Slice(DataRange.lower(range));
+    Removals removals = newRemovals.get();
+    try (Slice lower = new Slice(DataRange.lower(range));
         Slice upper = new Slice(DataRange.upper(range.end()));
         ReadOptions options = new ReadOptions()
             .setTotalOrderSeek(true)
@@ -69,12 +73,12 @@ final class FullScanGc implements GcPass.Work {
       return;
     }
     version.seek(last);
-    if (version.isValid() && java.util.Arrays.equals(version.key(), last)) {
+    if (version.isValid() && Arrays.equals(version.key(), last)) {
       version.next();
     }
   }
 
-  private void scan(byte[] place, GcPass.Removals removals) throws RocksDBException {
+  private void scan(byte[] place, Removals removals) {
     byte[] last = at;
     if (last == null || !VersionKey.sameKey(last, place)) {
       removeTombstone(removals);
@@ -92,10 +96,10 @@ final class FullScanGc implements GcPass.Work {
     }
   }
 
-  private void removeTombstone(GcPass.Removals removals) throws RocksDBException {
+  private void removeTombstone(Removals removals) {
     byte[] last = tombstone;
     if (last != null) {
-      removals.add(last);
+      removals.addTombstone(last);
       tombstone = null;
     }
   }

@@ -1,7 +1,11 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.RegionId;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -28,16 +32,13 @@ import org.rocksdb.WriteBatch;
  * reading.
  */
 public final class GcPass {
-  /** Maximum number of deletions in one write. */
-  static final int BATCH_REMOVALS = 1_000;
 
   /** Number of steps after which processed index entries are removed. The rest is removed at the end. */
   private static final int STEPS_PER_TRIM = 64;
 
   private final SharedStore store;
   private final RegionStore region;
-  private final long mark;
-  private final RegionStore.State initialState;
+  private final RegionStore.Mark mark;
   /** Last revision at which every key needs only its newest version. */
   private final long goal;
 
@@ -66,18 +67,19 @@ public final class GcPass {
   private GcPass(
       SharedStore store,
       RegionStore region,
-      long mark,
-      RegionStore.State initialState,
+      RegionStore.Mark mark,
+      long goal,
       GcCheckpoint recorded) {
     this.store = store;
     this.region = region;
     this.mark = mark;
-    this.initialState = initialState;
+
     this.recorded = recorded;
-    this.goal = initialState.gcSafePoint() - 1;
+    this.goal = goal;
+    Supplier<Removals> removals = () -> new Removals(store, region.index(), mark);
     this.work = recorded.needsScan()
-        ? new FullScanGc(store, initialState.descriptor().range(), goal)
-        : new ChangeIndexGc(store, initialState.descriptor(), recorded.upTo(), goal);
+        ? new FullScanGc(store, mark.region().range(), goal, removals)
+        : new ChangeIndexGc(store, mark.region(), recorded.upTo(), goal, removals);
   }
 
   /** Returns whether a pass up to the revision would have work. */
@@ -88,20 +90,20 @@ public final class GcPass {
   }
 
   static Optional<GcPass> of(SharedStore store, RegionStore region) {
-    long mark = region.readMark();
+    long readMark = region.readMark();
     RegionStore.State now = region.state();
+    RegionStore.Mark mark = new RegionStore.Mark(now.descriptor(), readMark);
     RegionId id = now.descriptor().id();
     Optional<GcCheckpoint> recorded = store.gcCheckpoint(id);
     if (recorded.isEmpty()) {
       // The region comes from a build without GC checkpoints. It is unknown where its earlier
       // changes are indexed, but from now on the index is complete.
       GcCheckpoint unknown = new GcCheckpoint(0, now.position().lastRevision());
-      var unused = region.writeGcCheckpoint(
-          mark, now.descriptor().epoch().version(), null, unknown, batch -> {});
+      var unused = writeCheckpoint(store, region, mark, null, unknown, batch -> {});
       return Optional.empty();
     }
     return now.gcSafePoint() > 0 && isDue(recorded, now.gcSafePoint() - 1)
-        ? Optional.of(new GcPass(store, region, mark, now, recorded.get()))
+        ? Optional.of(new GcPass(store, region, mark, now.gcSafePoint() - 1, recorded.get()))
         : Optional.empty();
   }
 
@@ -126,21 +128,48 @@ public final class GcPass {
       }
       return over;
     } catch (RocksDBException e) {
-      throw store.readFailed("removing old versions of " + initialState.descriptor(), e);
+      throw store.readFailed("removing old versions of " + mark.region(), e);
     }
   }
 
   private boolean record(long upTo, boolean trim) {
     GcCheckpoint next = new GcCheckpoint(Math.max(upTo, recorded.upTo()), recorded.notedFrom());
-    RegionId id = initialState.descriptor().id();
-    boolean written = region.writeGcCheckpoint(
-        mark, initialState.descriptor().epoch().version(), recorded, next, batch -> {
-          if (trim) {
-            trim(batch, id, next.upTo());
-          }
-        });
+    RegionId id = mark.region().id();
+    boolean written = writeCheckpoint(store, region, mark, recorded, next, batch -> {
+      if (trim) {
+        trim(batch, id, next.upTo());
+      }
+    });
     recorded = next;
     return written;
+  }
+
+  /**
+   * Writes the GC checkpoint.
+   *
+   * @param from checkpoint at the start of the pass; null if there was none
+   * @param more adds records that belong to the same write
+   * @return false if the region has changed since the mark; nothing is written in this case
+   */
+  private static boolean writeCheckpoint(
+      SharedStore store,
+      RegionStore region,
+      RegionStore.Mark mark,
+      @Nullable GcCheckpoint from,
+      GcCheckpoint to,
+      Consumer<WriteBatch> more) {
+    RegionId id = mark.region().id();
+    synchronized (region.gcLock()) {
+      if (!region.isUnchanged(mark) || !Objects.equals(store.gcCheckpoint(id).orElse(null), from)) {
+        return false;
+      }
+      try (WriteBatch batch = new WriteBatch()) {
+        more.accept(batch);
+        store.putMeta(batch, RegionMeta.GC_CHECKPOINT, id, to.encode());
+        store.writeReplayable(batch);
+      }
+      return true;
+    }
   }
 
   /** Removes the index entries of changes up to the revision. */
@@ -170,41 +199,6 @@ public final class GcPass {
    * them yet. Reads only metadata.
    */
   public long removedInFiles() {
-    return store.removals(initialState.descriptor().range());
-  }
-
-  /** Deletions, written in batches. */
-  static final class Removals implements AutoCloseable {
-    private final SharedStore store;
-    private final WriteBatch batch = new WriteBatch();
-    private long written;
-
-    Removals(SharedStore store) {
-      this.store = store;
-    }
-
-    void add(byte[] place) throws RocksDBException {
-      batch.delete(store.data(), place);
-      if (batch.count() >= BATCH_REMOVALS) {
-        write();
-      }
-    }
-
-    void write() {
-      if (batch.count() > 0) {
-        store.writeReplayable(batch);
-        written += batch.count();
-        batch.clear();
-      }
-    }
-
-    long written() {
-      return written;
-    }
-
-    @Override
-    public void close() {
-      batch.close();
-    }
+    return store.removals(mark.region().range());
   }
 }

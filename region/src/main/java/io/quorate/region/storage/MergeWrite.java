@@ -26,16 +26,19 @@ import org.rocksdb.WriteBatch;
  */
 final class MergeWrite {
   private final SharedStore store;
+  private final ReplicaIndex heads;
   private final RegionStore.State before;
   private final RegionDescriptor whole;
   private final MergeState.Pending merge;
 
   MergeWrite(
       SharedStore store,
+      ReplicaIndex heads,
       RegionStore.State before,
       RegionDescriptor whole,
       MergeState.Pending merge) {
     this.store = store;
+    this.heads = heads;
     this.before = before;
     this.whole = whole;
     this.merge = merge;
@@ -78,6 +81,10 @@ final class MergeWrite {
       store.putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
       store.putMeta(batch, RegionMeta.MERGE, left, MergeRecord.encode(after));
       MergedRegionRecords.unite(batch, sides);
+      if (!right.index().isComplete()) {
+        heads.invalidate();
+        store.deleteMeta(batch, RegionMeta.INDEXED, left);
+      }
       store.end(batch, right.descriptor());
       store.write(batch);
     }

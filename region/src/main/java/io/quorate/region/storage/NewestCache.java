@@ -71,24 +71,18 @@ final class NewestCache {
    * @param current returns whether nothing was applied to the region since before the read
    */
   void fill(Bytes key, Version version, BooleanSupplier current) {
-    fill(key, version, true, current);
-  }
-
-  /** Stores a version that was read without its value, like {@link #fill}. */
-  void fillHead(Bytes key, Version version, BooleanSupplier current) {
-    fill(key, version, !version.isLive(), current);
-  }
-
-  private void fill(Bytes key, Version version, boolean hasValue, BooleanSupplier current) {
     cells.asMap().compute(key, (same, present) -> {
       if (present == null) {
-        return current.getAsBoolean() ? new Cell(version, hasValue) : null;
+        return current.getAsBoolean() ? new Cell(version, true) : null;
       }
-      if (hasValue) {
-        present.complete(version, current);
-      }
+      present.complete(version, current);
       return present;
     });
+  }
+
+  /** Removes a key that apply has just written. Waits for a reader that is storing an older version. */
+  void remove(Bytes key) {
+    cells.invalidate(key);
   }
 
   /** Removes the keys of a region that is no longer on this store. */

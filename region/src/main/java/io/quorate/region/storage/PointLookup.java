@@ -5,20 +5,20 @@ import io.quorate.model.Keyspace;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Finds versions of single keys, with one filtered seek for each. Shows the state at its creation. Not thread-safe.
+ * Finds versions of single keys, with one filtered seek for each. Shows the state at its first lookup. Not thread-safe.
  * Must be closed.
  */
 final class PointLookup implements AutoCloseable {
   private final SharedStore store;
-  private final RocksIterator versions;
+  private @Nullable RocksIterator opened;
 
   PointLookup(SharedStore store) {
     this.store = store;
-    versions = store.db().newIterator(store.data(), store.pointOptions());
   }
 
   /**
@@ -27,6 +27,10 @@ final class PointLookup implements AutoCloseable {
    * @param value whether to load the value
    */
   Version at(Bytes key, long revision, boolean value) {
+    if (opened == null) {
+      opened = store.db().newIterator(store.data(), store.pointOptions());
+    }
+    RocksIterator versions = opened;
     byte[] place = VersionKey.seek(Keyspace.USER, key, revision);
     versions.seek(place);
     if (versions.isValid()) {
@@ -45,6 +49,8 @@ final class PointLookup implements AutoCloseable {
 
   @Override
   public void close() {
-    versions.close();
+    if (opened != null) {
+      opened.close();
+    }
   }
 }

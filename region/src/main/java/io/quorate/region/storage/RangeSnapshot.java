@@ -25,7 +25,7 @@ import org.rocksdb.SstFileWriter;
  * created on any thread; not thread-safe afterwards.
  */
 public final class RangeSnapshot implements RangeSnapshots.Pinned {
-  private static final int BLOOM_BITS = 10;
+  static final int BLOOM_BITS = 10;
   private static final long FILE_BYTES = 64L << 20;
 
   private final SharedStore store;
@@ -100,9 +100,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
   public void write(Path directory) throws Exception {
     try (BloomFilter bloom = new BloomFilter(BLOOM_BITS, false);
         EnvOptions env = new EnvOptions();
-        Options options = new Options().setCompressionType(CompressionType.LZ4_COMPRESSION)) {
-      options.setTableFormatConfig(
-          new BlockBasedTableConfig().setFilterPolicy(bloom).setBlockSize(8 << 10));
+        Options options = fileOptions(bloom)) {
       for (RegionColumnRanges.FamilySlice slice :
           RegionColumnRanges.of(descriptor.id(), descriptor.range())) {
         if (slice.family().equals(SharedStore.DATA)) {
@@ -120,6 +118,14 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
     } catch (RocksDBException e) {
       throw store.readFailed("writing a snapshot of region " + descriptor.id(), e);
     }
+  }
+
+  /** Returns the options of files that a store ingests. The caller must close them. */
+  static Options fileOptions(BloomFilter bloom) {
+    return new Options()
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setTableFormatConfig(
+            new BlockBasedTableConfig().setFilterPolicy(bloom).setBlockSize(8 << 10));
   }
 
   private void write(

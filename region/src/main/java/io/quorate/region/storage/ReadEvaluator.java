@@ -36,7 +36,7 @@ final class ReadEvaluator {
    */
   static RangeEvaluation read(
       RegionStore.State state,
-      VersionSource versions,
+      VersionSource stored,
       RangeQuery query,
       long current,
       long compacted,
@@ -48,7 +48,16 @@ final class ReadEvaluator {
       return RangeEvaluation.of(new Outcome.Refused(refusal.get()));
     }
     long revision = query.revision() == 0 ? current : query.revision();
-    Optional<Refusal> locked = lockConflict(state, List.of(query.range()), revision, past);
+    VersionSource versions = stored;
+    Optional<Refusal> locked;
+    if (state.locks().hasRangeLocks()) {
+      DeletedRanges visible = DeletedRanges.of(stored, state.locks(), query.range(), revision);
+      versions = visible;
+      locked = LockConflicts.ofRead(
+          state.locks(), List.of(query.range()), revision, past, visible::applies);
+    } else {
+      locked = lockConflict(state, List.of(query.range()), revision, past);
+    }
     if (locked.isPresent()) {
       return RangeEvaluation.of(new Outcome.Refused(locked.get()));
     }

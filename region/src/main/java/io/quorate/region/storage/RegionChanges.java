@@ -83,9 +83,13 @@ public final class RegionChanges {
    */
   public record SplitResult(Outcome outcome, List<RegionStore> born) {}
 
-  /** Evaluates a split without applying it. A region cannot be split during a merge. */
+  /** Evaluates a split without applying it. A region cannot be split during a merge, or while a range of it is deleted. */
   public Outcome judge(Split split) {
     RegionStore.State now = region.state();
+    if (now.locks().hasRangeLocks()) {
+      return new Outcome.Refused(
+          Refusal.invalid("quorate: a range of the region is being deleted"));
+    }
     return now.merge().isUnderWay()
         ? new Outcome.Refused(Refusal.invalid("quorate: the region is being merged"))
         : split.judge(now.descriptor());
@@ -106,7 +110,7 @@ public final class RegionChanges {
     }
     if (!done.region().equals(before.descriptor())) {
       MergeState.Pending pending = before.merge().pending().orElseThrow();
-      MergeWrite write = new MergeWrite(store, before, done.region(), pending);
+      MergeWrite write = new MergeWrite(store, region.index(), before, done.region(), pending);
       // Exclude garbage collection, whose checkpoint must describe either the old region or the
       // merged one.
       synchronized (region.gcLock()) {
@@ -147,7 +151,7 @@ public final class RegionChanges {
     if (index <= before.position().index() || !(outcome instanceof Outcome.Split done)) {
       return new SplitResult(outcome, List.of());
     }
-    SplitWrite write = new SplitWrite(store, seeds, before, done);
+    SplitWrite write = new SplitWrite(store, seeds, before, done, region.index().isComplete());
     // End cache fills by readers that started before the split. Those for keys that leave this
     // store end permanently.
     region.sequence().begin();

@@ -27,6 +27,7 @@ public final class RegionChecksum implements AutoCloseable {
   private final KeyRange range;
   private final long index;
   private final long revision;
+  private final boolean indexed;
   private final Snapshot snapshot;
   private long sum;
   private long count;
@@ -41,7 +42,9 @@ public final class RegionChecksum implements AutoCloseable {
    */
   public record Sum(long index, long revision, long sum, long count) {}
 
-  RegionChecksum(SharedStore store, KeyRange range, long index, long revision) {
+  /** @param indexed whether every key has its head */
+  RegionChecksum(SharedStore store, KeyRange range, long index, long revision, boolean indexed) {
+    this.indexed = indexed;
     this.store = store;
     this.range = range;
     this.index = index;
@@ -49,7 +52,11 @@ public final class RegionChecksum implements AutoCloseable {
     this.snapshot = store.db().getSnapshot();
   }
 
-  /** Scans the whole range and returns the checksum. */
+  /**
+   * Scans the whole range and returns the checksum.
+   *
+   * @throws CorruptDataException if the index of newest versions differs from the versions
+   */
   public Sum run() {
     sum = 0;
     count = 0;
@@ -64,6 +71,9 @@ public final class RegionChecksum implements AutoCloseable {
       sumVersions(options);
       sumAll(SharedStore.LOCK, options);
       sumAll(SharedStore.TXN, options);
+      if (store.heads() != null) {
+        HeadCheck.run(store, range, snapshot, indexed);
+      }
     } catch (RocksDBException e) {
       throw store.readFailed("computing the region checksum", e);
     }

@@ -27,13 +27,12 @@ final class RegionColumnRanges {
   /** Returns all ranges of a region, except its meta records and its leases (see {@link LeaseColumnFamily}). */
   static List<FamilySlice> of(RegionId region, KeyRange range) {
     List<FamilySlice> all = new ArrayList<>(byKey(range));
-    all.add(
-        new FamilySlice(SharedStore.CHANGES, number(region.value()), number(region.value() + 1)));
+    all.add(changes(region.value(), region.value() + 1));
     return all;
   }
 
   /** Returns the ranges of records stored by user key. The column family of the versions comes first. */
-  private static List<FamilySlice> byKey(KeyRange range) {
+  static List<FamilySlice> byKey(KeyRange range) {
     Bytes lower = Bytes.wrap(DataRange.lower(range));
     Bytes upper = Bytes.wrap(DataRange.upper(range.end()));
     return List.of(
@@ -43,10 +42,21 @@ final class RegionColumnRanges {
         new FamilySlice(SharedStore.DEDUPE, lower, upper));
   }
 
+  /** Returns the ranges of records that each replica derives itself. Snapshots do not contain them. */
+  static List<FamilySlice> derived(SharedStore store, KeyRange range) {
+    return store.heads() == null ? List.of() : List.of(HeadIndex.slice(range));
+  }
+
+  /** Returns the range of the change index that belongs to the region ids from {@code first} up to {@code end}, exclusive. */
+  static FamilySlice changes(long first, long end) {
+    return new FamilySlice(SharedStore.CHANGES, number(first), number(end));
+  }
+
   /** Adds the deletion of all records stored by user key in the range to the batch. */
   static void deleteKeys(SharedStore store, WriteBatch batch, KeyRange range)
       throws RocksDBException {
     delete(store, batch, byKey(range));
+    delete(store, batch, derived(store, range));
   }
 
   private static void delete(SharedStore store, WriteBatch batch, List<FamilySlice> slices)
@@ -67,6 +77,7 @@ final class RegionColumnRanges {
   static void delete(SharedStore store, WriteBatch batch, RegionId region, KeyRange range) {
     try {
       delete(store, batch, of(region, range));
+      delete(store, batch, derived(store, range));
       LeaseColumnFamily.delete(store, batch, region, range);
     } catch (RocksDBException e) {
       throw SharedStore.failed("deleting region " + region, e);

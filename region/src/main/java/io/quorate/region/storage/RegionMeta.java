@@ -20,9 +20,15 @@ final class RegionMeta {
   static final byte MERGE = 'm';
   static final byte MIN_START = 's';
 
+  /** Exists while the data may contain a file of entries that are not applied, see {@link Ingestion}. */
+  static final byte INGESTING = 'g';
+
+  /** Exists if every key of the replica is in the {@link HeadIndex}. */
+  static final byte INDEXED = 'i';
+
   /** Kinds that are part of the region's replicated state and included in its snapshots. */
   static final byte[] STATE = {
-    DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START
+    DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START, INGESTING
   };
 
   static final int FORMAT = 1;

@@ -17,11 +17,8 @@ import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.WriteBatch;
 
 /** State of one region in the shared store. Reads are thread-safe; only the apply thread may use {@link #begin()}. */
 public final class RegionStore {
@@ -39,6 +36,7 @@ public final class RegionStore {
   private final KeyCounts counts;
   private final RocksView versions;
   private final RegionChanges changes;
+  private final ReplicaIndex index;
   private volatile State state;
 
   /** Held while the region is written, also by its left neighbour during a merge. */
@@ -71,13 +69,27 @@ public final class RegionStore {
    */
   public record Shape(RegionDescriptor descriptor, long grownAt, boolean frozen, LockTable locks) {}
 
-  RegionStore(SharedStore store, State state) {
+  /**
+   * Identifies the range and the data for which work beside the apply thread has begun.
+   *
+   * @param readMark see {@link #readMark}
+   */
+  record Mark(RegionDescriptor region, long readMark) {}
+
+  /** @param indexed whether every key has its head, see {@link HeadIndex} */
+  RegionStore(SharedStore store, State state, boolean indexed) {
+    this.index = new ReplicaIndex(store, this, indexed);
     this.store = store;
     this.state = state;
     this.counts = new KeyCounts(
         store.countedBlockKeys(), state.position().lastRevision(), store::hasCapacityForCounts);
     this.versions = new RocksView(
-        store, sequence, key -> descriptor().range().contains(key), counts, this::gcSafePoint);
+        store,
+        sequence,
+        key -> descriptor().range().contains(key),
+        counts,
+        this::gcSafePoint,
+        new NewestReader(store, index::isComplete));
     this.changes = new RegionChanges(store, this);
   }
 
@@ -148,6 +160,14 @@ public final class RegionStore {
     return versions.newest(key).orAbsent();
   }
 
+  /**
+   * Reads the newest applied versions of the first keys from disk: of at least one, and of all unless the values are large.
+   * They may be tombstones.
+   */
+  public List<Version> load(List<Bytes> keys) {
+    return versions.load(keys);
+  }
+
   /** Returns the newest applied version of the key, which may be a tombstone; null if that needs a disk read. */
   public @Nullable Version cached(Bytes key) {
     return store.cache().get(key);
@@ -209,6 +229,7 @@ public final class RegionStore {
     removalSequence.begin();
     sequence.begin();
     KeyRange old = descriptor().range();
+    index.invalidate();
     synchronized (gcLock) {
       install.run();
       store.forget(old);
@@ -279,37 +300,25 @@ public final class RegionStore {
     return GcPass.of(store, this);
   }
 
-  /**
-   * Writes the GC checkpoint.
-   *
-   * @param mark read mark from before the pass
-   * @param epochVersion epoch version of the region at the start of the pass
-   * @param from checkpoint at the start of the pass; null if there was none
-   * @param to new checkpoint
-   * @param batch adds records that belong to the same write
-   * @return false if the region has changed since then; nothing is written in this case
-   */
-  boolean writeGcCheckpoint(
-      long mark,
-      long epochVersion,
-      @Nullable GcCheckpoint from,
-      GcCheckpoint to,
-      Consumer<WriteBatch> batch) {
-    synchronized (gcLock) {
-      RegionDescriptor now = descriptor();
-      if (retired
-          || !isWholeSince(mark)
-          || now.epoch().version() != epochVersion
-          || !Objects.equals(store.gcCheckpoint(now.id()).orElse(null), from)) {
-        return false;
-      }
-      try (WriteBatch write = new WriteBatch()) {
-        batch.accept(write);
-        store.putMeta(write, RegionMeta.GC_CHECKPOINT, now.id(), to.encode());
-        store.writeReplayable(write);
-      }
-      return true;
-    }
+  /** Starts to index the keys of this replica if some may lack their head. */
+  public Optional<HeadIndexer> indexHeads() {
+    return HeadIndexer.of(store, this);
+  }
+
+  Mark mark() {
+    long readMark = readMark();
+    return new Mark(descriptor(), readMark);
+  }
+
+  /** Returns whether range and data are still those of the mark. The result holds as long as the caller has the GC lock. */
+  boolean isUnchanged(Mark mark) {
+    return !retired
+        && isWholeSince(mark.readMark())
+        && descriptor().epoch().version() == mark.region().epoch().version();
+  }
+
+  ReplicaIndex index() {
+    return index;
   }
 
   /** Returns a consistent view of the whole state. */
@@ -351,7 +360,11 @@ public final class RegionStore {
    */
   public RegionChecksum sum(long index, long revision) {
     return new RegionChecksum(
-        store, descriptor().range(), index, Math.max(revision, gcSafePoint()));
+        store,
+        descriptor().range(),
+        index,
+        Math.max(revision, gcSafePoint()),
+        this.index.isComplete());
   }
 
   /** Measures the data by a scan without values. Blocks on disk I/O. */

@@ -2,10 +2,14 @@ package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Keyspace;
 import io.quorate.region.mvcc.KeyCounter;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.mvcc.VersionSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -19,6 +23,7 @@ final class RocksView implements VersionSource {
   private final Predicate<Bytes> owned;
   private final KeyCounts counts;
   private final LongSupplier gcSafePoint;
+  private final NewestReader disk;
 
   /**
    * @param owned returns whether the region contains the key now; the sequence covers only writes of such keys
@@ -29,7 +34,9 @@ final class RocksView implements VersionSource {
       ApplySequence sequence,
       Predicate<Bytes> owned,
       KeyCounts counts,
-      LongSupplier gcSafePoint) {
+      LongSupplier gcSafePoint,
+      NewestReader disk) {
+    this.disk = disk;
     this.store = store;
     this.sequence = sequence;
     this.owned = owned;
@@ -43,35 +50,29 @@ final class RocksView implements VersionSource {
     if (cached != null) {
       return cached;
     }
+    return load(List.of(key)).get(0);
+  }
+
+  /** Reads the newest versions of the first keys from disk, see {@link NewestReader#versions}, and caches them. */
+  List<Version> load(List<Bytes> keys) {
     long mark = sequence.mark();
-    try (PointLookup lookup = new PointLookup(store)) {
-      return fill(key, lookup.at(key, NEWEST, true), mark);
+    List<Version> versions = disk.versions(keys);
+    for (int i = 0; i < versions.size(); i++) {
+      Bytes key = keys.get(i);
+      store.cache().fill(key, versions.get(i), () -> sequence.isUnchanged(mark) && owned.test(key));
     }
+    return versions;
   }
 
-  /** Returns the newest version, with a lookup that the caller created while nothing was being applied. */
-  Version newest(Bytes key, PointLookup lookup) {
-    Version cached = store.cache().get(key);
-    return cached != null ? cached : fill(key, lookup.at(key, NEWEST, true), sequence.mark());
-  }
-
-  /**
-   * Returns the newest version, possibly without its value, with a lookup as for {@link #newest(Bytes, PointLookup)}.
-   */
-  Version head(Bytes key, PointLookup lookup) {
+  @Override
+  public Version head(Bytes key) {
     Version cached = store.cache().head(key);
-    if (cached != null) {
-      return cached;
-    }
-    long mark = sequence.mark();
-    Version found = lookup.at(key, NEWEST, false);
-    store.cache().fillHead(key, found, () -> sequence.isUnchanged(mark));
-    return found;
+    return cached != null ? cached : heads(List.of(key)).get(0).version();
   }
 
-  private Version fill(Bytes key, Version version, long mark) {
-    store.cache().fill(key, version, () -> sequence.isUnchanged(mark) && owned.test(key));
-    return version;
+  /** Reads the heads of the keys from disk. */
+  List<Head> heads(List<Bytes> keys) {
+    return disk.heads(keys);
   }
 
   @Override
@@ -85,18 +86,18 @@ final class RocksView implements VersionSource {
     }
   }
 
-  /**
-   * Returns the version of an entry in the change index. The version is on disk together with the entry, but reaches
-   * the cache later. So a reader that scans the index during an apply may have to read it from disk.
-   */
+  /** Returns the version of an entry in the change index; {@link Version#NONE} if it was collected. */
   Version indexedVersion(NotedChange change) {
-    Version found = at(change.key(), change.revision());
-    if (found.modRevision() == change.revision()) {
-      return found;
+    Version cached = store.cache().get(change.key());
+    if (cached != null
+        && cached.modRevision() == change.revision()
+        && cached.sub() == change.place().sub()) {
+      return cached;
     }
-    try (PointLookup lookup = new PointLookup(store)) {
-      return lookup.at(change.key(), change.revision(), true);
-    }
+    byte[] storageKey = VersionKey.encode(
+        Keyspace.USER, change.key(), change.revision(), change.place().sub(), change.delete());
+    byte[] record = store.read(SharedStore.DATA, storageKey);
+    return record == null ? Version.NONE : VersionRecord.decode(storageKey, record, true);
   }
 
   @Override

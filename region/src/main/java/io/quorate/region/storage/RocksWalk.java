@@ -12,6 +12,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
 
 /**
  * Iterates over the keys of a range in the column family {@code data}. Shows the state at its creation. Not
@@ -37,6 +38,16 @@ final class RocksWalk implements KeyWalk {
   private boolean started;
 
   RocksWalk(SharedStore store, KeyRange range, long revision, boolean values) {
+    this(store, range, revision, values, null);
+  }
+
+  /** @param snapshot state to show instead of the current one; its blocks are not cached */
+  RocksWalk(
+      SharedStore store,
+      KeyRange range,
+      long revision,
+      boolean values,
+      @Nullable Snapshot snapshot) {
     this.store = store;
     this.revision = revision;
     this.values = values;
@@ -47,6 +58,9 @@ final class RocksWalk implements KeyWalk {
         .setTotalOrderSeek(true)
         .setIterateLowerBound(lower)
         .setIterateUpperBound(upper);
+    if (snapshot != null) {
+      options.setSnapshot(snapshot).setFillCache(false);
+    }
     versions = store.db().newIterator(store.data(), options);
   }
 

@@ -8,6 +8,7 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.MergeState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ public final class SharedStore implements AutoCloseable {
   static final String DEDUPE = "dedupe";
   static final String LEASE = "lease";
   static final String META = "meta";
+  static final String HEADS = "heads";
 
   private final RocksDB db;
   private final Consumer<WriteBatch> writer;
@@ -57,6 +59,8 @@ public final class SharedStore implements AutoCloseable {
   private final int countedBlockKeys;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
   private final Object creationLock = new Object();
+  private volatile @Nullable HeadIndex heads;
+  private volatile @Nullable Ingestion ingestion;
   private final ReadOptions pointOptions = new ReadOptions().setPrefixSameAsStart(true);
 
   /**
@@ -98,13 +102,37 @@ public final class SharedStore implements AutoCloseable {
   }
 
   public static SharedStore on(RaftDatabase database, SharedStoreConfig config) {
-    return new SharedStore(
+    SharedStore store = new SharedStore(
         database.db(),
         database::family,
         database::write,
         database::writeReplayable,
         database::reportFailure,
         config);
+    store.ingestion = new Ingestion(store, database);
+    if (database.hasFamily(HEADS)) {
+      store.useHeadIndex(database);
+    }
+    return store;
+  }
+
+  /** Keeps the {@link HeadIndex} from now on, also after a restart. Older builds then refuse the database. */
+  public void useHeadIndex(RaftDatabase database) {
+    if (heads == null) {
+      heads = new HeadIndex(this, database.createFamily(HEADS));
+    }
+  }
+
+  /** Returns the way to ingest files; null if the store has no head index, since older builds would not undo an ingestion. */
+  @Nullable
+  Ingestion ingestion() {
+    return heads == null ? null : ingestion;
+  }
+
+  /** Returns the index of newest versions; null while the store has none. */
+  @Nullable
+  HeadIndex heads() {
+    return heads;
   }
 
   /** Returns whether the regions may remember the key count of another block. */
@@ -201,12 +229,16 @@ public final class SharedStore implements AutoCloseable {
 
   /** Deletes all meta records of the region except its tombstone. */
   void deleteMeta(WriteBatch batch, RegionId region) {
-    try {
-      for (byte kind = 'a'; kind <= 'z'; kind++) {
-        if (kind != RegionMeta.TOMBSTONE) {
-          batch.delete(meta, RegionMeta.key(kind, region));
-        }
+    for (byte kind = 'a'; kind <= 'z'; kind++) {
+      if (kind != RegionMeta.TOMBSTONE) {
+        deleteMeta(batch, kind, region);
       }
+    }
+  }
+
+  void deleteMeta(WriteBatch batch, byte kind, RegionId region) {
+    try {
+      batch.delete(meta, RegionMeta.key(kind, region));
     } catch (RocksDBException e) {
       throw failed("writing meta of region " + region, e);
     }
@@ -238,24 +270,15 @@ public final class SharedStore implements AutoCloseable {
    */
   public void create(
       WriteBatch batch, RegionDescriptor descriptor, long appliedIndex, long appliedTerm) {
-    try {
-      batch.put(
-          meta,
-          RegionMeta.key(RegionMeta.DESCRIPTOR, descriptor.id()),
-          RegionMeta.descriptor(descriptor));
-      batch.put(
-          meta,
-          RegionMeta.key(RegionMeta.APPLIED, descriptor.id()),
-          RegionMeta.position(new RegionMeta.Position(appliedIndex, appliedTerm, 0)));
-      batch.put(
-          meta, RegionMeta.key(RegionMeta.GC_SAFE_POINT, descriptor.id()), RegionMeta.number(0));
-      batch.put(
-          meta,
-          RegionMeta.key(RegionMeta.GC_CHECKPOINT, descriptor.id()),
-          GcCheckpoint.EMPTY.encode());
-    } catch (RocksDBException e) {
-      throw failed("creating region " + descriptor.id(), e);
-    }
+    RegionId id = descriptor.id();
+    putMeta(batch, RegionMeta.DESCRIPTOR, id, RegionMeta.descriptor(descriptor));
+    putMeta(
+        batch,
+        RegionMeta.APPLIED,
+        id,
+        RegionMeta.position(new RegionMeta.Position(appliedIndex, appliedTerm, 0)));
+    putMeta(batch, RegionMeta.GC_SAFE_POINT, id, RegionMeta.number(0));
+    putMeta(batch, RegionMeta.GC_CHECKPOINT, id, GcCheckpoint.EMPTY.encode());
   }
 
   /**
@@ -276,7 +299,7 @@ public final class SharedStore implements AutoCloseable {
 
   /** Opens a region that exists on this store. A region must not be opened twice at the same time. */
   public RegionStore open(RegionId region) {
-    return opened(new RegionStore(this, load(region)));
+    return opened(new RegionStore(this, load(region), ReplicaIndex.isRecorded(this, region)));
   }
 
   RegionStore opened(RegionStore region) {
@@ -314,6 +337,7 @@ public final class SharedStore implements AutoCloseable {
   }
 
   RegionStore.State load(RegionId region) {
+    Optional.ofNullable(ingestion).ifPresent(files -> files.undo(region));
     RegionDescriptor descriptor =
         RegionMeta.descriptor(needMeta(RegionMeta.DESCRIPTOR, region, "descriptor"));
     RegionMeta.Position position =
@@ -377,6 +401,19 @@ public final class SharedStore implements AutoCloseable {
       return db.get(families.apply(family), key);
     } catch (RocksDBException e) {
       throw readFailed("reading column family " + family, e);
+    }
+  }
+
+  /** Reads several keys together. Returns their values in their order; null for a missing one. */
+  List<byte @Nullable []> readAll(ColumnFamilyHandle family, List<byte[]> keys) {
+    try {
+      return switch (keys.size()) {
+        case 0 -> List.of();
+        case 1 -> Collections.singletonList(db.get(family, keys.get(0)));
+        default -> db.multiGetAsList(Collections.nCopies(keys.size(), family), keys);
+      };
+    } catch (RocksDBException e) {
+      throw readFailed("reading keys", e);
     }
   }
 

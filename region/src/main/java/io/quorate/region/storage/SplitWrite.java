@@ -42,11 +42,18 @@ final class SplitWrite {
   private final SplitGroupSeeder seeds;
   private final RegionStore.State before;
   private final Outcome.Split split;
+  private final boolean indexed;
   private final List<RegionStore> children = new ArrayList<>();
   private final List<KeyRange> removed = new ArrayList<>();
 
+  /** @param indexed whether every key of the parent has its head */
   SplitWrite(
-      SharedStore store, SplitGroupSeeder seeds, RegionStore.State before, Outcome.Split split) {
+      SharedStore store,
+      SplitGroupSeeder seeds,
+      RegionStore.State before,
+      Outcome.Split split,
+      boolean indexed) {
+    this.indexed = indexed;
     this.store = store;
     this.seeds = seeds;
     this.before = before;
@@ -151,6 +158,9 @@ final class SplitWrite {
     MergeState merges = new MergeState(
         Optional.empty(), Optional.empty(), List.of(), before.merge().ended());
     store.putMeta(batch, RegionMeta.MERGE, child.id(), MergeRecord.encode(merges));
+    if (indexed) {
+      ReplicaIndex.record(store, batch, child.id());
+    }
     children.add(store.opened(new RegionStore(
         store,
         new RegionStore.State(
@@ -159,7 +169,8 @@ final class SplitWrite {
             before.gcSafePoint(),
             merges,
             child.epoch().version(),
-            LockTable.of(before.locks().part(child.range()))))));
+            LockTable.of(before.locks().part(child.range()))),
+        indexed)));
   }
 
   private static List<ReplicaId> replicas(RegionDescriptor region, PeerRole role) {

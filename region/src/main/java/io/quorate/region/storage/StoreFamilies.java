@@ -6,26 +6,32 @@ import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.Options;
 
 /** The column families of a store's regions, with their tuning. Stateless. */
 public final class StoreFamilies {
-  /** Number of flushed files of {@code data} that starts their compaction into the levels. */
-  private static final int YOUNG_FILES = 16;
+  /** Number of flushed files that starts their compaction into the levels. */
+  static final int YOUNG_FILES = 8;
 
-  /** Block size of {@code data}. Twice that of the other column families, whose records are smaller. */
-  private static final int DATA_BLOCK_BYTES = 16 << 10;
+  /** Number of flushed files at which RocksDB delays all writes, including those of apply. */
+  static final int SLOWDOWN_FILES = 5 * YOUNG_FILES;
+
+  private static final int STOP_FILES = 8 * YOUNG_FILES;
+  private static final int DATA_BLOCK_BYTES = 8 << 10;
+  private static final int HEAD_BLOCK_BYTES = 4 << 10;
 
   private StoreFamilies() {}
 
-  /** Returns all column families of a store's regions. Unused ones exist too, so that the layout never changes. */
+  /** Returns all column families of a store's regions.  */
   public static List<FamilySpec> all() {
     return List.of(
         new FamilySpec(SharedStore.DATA, StoreFamilies::tuneData),
         FamilySpec.plain(SharedStore.LOCK),
         FamilySpec.plain(SharedStore.TXN),
         // Keys begin with the region.
-        FamilySpec.sequential(SharedStore.CHANGES, Long.BYTES),
+        new FamilySpec(SharedStore.CHANGES, StoreFamilies::tuneChanges, Long.BYTES),
+        new FamilySpec(SharedStore.HEADS, StoreFamilies::tuneHeads, 0, /* onDemand= */ true),
         FamilySpec.plain(SharedStore.LEASE),
         FamilySpec.plain(SharedStore.DEDUPE),
         // Keys consist of the kind of record and the region.
@@ -33,33 +39,56 @@ public final class StoreFamilies {
   }
 
   /**
-   * Tunes the versions for point lookups and random writes. Filters on the key without its revision let lookups skip
-   * files. Puts are spread over the whole range, so each compaction of flushed files rewrites the complete next level.
-   * Therefore many files are collected first, and only the last level is compressed (decision 29).
+   * Tunes a family for writes all over its range. Each compaction of flushed files rewrites the complete next level.
+   * Therefore many files are collected first, that level is no larger than they are, and only the last one is compressed
+   * (decision 29).
+   *
+   * @param flushedBytes expected size of a flushed file
    */
-  private static void tuneData(ColumnFamilyOptions options) {
+  private static void tuneLevels(ColumnFamilyOptions options, long flushedBytes) {
     options
         .setLevel0FileNumCompactionTrigger(YOUNG_FILES)
-        .setLevel0SlowdownWritesTrigger(YOUNG_FILES * 5 / 2)
-        .setLevel0StopWritesTrigger(YOUNG_FILES * 4)
+        .setLevel0SlowdownWritesTrigger(SLOWDOWN_FILES)
+        .setLevel0StopWritesTrigger(STOP_FILES)
+        .setMaxBytesForLevelBase(YOUNG_FILES * flushedBytes)
         .setBottommostCompressionType(options.compressionType())
         .setCompressionType(CompressionType.NO_COMPRESSION);
+  }
+
+  /** Versions are read by their whole key, or searched by a prefix of it.  */
+  private static void tuneData(ColumnFamilyOptions options) {
+    tuneLevels(options, options.writeBufferSize());
+    options.setTargetFileSizeBase(
+        Math.max(options.targetFileSizeBase(), options.writeBufferSize() / 2));
     options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
-    options.setMemtablePrefixBloomSizeRatio(0.05);
+    options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
-      options.setTableFormatConfig(tuneData(table));
+      options.setTableFormatConfig(table.setBlockSize(DATA_BLOCK_BYTES));
     }
   }
 
   /** Applies the same filters to files that will be ingested into {@code data}. */
   static void tuneDataFiles(Options options) {
     options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
+  }
+
+  /** Heads are only read by point reads, which often find nothing. */
+  private static void tuneHeads(ColumnFamilyOptions options) {
+    tuneLevels(options, options.writeBufferSize() / 8);
+    options.setBottommostCompressionType(CompressionType.NO_COMPRESSION);
+    options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
-      options.setTableFormatConfig(tuneData(table));
+      options.setTableFormatConfig(table
+          .setBlockSize(HEAD_BLOCK_BYTES)
+          .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash));
     }
   }
 
-  private static BlockBasedTableConfig tuneData(BlockBasedTableConfig table) {
-    return table.setWholeKeyFiltering(false).setBlockSize(DATA_BLOCK_BYTES);
+  /** The change index is only scanned. Each region appends to it, so files below the first level rarely overlap new ones. */
+  private static void tuneChanges(ColumnFamilyOptions options) {
+    tuneLevels(options, options.writeBufferSize() / 16);
+    if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
+      options.setTableFormatConfig(table.setFilterPolicy(null));
+    }
   }
 }

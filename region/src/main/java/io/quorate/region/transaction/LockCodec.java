@@ -22,6 +22,7 @@ public final class LockCodec {
   private static final int TTL_FLAG = 2;
   private static final int BLIND_FLAG = 4;
   private static final int UPDATE_FLAG = 8;
+  private static final int RANGE_FLAG = 16;
 
   /** The log contains positions in this list, so its order must never change. */
   private static final List<NumberChange.Kind> NUMBER_CHANGES =
@@ -111,12 +112,14 @@ public final class LockCodec {
         .putByte((intent.delete() ? DELETE_FLAG : 0)
             | (intent.ttlMillis() > 0 ? TTL_FLAG : 0)
             | (intent.blind() ? BLIND_FLAG : 0)
-            | (write.update().isPresent() ? UPDATE_FLAG : 0))
+            | (write.update().isPresent() ? UPDATE_FLAG : 0)
+            | (intent.range().isPresent() ? RANGE_FLAG : 0))
         .putLong(intent.lease())
         .putBytes(intent.value());
     if (intent.ttlMillis() > 0) {
       out.putVarint(intent.ttlMillis());
     }
+    intent.range().ifPresent(range -> out.putBytes(range.end()).putByte(range.committed() ? 1 : 0));
     write.update().ifPresent(change -> write(out, change));
   }
 
@@ -129,7 +132,10 @@ public final class LockCodec {
         in.takeLong(),
         in.takeBytes(),
         (flags & TTL_FLAG) != 0 ? in.takeVarint() : 0,
-        (flags & BLIND_FLAG) != 0);
+        (flags & BLIND_FLAG) != 0,
+        (flags & RANGE_FLAG) != 0
+            ? Optional.of(new WriteLock.DeletedRange(in.takeBytes(), in.takeByte() != 0))
+            : Optional.empty());
     return new ReadWriteSet.Write(
         key,
         intent,

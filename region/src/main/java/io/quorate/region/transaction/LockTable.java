@@ -55,6 +55,9 @@ public final class LockTable implements LockView {
   @GuardedBy("this")
   private final TreeMap<Long, Integer> minCommits = new TreeMap<>();
 
+  /** Number of write locks on ranges. Write locks never overlap each other. */
+  private volatile int rangeLocks;
+
   private volatile int locks;
   private volatile int committed;
   private volatile long lowest = Long.MAX_VALUE;
@@ -98,6 +101,9 @@ public final class LockTable implements LockView {
       minCommits.merge(before.minCommit(), -1, Integer::sum);
       minCommits.remove(before.minCommit(), 0);
     }
+    rangeLocks = rangeLocks
+        + (now != null && now.isRange() ? 1 : 0)
+        - (before != null && before.isRange() ? 1 : 0);
     if (now != null) {
       minCommits.merge(now.minCommit(), 1, Integer::sum);
     }
@@ -150,16 +156,28 @@ public final class LockTable implements LockView {
 
   @GuardedBy("this")
   private Map<Bytes, WriteLock> within(KeyRange range) {
-    return range.isEmpty()
-        ? Map.of()
-        : range.isUnbounded()
-            ? writes.tailMap(range.start(), true)
-            : writes.subMap(range.start(), true, range.end(), false);
+    if (range.isEmpty()) {
+      return Map.of();
+    }
+    WriteLock first = rangeLocks == 0 ? null : write(range.start());
+    Bytes from = first == null ? range.start() : first.key();
+    return range.isUnbounded()
+        ? writes.tailMap(from, true)
+        : writes.subMap(from, true, range.end(), false);
+  }
+
+  /** Returns whether a transaction has locked a range for its deletion. */
+  public boolean hasRangeLocks() {
+    return rangeLocks > 0;
   }
 
   @Override
   public synchronized @Nullable WriteLock write(Bytes key) {
-    return writes.get(key);
+    if (rangeLocks == 0) {
+      return writes.get(key);
+    }
+    Map.Entry<Bytes, WriteLock> below = writes.floorEntry(key);
+    return below != null && below.getValue().range().contains(key) ? below.getValue() : null;
   }
 
   @Override

@@ -10,10 +10,11 @@ public interface LockView {
   /** Returns whether there are no locks. */
   boolean isEmpty();
 
+  /** Returns the write lock that covers the key. */
   @Nullable
   WriteLock write(Bytes key);
 
-  /** Returns write locks in the range, in key order, at most {@code limit}. */
+  /** Returns the write locks that overlap the range, in key order, at most {@code limit}. */
   List<WriteLock> writes(KeyRange range, int limit);
 
   /** Returns the read locks that overlap the range, in any order. */

@@ -17,6 +17,7 @@ public final class PendingLocks implements LockView {
   private final List<ReadLock> added = new ArrayList<>(0);
   private final List<ReadLock> removed = new ArrayList<>(0);
   private final TreeMap<LockTable.RecordPlace, Optional<TxnRecord>> records = new TreeMap<>();
+  private boolean addsRanges;
   private int newMarks;
   private long minStart;
 
@@ -27,7 +28,9 @@ public final class PendingLocks implements LockView {
   public void add(LockChange change) {
     changes.add(change);
     if (change instanceof LockChange.Write write) {
-      writes.put(write.key(), Optional.ofNullable(write.now()));
+      Optional<WriteLock> now = Optional.ofNullable(write.now());
+      writes.put(write.key(), now);
+      addsRanges |= now.filter(WriteLock::isRange).isPresent();
     } else if (change instanceof LockChange.Read read) {
       (read.held() ? removed : added).remove(read.lock());
       (read.held() ? added : removed).add(read.lock());
@@ -57,6 +60,9 @@ public final class PendingLocks implements LockView {
 
   @Override
   public @Nullable WriteLock write(Bytes key) {
+    if (addsRanges || stored.hasRangeLocks()) {
+      return writes(KeyRange.single(key), 1).stream().findFirst().orElse(null);
+    }
     Optional<WriteLock> pending = writes.get(key);
     return pending == null ? stored.write(key) : pending.orElse(null);
   }
@@ -69,8 +75,12 @@ public final class PendingLocks implements LockView {
     TreeMap<Bytes, WriteLock> all = new TreeMap<>();
     stored.writes(range, Integer.MAX_VALUE).forEach(lock -> all.put(lock.key(), lock));
     writes.forEach((key, lock) -> {
-      if (range.contains(key)) {
-        lock.ifPresentOrElse(now -> all.put(key, now), () -> all.remove(key));
+      if (lock.isPresent()
+          && (range.contains(key)
+              || (lock.get().isRange() && lock.get().range().overlaps(range)))) {
+        all.put(key, lock.get());
+      } else {
+        all.remove(key);
       }
     });
     return all.values().stream().limit(limit).toList();

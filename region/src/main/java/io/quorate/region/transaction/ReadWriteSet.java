@@ -31,6 +31,11 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
       this(key, intent, Optional.empty());
     }
 
+    /** Returns the key, or the range of a deletion. */
+    public KeyRange keys() {
+      return intent.keysFrom(key);
+    }
+
     /** Returns the intent with its final value. An update must have a result in this state. */
     public WriteLock.Intent evaluate(VersionSource state) {
       if (update.isEmpty()) {
@@ -51,6 +56,9 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
   /** Returns the feature level from which every replica can apply these writes. */
   public int featureLevel() {
     for (Write write : writes) {
+      if (write.intent().range().isPresent()) {
+        return Protocol.WHOLE_RANGES;
+      }
       if (write.update().isPresent() || !write.intent().isBasic()) {
         return Protocol.KEY_OPERATIONS;
       }
@@ -60,7 +68,9 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
 
   public boolean within(KeyRange region) {
     for (Write write : writes) {
-      if (!region.contains(write.key())) {
+      if (write.intent().range().isPresent()
+          ? !region.contains(write.keys())
+          : !region.contains(write.key())) {
         return false;
       }
     }
@@ -68,13 +78,16 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
   }
 
   public void addWritten(Consumer<KeyRange> to) {
-    writes.forEach(write -> to.accept(KeyRange.single(write.key())));
+    writes.forEach(write -> to.accept(write.keys()));
   }
 
   public int weight() {
     int weight = Ranges.weight(reads);
     for (Write write : writes) {
-      weight += 32 + write.key().length() + write.intent().value().length();
+      weight += 32
+          + write.key().length()
+          + write.intent().value().length()
+          + write.intent().range().map(range -> range.end().length()).orElse(0);
     }
     return weight;
   }

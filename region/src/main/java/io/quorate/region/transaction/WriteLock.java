@@ -4,12 +4,13 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Lock on a key that a transaction writes. No other request can write the key, or read it at or above the least commit
+ * Lock on a key that a transaction writes, or on a range that it deletes. No other request can write the key, or read it at or above the least commit
  * revision.
  *
- * @param key user key
+ * @param key user key; of a range, its start
  * @param lockHolder transaction that holds the lock
  * @param minCommit least commit revision; never decreases
  * @param intent planned write
@@ -25,9 +26,30 @@ public record WriteLock(
    * @param delete whether the key is deleted; lease and value are ignored then
    * @param ttlMillis time to live; 0 for none
    * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
+   * @param range present if all keys of a range are deleted, at consecutive positions
    */
   public record Intent(
-      int sub, boolean delete, long lease, Bytes value, long ttlMillis, boolean blind) {
+      int sub,
+      boolean delete,
+      long lease,
+      Bytes value,
+      long ttlMillis,
+      boolean blind,
+      Optional<DeletedRange> range) {
+    /** Creates the write of one key. */
+    public Intent(int sub, boolean delete, long lease, Bytes value, long ttlMillis, boolean blind) {
+      this(sub, delete, lease, value, ttlMillis, blind, Optional.empty());
+    }
+
+    /** Returns the deletion of a range whose first key has the given position. */
+    public static Intent deleting(int sub, DeletedRange range) {
+      return new Intent(sub, true, 0, Bytes.EMPTY, 0, true, Optional.of(range));
+    }
+
+    /** Returns the keys that the intent writes if it belongs to the given key. */
+    KeyRange keysFrom(Bytes key) {
+      return range.isPresent() ? new KeyRange(key, range.get().end()) : KeyRange.single(key);
+    }
     /** Creates the write of a key that must not have changed, without a time to live. */
     public Intent(int sub, boolean delete, long lease, Bytes value) {
       this(sub, delete, lease, value, 0, false);
@@ -39,13 +61,32 @@ public record WriteLock(
     }
   }
 
+  /**
+   * The end of a range that a transaction deletes.
+   *
+   * @param end exclusive; empty if there is none
+   * @param committed whether the deletion is committed at the lock's least commit revision. The lock then covers the keys that
+   *     have no tombstone yet
+   */
+  public record DeletedRange(Bytes end, boolean committed) {}
+
   public WriteLock {
     spans = List.copyOf(spans);
   }
 
   @Override
   public KeyRange range() {
-    return KeyRange.single(key);
+    return intent.keysFrom(key);
+  }
+
+  /** Returns whether the lock covers more than its key. */
+  public boolean isRange() {
+    return intent.range().isPresent();
+  }
+
+  /** Returns whether all keys under this lock count as deleted from {@link #minCommit} on. */
+  public boolean isCommittedDeletion() {
+    return intent.range().filter(DeletedRange::committed).isPresent();
   }
 
   /** Returns whether this is the lock on the primary key, which decides the transaction. */
@@ -54,6 +95,8 @@ public record WriteLock(
   }
 
   public WriteLock pushed(long to) {
-    return new WriteLock(key, lockHolder, Math.max(minCommit, to), intent, spans);
+    return isCommittedDeletion()
+        ? this
+        : new WriteLock(key, lockHolder, Math.max(minCommit, to), intent, spans);
   }
 }

@@ -17,6 +17,7 @@ import io.quorate.proto.UpdateRequest;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Compare;
 import io.quorate.region.command.DeleteRange;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Read;
 import io.quorate.region.command.Refusal;
@@ -61,6 +62,10 @@ public final class Requests {
         case GET -> get(Bytes.of(request.getGet().getKey()));
         case RANGE -> range(request.getRange());
         case RESTORE -> write(restore(request.getRestore()));
+        case IMPORT_KEYS ->
+          write(new Import(request.getImportKeys().getKvsList().stream()
+              .map(kv -> new Import.Entry(Bytes.of(kv.getKey()), Bytes.of(kv.getValue())))
+              .toList()));
         case LEASE_GRANT,
             LEASE_REVOKE,
             LEASE_KEEP_ALIVE,

@@ -6,6 +6,7 @@ import io.quorate.model.Wire;
 import io.quorate.proto.AppendResponse;
 import io.quorate.proto.DeleteRangeResponse;
 import io.quorate.proto.GetResponse;
+import io.quorate.proto.ImportResponse;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.OperationResponse;
 import io.quorate.proto.PutResponse;
@@ -80,6 +81,9 @@ public final class Responses {
     }
     if (result instanceof Result.Appended) {
       return response.setAppend(AppendResponse.getDefaultInstance());
+    }
+    if (result instanceof Result.Imported) {
+      return response.setImportKeys(ImportResponse.getDefaultInstance());
     }
     if (result instanceof Result.Restored) {
       return response.setRestore(RestoreResponse.getDefaultInstance());

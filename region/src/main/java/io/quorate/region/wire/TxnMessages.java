@@ -100,6 +100,16 @@ public final class TxnMessages {
       throw malformed("a prewrite needs at least one key");
     }
     long start = positive(request.getStartRevision());
+    for (ReadWriteSet.Write write : what.writes()) {
+      boolean alone = what.writes().size() == 1 && what.reads().isEmpty() && !request.getAtOnce();
+      if (write.intent().range().isPresent()
+          && (!alone
+              || write.keys().isEmpty()
+              || write.keys().contains(Bytes.of(request.getPrimary())))) {
+        throw malformed(
+            "a deleted range must be alone in its prewrite, not empty, and without the primary key");
+      }
+    }
     if (request.getAtOnce()) {
       return new Parsed.Write(new OnePhaseCommit(txn, start, what));
     }
@@ -129,6 +139,13 @@ public final class TxnMessages {
   }
 
   private static ReadWriteSet.Write write(Bytes key, TxnMutation mutation) {
+    if (mutation.hasDeleteRange()) {
+      return new ReadWriteSet.Write(
+          key,
+          WriteLock.Intent.deleting(
+              mutation.getSub(),
+              new WriteLock.DeletedRange(Bytes.of(mutation.getDeleteRange().getEnd()), false)));
+    }
     Optional<NumberChange> update = NumberChange.of(mutation.getUpdate());
     if (!mutation.hasPut() && !mutation.hasDelete() && update.isEmpty()) {
       throw malformed("a mutation must be a put, a delete or an update");
@@ -259,7 +276,8 @@ public final class TxnMessages {
     } else if (result instanceof Result.RolledBack) {
       response.setRollback(RollbackResponse.getDefaultInstance());
     } else if (result instanceof Result.Released released) {
-      response.setResolveLocks(ResolveLocksResponse.newBuilder().setReleased(released.locks()));
+      response.setResolveLocks(
+          ResolveLocksResponse.newBuilder().setReleased(released.locks()).setMore(released.more()));
     } else if (result instanceof Result.Forgotten) {
       response.setForgetTxn(ForgetTxnResponse.getDefaultInstance());
     } else if (result instanceof Result.TxnState state) {

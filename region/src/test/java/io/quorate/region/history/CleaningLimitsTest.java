@@ -12,9 +12,20 @@ class CleaningLimitsTest {
   void filesAreRewrittenOnceHalfOfTheirDataIsDeleted() {
     long least = limits.compactAfter();
 
-    assertThat(limits.isWorthRewriting(least - 1, 0)).isFalse();
-    assertThat(limits.isWorthRewriting(least, 2 * least)).isTrue();
-    assertThat(limits.isWorthRewriting(least, 2 * least + 1)).isFalse();
-    assertThat(limits.isWorthRewriting(500_000, 1_000_000)).isTrue();
+    assertThat(limits.isWorthRewriting(least - 1, 0, 0)).isFalse();
+    assertThat(limits.isWorthRewriting(least, 2 * least, 0)).isTrue();
+    assertThat(limits.isWorthRewriting(least, 2 * least + 1, 0)).isFalse();
+    assertThat(limits.isWorthRewriting(500_000, 1_000_000, 0)).isTrue();
+  }
+
+  @Test
+  void fewLargeValuesAreWorthACompaction() {
+    assertThat(CleaningLimits.defaults().isWorthRewriting(100, 150, 150L << 20)).isTrue();
+    assertThat(CleaningLimits.defaults().isWorthRewriting(0, 0, 150L << 20)).isFalse();
+  }
+
+  @Test
+  void garbageCollectionIsFasterThanTheWrites() {
+    assertThat(CleaningLimits.defaults().recordsPerTick(1_000_000)).isGreaterThan(2_000_000);
   }
 }

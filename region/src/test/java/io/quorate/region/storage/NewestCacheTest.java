@@ -48,7 +48,7 @@ final class NewestCacheTest {
       int at = random.nextInt(newest.length);
       Bytes key = key(at);
       Version is = newest[at] == null ? Version.NONE : newest[at];
-      switch (random.nextInt(4)) {
+      switch (random.nextInt(3)) {
         case 0 -> {
           newest[at] = version(step, LENGTHS[random.nextInt(LENGTHS.length)]);
           cache.written(key, newest[at]);
@@ -57,7 +57,7 @@ final class NewestCacheTest {
           cache.fill(key, is, () -> true);
           assertThat(cache.get(key)).isEqualTo(is);
         }
-        case 2 -> cache.fillHead(key, is.withoutValue(), () -> true);
+
         default -> cache.fill(key, version(step, 5), () -> false);
       }
       Version now = newest[at] == null ? Version.NONE : newest[at];

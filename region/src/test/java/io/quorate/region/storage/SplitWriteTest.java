@@ -227,7 +227,8 @@ final class SplitWriteTest {
         parent.sequence(),
         key -> parent.descriptor().range().contains(key),
         parent.counts(),
-        parent::gcSafePoint);
+        parent::gcSafePoint,
+        new NewestReader(store.store(), () -> false));
     cut();
     store.store().cache().forget(KeyRange.ALL);
 

@@ -26,6 +26,7 @@ final class ClosedLoop {
       long misses,
       double serverCpuMillis,
       double serverRssMb,
+      double serverWrittenBytes,
       double clientCpuMillis) {}
 
   private static final long DRAIN_SECONDS = 60;
@@ -95,6 +96,7 @@ final class ClosedLoop {
         misses.get(),
         serverAfter.cpuMillis() - server.cpuMillis(),
         serverAfter.rssMb(),
+        serverAfter.writtenBytes() - server.writtenBytes(),
         selfAfter.cpuMillis() - self.cpuMillis());
   }
 
@@ -176,7 +178,7 @@ final class ClosedLoop {
       return END_OF_KEYS;
     }
     if (operation != Operation.LOAD) {
-      return random.nextInt(keys.size());
+      return keys.draw(random);
     }
     int next = nextKey.getAndIncrement();
     return next < keys.size() ? next : END_OF_KEYS;

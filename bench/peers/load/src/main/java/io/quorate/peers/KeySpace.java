@@ -1,65 +1,78 @@
 package io.quorate.peers;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
+import site.ycsb.Utils;
+import site.ycsb.generator.ScrambledZipfianGenerator;
 
-/** Keys and values of a run. Each value starts with its key, so that reads can be checked. */
+/**
+ * Keys and values of a run, as in {@code quorate bench load}: YCSB's keys, and values that cannot be compressed. Each value
+ * starts with the number of its key, so that reads can be checked. Thread-safe.
+ */
 public final class KeySpace {
-  private static final int KEY_BYTES = 16;
+  private static final String LONG_PREFIX =
+      "/registry/pods/production-eu-west/checkout-service-7d9f8b6c54-";
 
-  private final byte[][] keys;
-  private final byte[] filling;
+  private final int count;
+  private final int valueBytes;
+  private final String prefix;
+  private final ScrambledZipfianGenerator zipfian;
 
-  /** Creates {@code count} keys with values of {@code valueBytes} bytes. */
-  public KeySpace(int count, int valueBytes) {
-    if (count < 1 || valueBytes < KEY_BYTES) {
+  /** Creates the keys that the options describe. */
+  KeySpace(LoadOptions options) {
+    if (options.keys < 1 || options.valueBytes < Integer.BYTES) {
       throw new IllegalArgumentException(
-          "keys " + count + ", value bytes " + valueBytes + " (at least " + KEY_BYTES + ")");
+          "keys " + options.keys + ", value bytes " + options.valueBytes + " (at least 4)");
     }
-    keys = new byte[count][];
-    for (int i = 0; i < count; i++) {
-      keys[i] = name(i).getBytes(StandardCharsets.US_ASCII);
-    }
-    filling = new byte[valueBytes];
-    new SplittableRandom(valueBytes).nextBytes(filling);
+    count = options.keys;
+    valueBytes = options.valueBytes;
+    prefix = (options.longKeys ? LONG_PREFIX : "") + "user";
+    zipfian = options.zipfian ? new ScrambledZipfianGenerator(count) : null;
   }
 
   /** Returns the number of keys. */
   public int size() {
-    return keys.length;
+    return count;
   }
 
-  /** Returns the key at an index, in byte order. */
+  /** Returns the number of a random key. */
+  int draw(SplittableRandom random) {
+    return zipfian == null ? random.nextInt(count) : zipfian.nextValue().intValue();
+  }
+
+  /** Returns the key with a number. */
   public byte[] key(int index) {
-    return keys[index];
+    return (prefix + Utils.hash(index)).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Returns a new value for the key at an index. Clients may keep the array. */
+  /** Returns a new value for the key with a number. Clients may keep the array. */
   public byte[] value(int index) {
-    byte[] value = filling.clone();
-    System.arraycopy(keys[index], 0, value, 0, KEY_BYTES);
+    byte[] value = new byte[valueBytes];
+    ThreadLocalRandom.current().nextBytes(value);
+    ByteBuffer.wrap(value).putInt(index);
     return value;
   }
 
-  /** Returns whether the value was written for the key at this index. */
+  /** Returns whether the value was written for the key with this number. */
   public boolean isValueOf(int index, byte[] value) {
-    return value.length == filling.length
-        && Arrays.equals(value, 0, KEY_BYTES, keys[index], 0, KEY_BYTES);
+    return value.length == valueBytes && ByteBuffer.wrap(value).getInt() == index;
   }
 
-  /** Returns the boundaries that divide {@code count} keys into ranges of equal size. */
+  /** Returns the boundaries that divide the short keys into ranges of about equal size. */
   public static List<String> boundaries(int count, int ranges) {
+    List<String> sample = new ArrayList<>();
+    for (int i = 0; i < Math.min(count, 100_000); i++) {
+      sample.add("user" + Utils.hash(i));
+    }
+    sample.sort(null);
     List<String> boundaries = new ArrayList<>();
     for (int i = 1; i < ranges; i++) {
-      boundaries.add(name((int) ((long) count * i / ranges)));
+      boundaries.add(sample.get(sample.size() * i / ranges));
     }
     return List.copyOf(boundaries);
-  }
-
-  private static String name(int index) {
-    return String.format("key-%012d", index);
   }
 }

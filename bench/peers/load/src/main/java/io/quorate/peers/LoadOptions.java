@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 public final class LoadOptions {
   /** Type of the operation. */
   public enum Operation {
-    /** Writes each key once, in order. */
+    /** Writes each key once. */
     LOAD,
     /** Writes random keys. */
     PUT,
@@ -75,6 +75,12 @@ public final class LoadOptions {
       defaultValue = "256",
       description = "value size (${DEFAULT-VALUE})")
   int valueBytes;
+
+  @Option(names = "--long-keys", description = "keys of about 85 bytes with a common prefix")
+  boolean longKeys;
+
+  @Option(names = "--zipfian", description = "draw keys with YCSB's zipfian distribution")
+  boolean zipfian;
 
   @Option(
       names = "--pids",

@@ -30,7 +30,7 @@ public final class LoadRun {
     this.client = client;
     this.options = options;
     this.output = output;
-    this.keys = new KeySpace(options.keys, options.valueBytes);
+    this.keys = new KeySpace(options);
   }
 
   /** Runs all measurements. Returns the exit code of the process. */
@@ -93,7 +93,7 @@ public final class LoadRun {
     boolean observed = !options.pids.isEmpty();
     return new JsonLine()
         .with("system", system)
-        .with("op", operation.name().toLowerCase(Locale.ROOT))
+        .with("op", operation.name().toLowerCase(Locale.ROOT) + (options.zipfian ? "-zipfian" : ""))
         .with("mode", options.mode.name().toLowerCase(Locale.ROOT))
         .with("clients", clients)
         .with("ops", ops)
@@ -103,6 +103,7 @@ public final class LoadRun {
         .with("p99us", result.latencies().getValueAtPercentile(99) / 1e3)
         .with("maxUs", result.latencies().getMaxValue() / 1e3)
         .with("serverCpuMsPerOp", observed ? result.serverCpuMillis() / ops : Double.NaN)
+        .with("writtenBytesPerOp", observed ? result.serverWrittenBytes() / ops : Double.NaN)
         .with("clientCpuMsPerOp", result.clientCpuMillis() / ops)
         .with("rssMb", observed ? result.serverRssMb() : Double.NaN)
         .with("errors", result.errors())

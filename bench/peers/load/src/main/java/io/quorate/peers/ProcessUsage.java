@@ -8,7 +8,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** Total resource usage of some processes, from /proc. */
-public record ProcessUsage(double cpuMillis, double rssMb, long threads) {
+public record ProcessUsage(double cpuMillis, double rssMb, long threads, long writtenBytes) {
   /** Linux reports times to user space in hundredths of a second, whatever its internal tick is. */
   private static final double MILLIS_PER_TICK = 10;
 
@@ -17,12 +17,14 @@ public record ProcessUsage(double cpuMillis, double rssMb, long threads) {
     double cpuMillis = 0;
     double rssMb = 0;
     long threads = 0;
+    long writtenBytes = 0;
     for (long pid : pids) {
       cpuMillis += cpuMillis(pid);
-      rssMb += status(pid, "VmRSS:") / 1024.0;
-      threads += status(pid, "Threads:");
+      rssMb += field(pid, "status", "VmRSS:") / 1024.0;
+      threads += field(pid, "status", "Threads:");
+      writtenBytes += field(pid, "io", "write_bytes:");
     }
-    return new ProcessUsage(cpuMillis, rssMb, threads);
+    return new ProcessUsage(cpuMillis, rssMb, threads, writtenBytes);
   }
 
   /** Returns the usage of this process. */
@@ -42,9 +44,9 @@ public record ProcessUsage(double cpuMillis, double rssMb, long threads) {
     }
   }
 
-  private static long status(long pid, String field) {
+  private static long field(long pid, String file, String field) {
     try {
-      for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {
+      for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), file))) {
         if (line.startsWith(field)) {
           return Long.parseLong(line.substring(field.length()).replace("kB", "").trim());
         }

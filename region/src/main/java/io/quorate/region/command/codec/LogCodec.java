@@ -10,6 +10,7 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.Compare;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
@@ -51,6 +52,7 @@ public final class LogCodec {
   private static final int RESTORE = 21;
   private static final int COPY_CHANGES = 22;
   private static final int RESTORE_WITH_TTL = 23;
+  private static final int IMPORT = 24;
 
   // The log contains positions in these lists. Never reorder them; append new values at the end.
   private static final List<Compare.Target> TARGETS = List.of(
@@ -185,6 +187,9 @@ public final class LogCodec {
       return transaction.weight();
     }
     int weight = 48;
+    if (operation instanceof Import batch) {
+      weight += batch.weight();
+    }
     if (operation instanceof Restore restore) {
       for (KeyVersion kv : restore.kvs()) {
         weight += 32 + kv.key().length() + kv.version().value().length();
@@ -225,6 +230,8 @@ public final class LogCodec {
     } else if (operation instanceof Read read) {
       out.putByte(READ);
       write(out, read.query());
+    } else if (operation instanceof Import batch) {
+      batch.write(out.putByte(IMPORT));
     } else if (operation instanceof Restore restore) {
       write(out, restore);
     } else if (operation instanceof BelowCompacted below) {
@@ -284,6 +291,21 @@ public final class LogCodec {
               withTtl ? in.takeVarint() : 0)));
     }
     return new Restore(kvs, newestWins);
+  }
+
+  /** Returns whether an entry of commands begins with an import or with keys of a backup. Does not decode the rest. */
+  public static boolean beginsWithBulkLoad(byte[] entry) {
+    ByteReader in = new ByteReader(entry, "log entry");
+    if (in.takeByte() != FORMAT || in.takeVarint() == LogCommands.NAMELESS_RULES) {
+      return false;
+    }
+    // Epoch, number of commands, revision and epoch version of the first one. These have no
+    // idempotency key.
+    for (int field = 0; field < 5; field++) {
+      in.takeVarint();
+    }
+    int kind = in.takeVarint() == 0 ? in.takeByte() : 0;
+    return kind == IMPORT || kind == RESTORE || kind == RESTORE_WITH_TTL;
   }
 
   private static int flags(boolean first, boolean second, boolean third) {
@@ -348,6 +370,7 @@ public final class LogCodec {
       case READ -> new Read(readQuery(in));
       case TXN -> readTxn(in);
       case RESTORE -> readRestore(in, false, false);
+      case IMPORT -> Import.read(in);
       case COPY_CHANGES -> readRestore(in, true, false);
       case RESTORE_WITH_TTL -> readRestore(in, in.takeByte() != 0, true);
       case BELOW_COMPACTED -> new BelowCompacted(readRange(in), in.takeVarint());

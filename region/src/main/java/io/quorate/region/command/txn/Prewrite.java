@@ -53,7 +53,15 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
 
   @Override
   public List<KeyRange> reaches() {
-    return what.reads();
+    return deletedRange().map(write -> List.of(write.keys())).orElse(what.reads());
+  }
+
+  /** Returns the deletion of a range. It is the only content of its prewrite. */
+  private Optional<ReadWriteSet.Write> deletedRange() {
+    return what.writes().stream()
+        .limit(1)
+        .filter(write -> write.intent().range().isPresent())
+        .findFirst();
   }
 
   @Override
@@ -64,6 +72,11 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
   @Override
   public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
     Outcome done = new Outcome.Done(0, Result.Prewritten.DONE);
+    Optional<List<LockChange>> again =
+        deletedRange().flatMap(write -> RangeLocks.repeat(view.locks(), lockHolder.txn(), write));
+    if (again.isPresent()) {
+      return ApplyResult.ofLocks(again.get(), done);
+    }
     if (isLocked(view)) {
       return new ApplyResult(List.of(), done);
     }

@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.lease.LeaseChange;
+import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.ReadLock;
@@ -23,6 +24,7 @@ final class Release {
   private final List<Mutation> mutations = new ArrayList<>();
   private final List<LeaseChange> leases = new ArrayList<>(0);
   private final List<LockChange> changes = new ArrayList<>();
+  private boolean more;
   private final Set<Bytes> taken = new HashSet<>();
   private final Set<ReadLock> released = new HashSet<>();
 
@@ -39,6 +41,10 @@ final class Release {
     List<WriteLock> locks = new ArrayList<>(writes(txn, ranges, deciding));
     locks.sort(Comparator.comparingInt(lock -> lock.intent().sub()));
     for (WriteLock lock : locks) {
+      if (lock.isRange() && revision >= lock.minCommit()) {
+        deleteSome(lock, lock.isCommittedDeletion() ? lock.minCommit() : revision);
+        continue;
+      }
       // A repeated prewrite may have created this lock after the transaction was complete. Its
       // least commit revision is then above the commit revision, and nothing must be written.
       if (revision >= lock.minCommit()) {
@@ -53,6 +59,24 @@ final class Release {
       changes.add(new LockChange.Write(lock.key(), null));
     }
     releaseReads(txn, ranges);
+  }
+
+  private void deleteSome(WriteLock lock, long revision) {
+    RangeLocks.Step step = RangeLocks.next(view, lock, revision);
+    int sub = lock.intent().sub();
+    for (KeyVersion live : step.keys()) {
+      write(
+          live.key(), new WriteLock.Intent(sub++, true, 0, Bytes.EMPTY), live.version(), revision);
+    }
+
+    step.rest().ifPresent(rest -> changes.add(new LockChange.Write(rest.key(), rest)));
+    changes.add(new LockChange.Write(lock.key(), null));
+    more |= step.rest().isPresent();
+  }
+
+  /** Returns whether keys of a deleted range remain. */
+  boolean hasMore() {
+    return more;
   }
 
   void write(Bytes key, WriteLock.Intent intent, Version newest, long revision) {
@@ -70,7 +94,9 @@ final class Release {
   /** Releases the transaction's locks in the ranges without writing anything. */
   void rollBack(TxnId txn, List<KeyRange> ranges, @Nullable Bytes deciding) {
     for (WriteLock lock : writes(txn, ranges, deciding)) {
-      changes.add(new LockChange.Write(lock.key(), null));
+      if (!lock.isCommittedDeletion()) {
+        changes.add(new LockChange.Write(lock.key(), null));
+      }
     }
     releaseReads(txn, ranges);
   }

@@ -91,7 +91,7 @@ public record ResolveLocks(List<Resolution> resolutions) implements TransactionC
         release.mutations(),
         release.leases(),
         release.changes(),
-        new Outcome.Done(newest, new Result.Released(release.count())));
+        new Outcome.Done(newest, new Result.Released(release.count(), release.hasMore())));
   }
 
   @Override

@@ -16,7 +16,11 @@ import io.quorate.region.serve.call.WriteQueue;
 import io.quorate.region.serve.watch.Resolver;
 import io.quorate.region.storage.RangeEvaluation;
 import io.quorate.region.storage.RegionStore;
+import io.quorate.region.transaction.TxnKeyError;
+import io.quorate.region.transaction.WriteLock;
 import io.quorate.region.wire.Responses;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,11 +28,14 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * Executes the reads that the read path has released: single keys on the region's mailbox, ranges on the reader threads
  * of the store. A long range continues in slices on separate threads, so that it does not delay short ones. The
- * caller may be an event loop, so keys that are not cached are read in a later task of the mailbox.
+ * caller may be an event loop, so keys that are not cached are read together in a later task of the mailbox.
  */
 public final class Reader {
   /** Number of keys in one slice. It takes one or two milliseconds. */
   private static final int SLICE_KEYS = 2048;
+
+  /** Maximum number of keys that gets read from disk together. */
+  private static final int BATCH_KEYS = 64;
 
   private final RegionContext context;
   private final RegionHostConfig config;
@@ -39,6 +46,9 @@ public final class Reader {
   private final WriteQueue writes;
   private final Resolver resolver;
   private final OutcomeResponder responder;
+
+  /** Gets that wait for one read from disk. The read path limits their number. */
+  private List<Call> misses = new ArrayList<>();
 
   /**
    * @param readerThreads run range reads; may reject tasks
@@ -67,22 +77,66 @@ public final class Reader {
 
   /** Responds to a get with the newest applied version. */
   void get(Call call) {
-    get(call, /* fromDisk= */ false);
-  }
-
-  private void get(Call call, boolean fromDisk) {
-    Bytes key = call.footprint().keys().get(0);
+    Bytes key = key(call);
     long readMark = store.readMark();
     // Check the locks before the version is read: when a lock is released, the writes of its
     // transaction are already visible.
     Optional<Refusal> locked = store.lockConflict(key, call.pastTxns());
-    Version found = fromDisk ? store.newest(key) : store.cached(key);
-    if (found == null) {
-      context.post(() -> get(call, /* fromDisk= */ true));
+    Version cached = store.cached(key);
+    if (cached != null) {
+      respondToGet(call, readMark, locked, cached);
       return;
     }
+    misses.add(call);
+    if (misses.size() == 1) {
+      context.post(this::getMisses);
+    }
+  }
+
+  private void getMisses() {
+    List<Call> calls = misses;
+    misses = new ArrayList<>();
+    int done = 0;
+    try {
+      while (done < calls.size()) {
+        List<Call> batch = calls.subList(done, Math.min(calls.size(), done + BATCH_KEYS));
+        long readMark = store.readMark();
+        List<Optional<Refusal>> locked = batch.stream()
+            .map(call -> store.lockConflict(key(call), call.pastTxns()))
+            .toList();
+        List<Version> found = store.load(batch.stream().map(Reader::key).toList());
+        for (int i = 0; i < found.size(); i++) {
+          respondToGet(batch.get(i), readMark, locked.get(i), found.get(i));
+        }
+        done += found.size();
+      }
+    } finally {
+      calls
+          .subList(done, calls.size())
+          .forEach(
+              call -> call.fail(context.errors().unavailable("the replica cannot read its data")));
+    }
+  }
+
+  /** Returns whether the lock on a key means that it is deleted. */
+  private static boolean isCommittedDeletion(Refusal locked) {
+    return locked.txnKeyError() instanceof TxnKeyError.Locks found
+        && found.locks().get(0) instanceof WriteLock lock
+        && lock.isCommittedDeletion();
+  }
+
+  private static Bytes key(Call get) {
+    return get.footprint().keys().get(0);
+  }
+
+  private void respondToGet(Call call, long readMark, Optional<Refusal> locked, Version found) {
+
     Version version = found.orAbsent();
     if (!wasComplete(call, readMark, Long.MAX_VALUE, false)) {
+      return;
+    }
+    if (locked.filter(Reader::isCommittedDeletion).isPresent()) {
+      call.respond(Responses.ofGet(key(call), Version.NONE));
       return;
     }
     if (locked.isPresent()) {
@@ -90,7 +144,7 @@ public final class Reader {
       return;
     }
     responder.countRead(version.value().length());
-    call.respond(Responses.ofGet(key, version));
+    call.respond(Responses.ofGet(key(call), version));
   }
 
   /** Serves a serializable read. The applied data is the region's complete state at the last applied revision. */

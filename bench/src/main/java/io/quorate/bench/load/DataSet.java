@@ -1,0 +1,58 @@
+package io.quorate.bench.load;
+
+import io.quorate.model.Bytes;
+import java.util.SplittableRandom;
+import java.util.function.ToIntFunction;
+import picocli.CommandLine.Option;
+import site.ycsb.generator.ScrambledZipfianGenerator;
+
+/** The keys and values of a run, the same as in bench/peers. Filled in by picocli. Thread-safe afterwards. */
+final class DataSet {
+  /** Longer than the part of a key that prefix filters see. */
+  private static final String LONG_PREFIX =
+      "/registry/pods/production-eu-west/checkout-service-7d9f8b6c54-";
+
+  @Option(
+      names = "--keys",
+      defaultValue = "100000",
+      description = "Number of keys (default ${DEFAULT-VALUE}).")
+  private int keys;
+
+  @Option(
+      names = "--value-bytes",
+      defaultValue = "256",
+      description = "Value size (default ${DEFAULT-VALUE}).")
+  private int valueBytes;
+
+  @Option(
+      names = "--long-keys",
+      description =
+          "Keys of about 85 bytes with a common prefix, like those of Kubernetes, instead of 23.")
+  private boolean longKeys;
+
+  int keys() {
+    return keys;
+  }
+
+  Bytes key(int number) {
+    return longKeys
+        ? Bytes.utf8(LONG_PREFIX).concat(LoadCommand.key(number))
+        : LoadCommand.key(number);
+  }
+
+  /** Returns a value that cannot be compressed. */
+  Bytes value(SplittableRandom random) {
+    byte[] bytes = new byte[valueBytes];
+    random.nextBytes(bytes);
+    return Bytes.wrap(bytes);
+  }
+
+  /** Returns a function that draws numbers of keys: uniformly, or with YCSB's zipfian distribution. */
+  ToIntFunction<SplittableRandom> distribution(boolean zipfian) {
+    if (!zipfian) {
+      return random -> random.nextInt(keys);
+    }
+    ScrambledZipfianGenerator numbers = new ScrambledZipfianGenerator(keys);
+    return random -> numbers.nextValue().intValue();
+  }
+}

@@ -1,0 +1,105 @@
+package io.quorate.bench.ycsb;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import site.ycsb.generator.AcknowledgedCounterGenerator;
+import site.ycsb.generator.DiscreteGenerator;
+import site.ycsb.generator.NumberGenerator;
+import site.ycsb.generator.ScrambledZipfianGenerator;
+import site.ycsb.generator.SkewedLatestGenerator;
+
+/** The operations of a YCSB workload through the asynchronous client, with the keys and records of YCSB's own. Not thread-safe. */
+final class AsyncWorkload {
+  private static final List<String> KINDS =
+      List.of("read", "update", "insert", "scan", "readmodifywrite");
+  private static final String FIELD = "field0";
+
+  private final QuorateClient client;
+  private final int fieldBytes;
+  private final int maxScan;
+  private final SplittableRandom random = new SplittableRandom();
+  private final DiscreteGenerator kinds = new DiscreteGenerator();
+  private final AcknowledgedCounterGenerator inserts;
+  private final NumberGenerator keys;
+  private long loaded;
+
+  AsyncWorkload(QuorateClient client, YcsbWorkload workload, long records, int fieldBytes) {
+    Properties properties = workload.properties();
+    this.client = client;
+    this.fieldBytes = fieldBytes;
+    this.maxScan = Integer.parseInt(properties.getProperty("maxscanlength", "1"));
+    for (String kind : KINDS) {
+      double share = Double.parseDouble(properties.getProperty(kind + "proportion", "0"));
+      if (share > 0) {
+        kinds.addValue(share, kind);
+      }
+    }
+    this.inserts = new AcknowledgedCounterGenerator(records);
+    this.keys = "latest".equals(properties.getProperty("requestdistribution"))
+        ? new SkewedLatestGenerator(inserts)
+        : new ScrambledZipfianGenerator(records);
+  }
+
+  /** Inserts the next record of the load phase. */
+  OpenLoop.Operation load() {
+    return new OpenLoop.Operation("INSERT", client.put(key(loaded++), record()));
+  }
+
+  /** Starts the next operation of the run phase. */
+  OpenLoop.Operation next() {
+    String kind = kinds.nextValue();
+    return switch (kind) {
+      case "read" -> new OpenLoop.Operation("READ", read(existing()));
+      case "update" -> new OpenLoop.Operation("UPDATE", client.put(existing(), record()));
+      case "scan" ->
+        new OpenLoop.Operation(
+            "SCAN",
+            client.range(
+                KeyRange.of(existing(), Bytes.EMPTY),
+                RangeOptions.DEFAULT.withLimit(1L + random.nextInt(maxScan)).withoutCount()));
+      case "insert" -> {
+        long number = inserts.nextValue();
+        yield new OpenLoop.Operation(
+            "INSERT",
+            client
+                .put(key(number), record())
+                .whenComplete((done, failure) -> inserts.acknowledge(number)));
+      }
+      default -> {
+        Bytes key = existing();
+        Bytes record = record();
+        yield new OpenLoop.Operation(
+            "READ-MODIFY-WRITE", read(key).thenCompose(found -> client.put(key, record)));
+      }
+    };
+  }
+
+  private CompletableFuture<KeyValue> read(Bytes key) {
+    return client
+        .get(key)
+        .thenApply(
+            found -> found.orElseThrow(() -> new IllegalStateException(key + " was not loaded")));
+  }
+
+  private Bytes existing() {
+    return key(keys.nextValue().longValue());
+  }
+
+  private static Bytes key(long number) {
+    return Bytes.utf8("user" + site.ycsb.Utils.hash(number));
+  }
+
+  private Bytes record() {
+    byte[] field = new byte[fieldBytes];
+    random.nextBytes(field);
+    return Bytes.wrap(RecordCodec.encode(Map.of(FIELD, field)));
+  }
+}

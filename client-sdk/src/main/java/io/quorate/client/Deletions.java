@@ -1,0 +1,59 @@
+package io.quorate.client;
+
+import io.quorate.client.txn.TransactionClient;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
+import io.quorate.proto.RefusalCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Chooses how a range is deleted: by one log entry, by a transaction that locks each key, or by locks on ranges if it is too large
+ * for both. Owned by {@link QuorateClient}. Thread-safe.
+ */
+record Deletions(RegionClient regions, TransactionClient transactions, CallbackPool callbacks) {
+  /** @param direct whether the future may complete on an I/O thread */
+  CompletableFuture<DeleteResult> delete(
+      KeyRange range, DeleteOptions options, boolean direct, AnswerMemory memory) {
+    long deadline = regions.deadlineNanos(options.timeout());
+    TxnOp.Delete delete = new TxnOp.Delete(range, options);
+    Supplier<CompletableFuture<DeleteResult>> overRegions = () -> published(
+        transactions
+            .commit(new Txn(List.of(), List.of(delete), List.of()), deadline, memory)
+            .thenApply(result -> (DeleteResult) result.results().get(0)),
+        direct);
+    CompletableFuture<DeleteResult> byKeys = OneRegionFirst.orElse(
+        regions.execute(
+            new RegionOperation.Delete(range, TxnOp.Delete.request(range, options)),
+            deadline,
+            direct),
+        overRegions);
+    return range.isSingle() || options.previous()
+        ? byKeys
+        : OneRegionFirst.orElse(
+            byKeys,
+            RefusalCode.INVALID_ARGUMENT,
+            tooLarge -> published(byRanges(delete, deadline, tooLarge), direct));
+  }
+
+  /** Fails with the first refusal if the cluster or the user cannot lock ranges. */
+  private CompletableFuture<DeleteResult> byRanges(
+      TxnOp.Delete delete, long deadlineNanos, RefusedException tooLarge) {
+    return regions
+        .features()
+        .current(deadlineNanos)
+        .thenCompose(state -> state.featureLevel() < Protocol.WHOLE_RANGES
+            ? CompletableFuture.failedFuture(tooLarge)
+            : transactions.deleteAll(delete.range(), deadlineNanos))
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+            CallResults.unwrap(failure) instanceof RefusedException refused
+                    && refused.code() == RefusalCode.PERMISSION_DENIED
+                ? tooLarge
+                : failure));
+  }
+
+  private <T> CompletableFuture<T> published(CompletableFuture<T> result, boolean direct) {
+    return direct ? result : callbacks.publish(result);
+  }
+}

@@ -1,0 +1,79 @@
+package io.quorate.region.command.txn;
+
+import io.quorate.region.mvcc.KeyVersion;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.transaction.LockChange;
+import io.quorate.region.transaction.LockView;
+import io.quorate.region.transaction.ReadWriteSet;
+import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.WriteLock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Rules for the locks of deleted ranges. One log entry deletes only some keys, so that a range of any size needs little memory
+ * and time in apply. The lock covers the remaining keys until the last entry. Pure.
+ */
+final class RangeLocks {
+  /** Maximum number of keys that one step deletes. Part of the rules of feature level 6. */
+  private static final int STEP_KEYS = 1024;
+
+  /** Size of the keys after which a step ends. Part of the same rules. */
+  private static final int STEP_BYTES = 256 << 10;
+
+  private RangeLocks() {}
+
+  /**
+   * One step of a committed deletion.
+   *
+   * @param keys live keys to delete now, in their order
+   * @param rest lock on the remaining keys
+   */
+  record Step(List<KeyVersion> keys, Optional<WriteLock> rest) {}
+
+  /**
+   * Returns the changes for the prewrite of a range in which its transaction already has a lock; empty if it has none. A late copy
+   * of an earlier prewrite changes nothing.
+   */
+  static Optional<List<LockChange>> repeat(LockView locks, TxnId txn, ReadWriteSet.Write write) {
+    return locks.writes(write.keys(), Integer.MAX_VALUE).stream()
+        .filter(lock -> lock.txn().equals(txn))
+        .findFirst()
+        .map(lock -> lock.range().equals(write.keys())
+                && !lock.isCommittedDeletion()
+                && lock.intent().sub() < write.intent().sub()
+            ? List.of(new LockChange.Write(
+                lock.key(),
+                new WriteLock(
+                    lock.key(), lock.lockHolder(), lock.minCommit(), write.intent(), lock.spans())))
+            : List.of());
+  }
+
+  /** Returns the next step of a deletion that is committed at the revision. */
+  static Step next(VersionSource state, WriteLock lock, long revision) {
+    List<KeyVersion> keys = new ArrayList<>();
+    int bytes = 0;
+    try (KeyWalk walk = state.walk(lock.range(), VersionSource.NEWEST, /* values= */ false)) {
+      while (walk.next()) {
+        // Only live keys count: garbage collection may have removed tombstones on some replicas.
+        if (walk.isLive()) {
+          if (keys.size() == STEP_KEYS || bytes >= STEP_BYTES) {
+            WriteLock.Intent rest = WriteLock.Intent.deleting(
+                lock.intent().sub() + keys.size(),
+                new WriteLock.DeletedRange(lock.range().end(), true));
+            return new Step(
+                keys,
+                Optional.of(
+                    new WriteLock(walk.key(), lock.lockHolder(), revision, rest, List.of())));
+          }
+          KeyVersion live = new KeyVersion(walk.key(), walk.version());
+          keys.add(live);
+          bytes += live.key().length();
+        }
+      }
+    }
+    return new Step(keys, Optional.empty());
+  }
+}

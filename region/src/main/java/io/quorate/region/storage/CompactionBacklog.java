@@ -1,0 +1,47 @@
+package io.quorate.region.storage;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
+
+/** Measures how close RocksDB is to delaying writes, which would also delay commits and the reads that wait for them. Stateless. */
+public final class CompactionBacklog {
+  /** Number of flushed files from which writers are slowed. */
+  private static final int FIRST_FILES =
+      2 * StoreFamilies.YOUNG_FILES + StoreFamilies.YOUNG_FILES / 2;
+
+  /** RocksDB's {@code soft_pending_compaction_bytes_limit}. Writers are slowed from half of it. */
+  private static final double SLOWDOWN_BYTES = 64L << 30;
+
+  private CompactionBacklog() {}
+
+  /** Returns 0 if compactions keep up, and 1 at RocksDB's own limit. Reads only memory. */
+  public static double of(SharedStore store) {
+    List<String> families = new ArrayList<>(List.of(SharedStore.DATA, SharedStore.CHANGES));
+    if (store.heads() != null) {
+      families.add(SharedStore.HEADS);
+    }
+    double backlog = 0;
+    try {
+      for (String name : families) {
+        ColumnFamilyHandle family = store.family(name);
+        backlog = Math.max(
+            backlog,
+            of(
+                Long.parseLong(store.db().getProperty(family, "rocksdb.num-files-at-level0")),
+                store.db().getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes")));
+      }
+    } catch (RocksDBException e) {
+      throw SharedStore.failed("measuring the backlog of compactions", e);
+    }
+    return backlog;
+  }
+
+  static double of(long flushedFiles, long pendingBytes) {
+    double byFiles =
+        (double) (flushedFiles - FIRST_FILES) / (StoreFamilies.SLOWDOWN_FILES - FIRST_FILES);
+    double byBytes = 2 * pendingBytes / SLOWDOWN_BYTES - 1;
+    return Math.min(1, Math.max(0, Math.max(byFiles, byBytes)));
+  }
+}

@@ -1,0 +1,81 @@
+package io.quorate.region.storage;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.VersionSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Adds the keys of one replica to the {@link HeadIndex}, step by step, while the replica serves: those that were written
+ * before the store had the index, or that came by a snapshot. Starts again after a crash. Not thread-safe.
+ *
+ * <p>Must run on the thread of garbage collection. Otherwise a key could be deleted and collected between the read of its
+ * version and the write of its head.
+ */
+public final class HeadIndexer {
+  /** Size of the keys and values after which a step ends. */
+  private static final int STEP_BYTES = 1 << 20;
+
+  private final SharedStore store;
+  private final ReplicaIndex replica;
+  private final HeadIndex index;
+  private final RegionStore.Mark mark;
+  private KeyRange remaining;
+
+  private HeadIndexer(SharedStore store, RegionStore region, HeadIndex index) {
+    this.store = store;
+    this.replica = region.index();
+    this.index = index;
+    this.mark = region.mark();
+    this.remaining = mark.region().range();
+  }
+
+  /** Returns an indexer; empty if the store has no index, or that of the replica is complete. */
+  static Optional<HeadIndexer> of(SharedStore store, RegionStore region) {
+    HeadIndex index = store.heads();
+    if (index == null || region.index().isComplete()) {
+      return Optional.empty();
+    }
+    HeadIndexer indexer = new HeadIndexer(store, region, index);
+    // Waits for an apply write that began before the index existed. All later ones contain heads.
+    return region.index().whileUnchanged(indexer.mark, () -> {})
+        ? Optional.of(indexer)
+        : Optional.empty();
+  }
+
+  /**
+   * Indexes the next keys. Blocks on disk I/O.
+   *
+   * @return whether the indexer has ended: the index is complete, or the replica has changed and needs a new indexer
+   */
+  public boolean step(int maxKeys) {
+    List<Bytes> keys = new ArrayList<>();
+    List<Head> heads = new ArrayList<>();
+    boolean more;
+    try (KeyWalk walk = new RocksWalk(store, remaining, VersionSource.NEWEST, /* values= */ true)) {
+      long bytes = 0;
+      for (more = walk.next();
+          more && keys.size() < maxKeys && bytes < STEP_BYTES;
+          more = walk.next()) {
+        Bytes key = walk.key();
+        Head head = Head.of(walk.version());
+        keys.add(key);
+        heads.add(head);
+        bytes += key.length() + head.valueBytes();
+      }
+      if (more) {
+        remaining = new KeyRange(walk.key(), remaining.end());
+      }
+    }
+    if (!replica.addMissing(mark, index, keys, heads)) {
+      return true;
+    }
+    if (!more) {
+      var unused = replica.complete(mark);
+    }
+    return !more;
+  }
+}

@@ -1,0 +1,122 @@
+package io.quorate.region.storage;
+
+import io.quorate.failure.DiskFailedException;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Keyspace;
+import io.quorate.model.RegionId;
+import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.region.command.Mutation;
+import io.quorate.region.mvcc.ByteReader;
+import io.quorate.region.mvcc.ByteWriter;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.mvcc.VersionSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileWriter;
+import org.rocksdb.WriteBatch;
+
+/**
+ * Adds the versions of a bulk load to {@code data} as a sorted file. It needs no memtable and no flush, and RocksDB can put it
+ * into its last level at once. Thread-safe. Blocks on disk I/O.
+ */
+/*
+ * The file is durable before the write with the applied index. So a marker with its range is synced first, and removed by that
+ * write. A replica that finds the marker deletes the range and applies the entries again. This is correct since the range had
+ * no version before, and the sync has made all earlier entries durable. A snapshot in between contains the marker too.
+ */
+final class Ingestion {
+  private static final String FILE_PREFIX = "ingest-";
+  private static final String FILE_SUFFIX = ".tmp";
+
+  private final SharedStore store;
+  private final RaftDatabase database;
+
+  Ingestion(SharedStore store, RaftDatabase database) {
+    this.store = store;
+    this.database = database;
+  }
+
+  /** Returns whether the range has no version, not even a tombstone. */
+  static boolean isEmpty(VersionSource stored, KeyRange range) {
+    try (KeyWalk walk = stored.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+      return !walk.next();
+    }
+  }
+
+  /** Returns the range from the first to the last of mutations in key order. */
+  static KeyRange span(List<Mutation> sorted) {
+    return new KeyRange(sorted.get(0).key(), sorted.get(sorted.size() - 1).key().next());
+  }
+
+  /**
+   * Ingests versions. The caller holds the replica's ownership, and its next write must delete {@link RegionMeta#INGESTING}.
+   *
+   * @param sorted in key order, each key once, in a range without versions
+   */
+  void ingest(RegionId region, List<Mutation> sorted) {
+    KeyRange span = span(sorted);
+    try (WriteBatch batch = new WriteBatch()) {
+      ByteWriter marker =
+          new ByteWriter(64).putByte(RegionMeta.FORMAT).putBytes(span.start()).putBytes(span.end());
+      store.putMeta(batch, RegionMeta.INGESTING, region, marker.putChecksum(0).toByteArray());
+      database.write(batch);
+    }
+    database.sync();
+    Path file = file(region);
+    try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
+      write(sorted, file);
+      store.db().ingestExternalFile(store.data(), List.of(file.toString()), options);
+    } catch (RocksDBException e) {
+      throw store.readFailed("ingesting a file into region " + region, e);
+    }
+  }
+
+  private Path file(RegionId region) {
+    return database.directory().resolve(FILE_PREFIX + region.value() + FILE_SUFFIX);
+  }
+
+  private static void write(List<Mutation> sorted, Path path) throws RocksDBException {
+    try (BloomFilter bloom = new BloomFilter(RangeSnapshot.BLOOM_BITS, false);
+        EnvOptions env = new EnvOptions();
+        Options options = RangeSnapshot.fileOptions(bloom)) {
+      StoreFamilies.tuneDataFiles(options);
+      try (SstFileWriter file = new SstFileWriter(env, options)) {
+        file.open(path.toString());
+        for (Mutation mutation : sorted) {
+          file.put(
+              VersionKey.encode(Keyspace.USER, mutation.key(), mutation.version()),
+              VersionRecord.encode(mutation.version()));
+        }
+        file.finish();
+      }
+    }
+  }
+
+  /** Removes what an interrupted ingestion has left in a replica that is being opened. */
+  void undo(RegionId region) {
+    byte[] marker = store.readMeta(RegionMeta.INGESTING, region);
+    if (marker == null) {
+      return;
+    }
+    ByteReader in = RegionMeta.open(marker, "ingestion marker");
+    KeyRange span = new KeyRange(in.takeBytes(), in.takeBytes());
+    try (WriteBatch batch = new WriteBatch()) {
+      Files.deleteIfExists(file(region));
+      batch.deleteRange(store.data(), DataRange.lower(span), DataRange.upper(span.end()));
+      store.deleteMeta(batch, RegionMeta.INGESTING, region);
+      database.write(batch);
+    } catch (RocksDBException | IOException e) {
+      throw new DiskFailedException(
+          "undoing an ingestion of region " + region + " failed: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.quorate.region.storage;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.region.command.Import;
+import io.quorate.region.command.LoggedCommand;
+import io.quorate.region.command.Put;
+import io.quorate.region.command.Restore;
+import io.quorate.region.mvcc.KeyVersion;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.Version;
+import io.quorate.region.mvcc.VersionSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The stored versions as one {@link ApplySession} sees them. It remembers the heads that it has read, since no other thread
+ * writes the region. Not thread-safe.
+ */
+final class StoredVersions implements VersionSource {
+  private final NewestCache cache;
+  private final RocksView stored;
+  private final Map<Bytes, Version> heads = new HashMap<>();
+
+  /** Ranges without stored versions. */
+  private final List<KeyRange> empty = new ArrayList<>();
+
+  StoredVersions(NewestCache cache, RocksView stored) {
+    this.cache = cache;
+    this.stored = stored;
+  }
+
+  /** Reads the heads that the commands will need in one batch. */
+  void prefetch(List<LoggedCommand> commands) {
+    List<Bytes> missing = new ArrayList<>();
+    for (LoggedCommand logged : commands) {
+      if (logged.command() instanceof Put put) {
+        addIfMissing(put.key(), missing);
+      } else if (logged.command() instanceof Restore restore) {
+        addAll(restore.kvs().stream().map(KeyVersion::key).toList(), missing);
+      } else if (logged.command() instanceof Import batch) {
+        addAll(batch.entries().stream().map(Import.Entry::key).toList(), missing);
+      }
+    }
+    if (!missing.isEmpty()) {
+      List<Head> found = stored.heads(missing);
+      for (int i = 0; i < missing.size(); i++) {
+        heads.put(missing.get(i), found.get(i).version());
+      }
+    }
+  }
+
+  /** One search answers for all keys of a bulk load into an empty range. */
+  private void addAll(List<Bytes> keys, List<Bytes> missing) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    KeyRange span = new KeyRange(Collections.min(keys), Collections.max(keys).next());
+    if (Ingestion.isEmpty(stored, span)) {
+      empty.add(span);
+    } else {
+      keys.forEach(key -> addIfMissing(key, missing));
+    }
+  }
+
+  private void addIfMissing(Bytes key, List<Bytes> missing) {
+    Version cached = cache.head(key);
+    if (cached == null) {
+      missing.add(key);
+    } else {
+      heads.put(key, cached);
+    }
+  }
+
+  @Override
+  public Version newest(Bytes key) {
+    return stored.newest(key);
+  }
+
+  @Override
+  public Version head(Bytes key) {
+    for (int i = empty.size() - 1; i >= 0; i--) {
+      if (empty.get(i).contains(key)) {
+        return Version.NONE;
+      }
+    }
+    return heads.computeIfAbsent(key, stored::head);
+  }
+
+  @Override
+  public Version at(Bytes key, long revision) {
+    return stored.at(key, revision);
+  }
+
+  @Override
+  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+    return stored.walk(range, revision, values);
+  }
+}
