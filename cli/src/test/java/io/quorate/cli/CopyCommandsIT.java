@@ -100,6 +100,21 @@ class CopyCommandsIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"jsonl", "csv"})
+  void anExportedRangeIsImportedOnce(String format) throws IOException {
+    String exported = on(cluster, "range", "k/", "--prefix", "--format", format).ok();
+    Path file = Files.writeString(directory.resolve("keys." + format), exported);
+    try (EmbeddedCluster target = EmbeddedCluster.builder().stores(1).start()) {
+      assertThat(on(target, "import", file).ok()).startsWith("imported 10 keys");
+      assertThat(on(target, "import", file).err).contains("has the key k/0");
+      assertThat(on(target, "import", file, file, "--resume").err)
+          .contains("k/0 occurs more than once");
+      assertThat(on(target, "import", file, "--resume").ok()).startsWith("imported 10 keys");
+      assertThat(on(target, "range", "--format", format).ok()).isEqualTo(exported);
+    }
+  }
+
   private static JsonNode keys(String range) throws IOException {
     JsonNode kvs = JSON.readTree(range).get("kvs");
     kvs.forEach(kv -> ((ObjectNode) kv).remove("lease_hex"));

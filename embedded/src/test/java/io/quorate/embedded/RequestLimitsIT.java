@@ -284,38 +284,36 @@ class RequestLimitsIT {
   }
 
   @Test
-  void aDeletionOfFewerButLongKeysIsRefusedToo() {
+  void aDeletionOfFewerButLongKeysNeedsLittleMemoryToo() {
     String prefix = "wide/" + "k".repeat(30_000);
     fill(prefix, 100, 1);
     KeyRange keys = KeyRange.prefix(Bytes.utf8(prefix));
-    assertThatThrownBy(() -> cluster.client().blocking().deleteRange(keys, DeleteOptions.DEFAULT))
+    assertThatThrownBy(() -> cluster
+            .client()
+            .blocking()
+            .txn()
+            .then(TxnOp.delete(keys, DeleteOptions.DEFAULT))
+            .commit())
         .hasMessageContaining("divide the range");
-    assertThat(cluster.client().blocking().count(keys)).isEqualTo(100);
+    assertThat(
+            cluster.client().blocking().deleteRange(keys, DeleteOptions.DEFAULT).deleted())
+        .isEqualTo(100);
+    assertThat(cluster.client().blocking().count(keys)).isZero();
   }
 
   @Test
-  void aDeletionOfTooManyKeysOfOneRegionDeletesNothing() throws Exception {
+  void aDeletionOfMoreKeysThanFitIntoMemoryReturnsThemAll() {
+    fill("gone/", SHORT_VALUES, 1);
     DeleteRangeRequest all = DeleteRangeRequest.newBuilder()
-        .setKey(ByteString.copyFromUtf8("short/"))
-        .setRangeEnd(ByteString.copyFromUtf8("short0"))
+        .setKey(ByteString.copyFromUtf8("gone/"))
+        .setRangeEnd(ByteString.copyFromUtf8("gone0"))
+        .setPrevKv(true)
         .build();
-    assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).deleteRange(all))
-        .isInstanceOfSatisfying(
-            StatusRuntimeException.class,
-            refused ->
-                assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT))
-        .hasMessageContaining("--request-memory")
-        .hasMessageContaining("divide the range");
-    HttpResponse<String> text = post("/v3/kv/deleterange", JsonFormat.printer().print(all));
-    assertThat(text.statusCode()).isEqualTo(400);
-    assertThat(text.body()).contains("divide the range");
-    assertThatThrownBy(() -> cluster
-            .client()
-            .deleteRange(KeyRange.prefix(Bytes.utf8("short/")), DeleteOptions.DEFAULT)
-            .join())
-        .hasMessageContaining("divide the range");
-    assertThat(cluster.client().count(KeyRange.prefix(Bytes.utf8("short/"))).join())
-        .isEqualTo(SHORT_VALUES);
+    var response = KVGrpc.newBlockingStub(channel).deleteRange(all);
+    assertThat(response.getDeleted()).isEqualTo(SHORT_VALUES);
+    assertThat(response.getPrevKvsList()).hasSize(SHORT_VALUES);
+    assertThat(cluster.client().count(KeyRange.prefix(Bytes.utf8("gone/"))).join())
+        .isZero();
   }
 
   @Test

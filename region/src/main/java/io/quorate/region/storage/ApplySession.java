@@ -33,6 +33,7 @@ import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
 import io.quorate.region.transaction.PendingLocks;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +60,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** For each mutation that is a put, the version that it replaces, if the change index records them. */
   private final List<Version> replaced = new ArrayList<>();
+
+  /** The mutations whose key has the head {@link Head#SEARCH} after the write. */
+  private final BitSet marked = new BitSet();
 
   private final boolean recordsReplaced;
   private final PendingLeases leases;
@@ -270,10 +274,17 @@ public final class ApplySession implements RegionView, AutoCloseable {
   private void addHeads(WriteBatchEncoder batch) {
     HeadIndex heads = store.heads();
     if (heads != null) {
-      for (Mutation mutation : mutations) {
-        // Only the last version of a key is needed.
-        if (pending.isNewest(mutation.key(), mutation.version())) {
-          heads.put(batch, mutation.key(), Head.of(mutation.version()));
+      for (int i = 0; i < mutations.size(); i++) {
+        Bytes key = mutations.get(i).key();
+        Version version = mutations.get(i).version();
+        if (pending.isNewest(key, version)) {
+          // Garbage collection removes the head of a deleted key only if it is the tombstone.
+          NewestCache.Heat heat =
+              version.isLive() && !bulkLoad ? store.cache().heat(key) : NewestCache.Heat.COLD;
+          marked.set(i, heat != NewestCache.Heat.COLD);
+          if (heat != NewestCache.Heat.MARKED) {
+            heads.put(batch, key, heat == NewestCache.Heat.HOT ? Head.SEARCH : Head.of(version));
+          }
         }
       }
     }
@@ -286,11 +297,12 @@ public final class ApplySession implements RegionView, AutoCloseable {
       // Restored keys appear in the past.
       region.counts().reset(lastRevision);
     }
-    for (Mutation mutation : mutations) {
+    for (int i = 0; i < mutations.size(); i++) {
+      Mutation mutation = mutations.get(i);
       if (bulkLoad) {
         store.cache().remove(mutation.key());
       } else {
-        store.cache().written(mutation.key(), mutation.version());
+        store.cache().written(mutation.key(), mutation.version(), marked.get(i));
       }
     }
     dedupeEntries.written(lastRevision);

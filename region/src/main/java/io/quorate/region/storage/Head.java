@@ -15,6 +15,12 @@ record Head(Version version, int valueBytes) {
   /** A key without versions. */
   static final Head NONE = new Head(Version.NONE, 0);
 
+  /**
+   * Stored for a key that is written very often: its newest version must be searched in {@code data}. That stays true, so its
+   * further writes need no head. Such a key is usually in the cache.
+   */
+  static final Head SEARCH = new Head(Version.tombstone(0, 1), 0);
+
   /** Maximum length of an included value. Longer ones would keep the index from fitting into the cache. */
   private static final int INLINE_BYTES = 64;
 

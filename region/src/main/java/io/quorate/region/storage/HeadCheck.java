@@ -5,6 +5,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
+import java.util.List;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -41,7 +42,7 @@ final class HeadCheck {
         boolean found = heads.isValid() && HeadIndex.userKey(heads.key()).equals(key);
         heads.status();
         if (found
-            ? !Head.decode(heads.value()).equals(Head.of(keys.version()))
+            ? !List.of(Head.SEARCH, Head.of(keys.version())).contains(Head.decode(heads.value()))
             : complete && keys.isLive()) {
           throw mismatch(key);
         }

@@ -17,7 +17,8 @@ import org.rocksdb.ColumnFamilyHandle;
  * Thread-safe.
  */
 /*
- * Once the family exists, every apply write contains the heads of its keys. So a head that exists is the newest version.
+ * Once the family exists, every apply write contains the heads of its keys. So a head that exists is the newest version, or
+ * {@link Head#SEARCH}.
  * A missing head means that the key has no version only after HeadIndexer has passed the whole region. The head of a
  * deleted key is removed before its tombstone.
  */

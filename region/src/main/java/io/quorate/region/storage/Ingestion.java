@@ -63,11 +63,9 @@ final class Ingestion {
    * @param sorted in key order, each key once, in a range without versions
    */
   void ingest(RegionId region, List<Mutation> sorted) {
-    KeyRange span = span(sorted);
     try (WriteBatch batch = new WriteBatch()) {
-      ByteWriter marker =
-          new ByteWriter(64).putByte(RegionMeta.FORMAT).putBytes(span.start()).putBytes(span.end());
-      store.putMeta(batch, RegionMeta.INGESTING, region, marker.putChecksum(0).toByteArray());
+      store.putMeta(batch, RegionMeta.INGESTING, region, encodeMarker(span(sorted)));
+
       database.write(batch);
     }
     database.sync();
@@ -107,8 +105,7 @@ final class Ingestion {
     if (marker == null) {
       return;
     }
-    ByteReader in = RegionMeta.open(marker, "ingestion marker");
-    KeyRange span = new KeyRange(in.takeBytes(), in.takeBytes());
+    KeyRange span = decodeMarker(marker);
     try (WriteBatch batch = new WriteBatch()) {
       Files.deleteIfExists(file(region));
       batch.deleteRange(store.data(), DataRange.lower(span), DataRange.upper(span.end()));
@@ -118,5 +115,19 @@ final class Ingestion {
       throw new DiskFailedException(
           "undoing an ingestion of region " + region + " failed: " + e.getMessage(), e);
     }
+  }
+
+  static byte[] encodeMarker(KeyRange span) {
+    return new ByteWriter(64)
+        .putByte(RegionMeta.FORMAT)
+        .putBytes(span.start())
+        .putBytes(span.end())
+        .putChecksum(0)
+        .toByteArray();
+  }
+
+  static KeyRange decodeMarker(byte[] marker) {
+    ByteReader in = RegionMeta.open(marker, "ingestion marker");
+    return new KeyRange(in.takeBytes(), in.takeBytes());
   }
 }

@@ -25,6 +25,17 @@ final class NewestCache {
   /** Maximum length of values that are always kept. */
   private static final int SMALL_VALUE = 64;
 
+  /** Number of writes of a cached key from which it counts as hot. Uniform writes to many keys rarely reach it. */
+  private static final int HOT_WRITES = 3;
+
+  /** How often a key was written while it was cached. */
+  enum Heat {
+    COLD,
+    HOT,
+    /** Hot, and its stored head is {@link Head#SEARCH}. */
+    MARKED
+  }
+
   private final Cache<Bytes, Cell> cells;
 
   NewestCache(long bytes) {
@@ -55,14 +66,28 @@ final class NewestCache {
   /**
    * Stores a version that apply has just written. Readers can no longer store an older one, since the write has
    * started.
+   *
+   * @param marked whether the stored head of the key is {@link Head#SEARCH} now
    */
-  void written(Bytes key, Version version) {
+  void written(Bytes key, Version version, boolean marked) {
     Cell cell = cells.getIfPresent(key);
+    if (cell == null && version.version() == 1) {
+      // Most new keys are not used again soon, and would only evict others.
+      remove(key);
+      return;
+    }
     boolean keep = version.value().length() <= SMALL_VALUE
         || (cell != null && cell.valueLength() > SMALL_VALUE);
-    if (cell == null || !cell.overwrite(version, keep)) {
-      cells.put(key, new Cell(version, keep));
+    Cell now = cell != null && cell.overwrite(version, keep) ? cell : new Cell(version, keep);
+    now.countWrite(cell == null ? 0 : cell.writes(), marked);
+    if (now != cell) {
+      cells.put(key, now);
     }
+  }
+
+  Heat heat(Bytes key) {
+    Cell cell = cells.policy().getIfPresentQuietly(key);
+    return cell == null ? Heat.COLD : cell.heat();
   }
 
   /**
@@ -108,6 +133,12 @@ final class NewestCache {
     @GuardedBy("this")
     private boolean hasValue;
 
+    @GuardedBy("this")
+    private byte writes;
+
+    @GuardedBy("this")
+    private boolean marked;
+
     Cell(Version version, boolean hasValue) {
       this.hasValue = hasValue;
       this.value = hasValue ? version.value() : Bytes.EMPTY;
@@ -121,6 +152,19 @@ final class NewestCache {
       version = from.version();
       lease = from.lease();
       ttlMillis = from.ttlMillis();
+    }
+
+    synchronized int writes() {
+      return writes;
+    }
+
+    synchronized void countWrite(int before, boolean headIsMarked) {
+      writes = (byte) Math.min(HOT_WRITES, before + 1);
+      marked = headIsMarked;
+    }
+
+    synchronized Heat heat() {
+      return marked ? Heat.MARKED : writes == HOT_WRITES ? Heat.HOT : Heat.COLD;
     }
 
     synchronized int valueLength() {

@@ -40,11 +40,10 @@ final class NewestReader {
     try (PointLookup search = new PointLookup(store)) {
       for (int i = 0; i < keys.size(); i++) {
         Head head = found.get(i);
-        if (head != null) {
-          heads.add(head);
+        if (head == null ? !complete : head.equals(Head.SEARCH)) {
+          heads.add(Head.of(search.at(keys.get(i), VersionSource.NEWEST, true)));
         } else {
-          heads.add(
-              complete ? Head.NONE : Head.of(search.at(keys.get(i), VersionSource.NEWEST, true)));
+          heads.add(head == null ? Head.NONE : head);
         }
       }
     }

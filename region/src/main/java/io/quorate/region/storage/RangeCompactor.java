@@ -76,6 +76,8 @@ public final class RangeCompactor {
     try (CompactRangeOptions options = new CompactRangeOptions()
         .setExclusiveManualCompaction(false)
         .setAllowWriteStall(false)
+        // Otherwise a file may only be moved to the last level, with its deletions.
+        .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
         .setMaxSubcompactions(1)) {
       running.add(options);
       try {

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -95,6 +96,7 @@ final class GcProperties {
     RegionStore region;
     EtcdModel model;
     Optional<GcPass> pass = Optional.empty();
+    Optional<HeadIndexer> indexer = Optional.empty();
 
     Part(RegionStore region, EtcdModel model) {
       this.region = region;
@@ -160,6 +162,13 @@ final class GcProperties {
       return any;
     }
 
+    /** Runs a step of the indexer in progress, or of a new one. */
+    void index(Part part) {
+      part.indexer = part.indexer
+          .or(part.region::indexHeads)
+          .filter(indexer -> !indexer.step(1 + random.nextInt(3)));
+    }
+
     void split(Part part) {
       Bytes at = commands.key();
       RegionDescriptor before = part.region.descriptor();
@@ -213,6 +222,7 @@ final class GcProperties {
       for (Part part : parts) {
         part.region = store.store().open(part.region.descriptor().id());
         part.pass = Optional.empty();
+        part.indexer = Optional.empty();
       }
     }
 
@@ -252,7 +262,21 @@ final class GcProperties {
       part.pass = Optional.empty();
     }
 
+    /** Checks the newest versions as they are on disk, and their index. */
+    void checkNewest(Part part) {
+      for (Bytes key : part.model.history().keySet()) {
+        List<Version> kept = part.model.kept(key);
+        assertThat(part.region.load(List.of(key)).get(0).orAbsent())
+            .as("%s", key)
+            .isEqualTo(kept.isEmpty() ? Version.NONE : kept.get(kept.size() - 1).orAbsent());
+      }
+      try (RegionChecksum checksum = part.region.sum(1, 0)) {
+        var unused = checksum.run();
+      }
+    }
+
     void checkReads(Part part) {
+      checkNewest(part);
       long gcSafePoint = part.model.gcSafePoint();
       RegionDescriptor region = part.region.descriptor();
       for (long at = 1; at <= revision; at += 1 + random.nextInt(3)) {
@@ -341,6 +365,15 @@ final class GcProperties {
           }
         }
         assertThat(stored(part)).isEqualTo(expected);
+        HeadIndex heads = store.store().heads();
+        if (heads != null) {
+          List<Bytes> collected = part.model.history().keySet().stream()
+              .filter(key -> !expected.containsKey(key))
+              .toList();
+          assertThat(heads.getAll(collected))
+              .as("heads of collected keys")
+              .allMatch(Objects::isNull);
+        }
         assertThat(notes(part)).allMatch(recorded -> recorded >= part.model.gcSafePoint());
         assertThat(store.store().changesWholeAbove(part.region.descriptor().id()))
             .hasValue(part.model.gcSafePoint() - 1);
@@ -351,10 +384,34 @@ final class GcProperties {
   @Seeds(600)
   void readableVersionsStayAndOthersAreCollected(long seed) throws Exception {
     World world = new World(seed, seed % 2 == 0 ? cached : uncached);
+    play(world, 40);
+    finish(world);
+  }
+
+  @Seeds(25)
+  void dataOfAnOlderBuildIsIndexedWhileItChanges(long seed) throws Exception {
+    SharedStoreConfig config = SharedStoreConfig.defaults().withCacheBytes(0);
+    try (TestStore store = new TestStore(
+        Files.createTempDirectory(directory, "older"), config, /* headIndex= */ false)) {
+      World world = new World(seed, store);
+      play(world, 30);
+      store.store().useHeadIndex(store.database());
+      play(world, 60);
+      store.reopen();
+      world.restart();
+      for (Part part : world.parts) {
+        TestStore.index(part.region);
+        assertThat(part.region.indexHeads()).isEmpty();
+      }
+      finish(world);
+    }
+  }
+
+  private static void play(World world, int steps) throws Exception {
     Random random = world.random;
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < steps; i++) {
       Part part = world.parts.get(random.nextInt(world.parts.size()));
-      switch (random.nextInt(13)) {
+      switch (random.nextInt(16)) {
         case 0, 1, 2, 3 -> world.write(part, 1 + random.nextInt(4));
         case 4 -> world.raise(part, random.nextInt((int) world.revision + 3));
         case 5, 6, 7 -> world.clean(part, 1 + random.nextInt(4));
@@ -363,6 +420,7 @@ final class GcProperties {
             world.split(part);
           }
         }
+        case 13, 14, 15 -> world.index(part);
         case 9 -> world.restart();
         case 12 -> world.join(part);
         case 10 -> {
@@ -375,6 +433,9 @@ final class GcProperties {
         default -> world.checkReads(part);
       }
     }
+  }
+
+  private static void finish(World world) {
     world.settle();
     // Garbage collection continues after further writes.
     for (Part part : List.copyOf(world.parts)) {

@@ -51,7 +51,7 @@ final class NewestCacheTest {
       switch (random.nextInt(3)) {
         case 0 -> {
           newest[at] = version(step, LENGTHS[random.nextInt(LENGTHS.length)]);
-          cache.written(key, newest[at]);
+          cache.written(key, newest[at], /* marked= */ false);
         }
         case 1 -> {
           cache.fill(key, is, () -> true);
@@ -81,7 +81,7 @@ final class NewestCacheTest {
   void laterWritesAreCountedToo() {
     NewestCache cache = new NewestCache(200_000);
     for (int i = 0; i < 500; i++) {
-      cache.written(key(i), version(i + 1, 1000));
+      cache.written(key(i), version(i + 1, 1000), /* marked= */ false);
       cache.fill(key(i), version(i + 1, 1000), () -> true);
     }
     long kept = IntStream.range(0, 500).filter(i -> cache.get(key(i)) != null).count();
@@ -129,7 +129,7 @@ final class NewestCacheTest {
         Version next = version(revision, LENGTHS[random.nextInt(LENGTHS.length)]);
         sequence.begin();
         stored.set(at, next);
-        cache.written(key(at), next);
+        cache.written(key(at), next, /* marked= */ false);
         sequence.end();
         done.set(at, revision);
       }

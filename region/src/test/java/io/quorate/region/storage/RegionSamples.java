@@ -21,6 +21,7 @@ import io.quorate.region.command.Compare;
 import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeState;
@@ -111,7 +112,42 @@ final class RegionSamples {
     all.regionRecords();
     all.keys();
     all.keyOperations();
+    all.wholeRanges();
     return all.samples;
+  }
+
+  private void wholeRanges() {
+    WriteLock.Intent deletion =
+        WriteLock.Intent.deleting(1, new WriteLock.DeletedRange(utf8("m"), false));
+    command("import", new Import(List.of(new Import.Entry(KEY, VALUE))));
+    command(
+        "prewrite-range",
+        new Prewrite(
+            HOLDER,
+            new ReadWriteSet(List.of(new ReadWriteSet.Write(KEY, deletion)), List.of()),
+            List.of()));
+    add(
+        "range-lock",
+        new WriteLock(
+            KEY,
+            HOLDER,
+            2,
+            WriteLock.Intent.deleting(1, new WriteLock.DeletedRange(utf8("m"), true)),
+            List.of()),
+        LockCodec::encode,
+        LockCodec::decode);
+    add(
+        "change-with-replaced",
+        new ChangeRecord.Change(KEY, false, Optional.of(new ChangeRevision(1, 2))),
+        change -> ChangeRecord.encode(
+            new Mutation(change.key(), VERSION), new Version(1, 2, 1, 1, 0, VALUE)),
+        ChangeRecord::decode);
+    add("head", Head.of(VERSION.withTtl(39)), Head::encode, Head::decode);
+    add("head-of-long-value", new Head(VERSION.withoutValue(), 300), Head::encode, Head::decode);
+    add("head-of-hot-key", Head.SEARCH, Head::encode, Head::decode);
+    add("head-of-deleted-key", Head.of(Version.tombstone(1, 2)), Head::encode, Head::decode);
+    add("ingestion-marker", RANGE, Ingestion::encodeMarker, Ingestion::decodeMarker);
+    written("key-of-head", () -> HeadIndex.storageKey(KEY));
   }
 
   private void keyCommands() {

@@ -17,6 +17,7 @@ import io.quorate.region.mvcc.VersionKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,7 +173,8 @@ final class RegionStoreTest {
         .database()
         .db()
         .get(store.database().family("changes"), ChangeRecord.key(new RegionId(7), 5, 0));
-    assertThat(ChangeRecord.decode(record)).isEqualTo(new ChangeRecord.Change(KEY, false));
+    assertThat(ChangeRecord.decode(record))
+        .isEqualTo(new ChangeRecord.Change(KEY, false, Optional.of(ChangeRecord.NOTHING)));
   }
 
   @Test

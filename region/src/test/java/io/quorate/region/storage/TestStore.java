@@ -19,11 +19,19 @@ public final class TestStore implements AutoCloseable {
   private SharedStore store;
 
   public TestStore(Path directory, SharedStoreConfig config) {
+    this(directory, config, /* headIndex= */ true);
+  }
+
+  /** @param headIndex false for a store below feature level 6 */
+  TestStore(Path directory, SharedStoreConfig config, boolean headIndex) {
     this.directory = directory;
     this.config = config;
     this.database =
         RaftDatabase.open(directory, StoreFamilies.all(), RaftDatabaseConfig.defaults());
     this.store = SharedStore.on(database, config);
+    if (headIndex) {
+      store.useHeadIndex(database);
+    }
   }
 
   public SharedStore store() {
@@ -55,7 +63,16 @@ public final class TestStore implements AutoCloseable {
       store.create(batch, descriptor, 1, 1);
       database.write(batch);
     }
-    return store.open(descriptor.id());
+    RegionStore created = store.open(descriptor.id());
+    index(created);
+    return created;
+  }
+
+  /** Completes the index of newest versions, if the store has one. */
+  static void index(RegionStore region) {
+    region.indexHeads().ifPresent(indexer -> {
+      while (!indexer.step(100)) {}
+    });
   }
 
   @Override
