@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.txn.TransactionClient;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.proto.RefusalCode;
@@ -13,6 +14,9 @@ import java.util.function.Supplier;
  * for both. Owned by {@link QuorateClient}. Thread-safe.
  */
 record Deletions(RegionClient regions, TransactionClient transactions, CallbackPool callbacks) {
+  /** No key is empty. */
+  private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY.next(), Bytes.EMPTY);
+
   /** @param direct whether the future may complete on an I/O thread */
   CompletableFuture<DeleteResult> delete(
       KeyRange range, DeleteOptions options, boolean direct, AnswerMemory memory) {
@@ -29,7 +33,7 @@ record Deletions(RegionClient regions, TransactionClient transactions, CallbackP
             deadline,
             direct),
         overRegions);
-    return range.isSingle() || options.previous()
+    return range.isSingle() || !range.overlaps(ALL_KEYS) || options.previous()
         ? byKeys
         : OneRegionFirst.orElse(
             byKeys,
@@ -45,7 +49,7 @@ record Deletions(RegionClient regions, TransactionClient transactions, CallbackP
         .current(deadlineNanos)
         .thenCompose(state -> state.featureLevel() < Protocol.WHOLE_RANGES
             ? CompletableFuture.failedFuture(tooLarge)
-            : transactions.deleteAll(delete.range(), deadlineNanos))
+            : transactions.deleteAll(delete.range().intersect(ALL_KEYS), deadlineNanos))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
             CallResults.unwrap(failure) instanceof RefusedException refused
                     && refused.code() == RefusalCode.PERMISSION_DENIED

@@ -89,8 +89,9 @@ class WholeRangesIT {
     KeyRange range = KeyRange.prefix(utf8("a/"));
     List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
     long start = client.snapshot().join().revision() + 1;
-    try (var unused = client.watch(
-        range, WatchOptions.DEFAULT.from(start), update -> events.addAll(update.events()))) {
+    var watch = client.watch(
+        range, WatchOptions.DEFAULT.from(start), update -> events.addAll(update.events()));
+    try (watch) {
       List<Bytes> keys = load("a/", KEYS);
       Bytes first = utf8("a/");
       long before = client.put(first, Bytes.EMPTY).join().revision();

@@ -11,7 +11,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** Converts between text and bytes without replacing anything. Stateless. */
@@ -43,7 +42,9 @@ final class UnicodeText {
   static Bytes encode(String text) {
     try {
       ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-      return Bytes.wrap(Arrays.copyOf(encoded.array(), encoded.limit()));
+      byte[] bytes = new byte[encoded.remaining()];
+      encoded.get(bytes);
+      return Bytes.wrap(bytes);
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
           "the text is not valid Unicode; give binary data in hexadecimal", e);

@@ -24,8 +24,6 @@ final class RangeDeletion {
   /** Number of regions that count their keys at the same time. */
   private static final int PARTS_AT_ONCE = 8;
 
-  private static final Bytes FIRST_KEY = Bytes.EMPTY.next();
-
   private final CommitSession.Context context;
   private final CommitRequests requests;
   private final KeyRange range;
@@ -40,7 +38,7 @@ final class RangeDeletion {
   RangeDeletion(CommitSession.Context context, KeyRange range, long deadlineNanos) {
     this.context = context;
     this.requests = context.requests();
-    this.range = range.start().isEmpty() ? new KeyRange(FIRST_KEY, range.end()) : range;
+    this.range = range;
 
     this.deadlineNanos = deadlineNanos;
   }

@@ -255,7 +255,11 @@ public final class TransactionClient {
     });
   }
 
-  /** Deletes a range of any size at one revision. Needs feature level {@link Protocol#WHOLE_RANGES}. */
+  /**
+   * Deletes a range of any size at one revision. Needs feature level {@link Protocol#WHOLE_RANGES}.
+   *
+   * @param range neither it nor its start may be empty
+   */
   public CompletableFuture<DeleteResult> deleteAll(KeyRange range, long deadlineNanos) {
     return deleteAll(range, retryBackoff.first(), deadlineNanos);
   }

@@ -1,35 +1,71 @@
 package io.quorate.region.history;
 
+import io.quorate.failure.CorruptDataException;
+import io.quorate.model.RegionId;
 import io.quorate.region.storage.HeadIndexer;
 import java.util.Collection;
-import java.util.Iterator;
-import org.jspecify.annotations.Nullable;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Indexes the newest versions of a store's replicas, one replica after the other. Not thread-safe. Blocks on disk I/O. */
 final class IndexingTurns {
+  private static final Logger LOG = LoggerFactory.getLogger(IndexingTurns.class);
+
   /** Number of keys in one step. Apply of the region waits while their heads are written. */
   private static final int STEP_KEYS = 512;
 
   /** Steps in one tick of garbage collection. The pause after the tick leaves most of the time to requests. */
   private static final int STEPS_PER_TICK = 8;
 
-  private @Nullable HeadIndexer indexer;
+  private record Turn(RegionId region, HeadIndexer indexer) {}
+
+  /** Replicas with corrupt versions. They must not keep the others from their turn. */
+  private final Set<RegionId> corrupt = new HashSet<>();
+
+  private Optional<Turn> turn = Optional.empty();
 
   /** Runs the steps of one tick. Returns whether work is left. */
   boolean tick(Collection<? extends GcReplica> regions) {
-    Iterator<? extends GcReplica> next = regions.iterator();
+    corrupt.removeIf(
+        id -> regions.stream().noneMatch(region -> region.descriptor().id().equals(id)));
     for (int step = 0; step < STEPS_PER_TICK; step++) {
-      HeadIndexer running = indexer;
-      // An indexer whose step fails is not used again.
-      indexer = null;
-      while (running == null && next.hasNext()) {
-        running = next.next().indexHeads().orElse(null);
-      }
-      if (running == null) {
+      Optional<Turn> current = turn.or(() -> next(regions));
+      if (current.isEmpty()) {
         return false;
       }
-      indexer = running.step(STEP_KEYS) ? null : running;
+      // An indexer whose step throws is not used again.
+      turn = Optional.empty();
+      if (continues(current.get())) {
+        turn = current;
+      }
     }
     return true;
+  }
+
+  private Optional<Turn> next(Collection<? extends GcReplica> regions) {
+    return regions.stream()
+        .filter(region -> !corrupt.contains(region.descriptor().id()))
+        .flatMap(region ->
+            region
+                .indexHeads()
+                .map(indexer -> new Turn(region.descriptor().id(), indexer))
+                .stream())
+        .findFirst();
+  }
+
+  private boolean continues(Turn current) {
+    try {
+      return !current.indexer().step(STEP_KEYS);
+    } catch (CorruptDataException e) {
+      LOG.error(
+          "replica not indexed, run 'quorate region check': region={} cause={}",
+          current.region(),
+          e.getMessage());
+      corrupt.add(current.region());
+      return false;
+    }
   }
 }

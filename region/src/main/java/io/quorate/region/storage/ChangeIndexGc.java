@@ -33,7 +33,7 @@ final class ChangeIndexGc implements GcPass.Work {
    *
    * @param newest storage key of the last one
    */
-  private record Span(ChangeRecord.Change first, byte[] newest) {}
+  private record Span(ChangeRecord.Change first, Bytes newest) {}
 
   ChangeIndexGc(
       SharedStore store,
@@ -82,9 +82,10 @@ final class ChangeIndexGc implements GcPass.Work {
               recorded.delete());
           Span earlier = newest.get(recorded.key());
           newest.put(
-              recorded.key(), new Span(earlier == null ? recorded : earlier.first(), version));
+              recorded.key(),
+              new Span(earlier == null ? recorded : earlier.first(), Bytes.wrap(version)));
           if (earlier != null) {
-            removals.add(earlier.newest());
+            removals.add(earlier.newest().unsafeArray());
           }
         }
       }
@@ -105,7 +106,7 @@ final class ChangeIndexGc implements GcPass.Work {
   private void removeBelow(Map<Bytes, Span> spans, Removals removals) throws RocksDBException {
     try (RocksIterator version = store.db().newIterator(store.data(), store.pointOptions())) {
       for (Span span : spans.values()) {
-        byte[] kept = span.newest();
+        byte[] kept = span.newest().unsafeArray();
         Optional<ChangeRevision> replaced = span.first().replaced();
         // Copied changes may share a position and hide each other in the index. A version that is
         // missed here would

@@ -71,10 +71,14 @@ final class Ingestion {
     database.sync();
     Path file = file(region);
     try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
+      // A file that a crash has left may be a link to one that RocksDB uses.
+      Files.deleteIfExists(file);
       write(sorted, file);
       store.db().ingestExternalFile(store.data(), List.of(file.toString()), options);
     } catch (RocksDBException e) {
       throw store.readFailed("ingesting a file into region " + region, e);
+    } catch (IOException e) {
+      throw new DiskFailedException("deleting " + file + " failed: " + e.getMessage(), e);
     }
   }
 
@@ -92,7 +96,8 @@ final class Ingestion {
         for (Mutation mutation : sorted) {
           file.put(
               VersionKey.encode(Keyspace.USER, mutation.key(), mutation.version()),
-              VersionRecord.encode(mutation.version()));
+              VersionRecord.encode(
+                  mutation.version(), mutation.name().client(), mutation.name().sequence()));
         }
         file.finish();
       }

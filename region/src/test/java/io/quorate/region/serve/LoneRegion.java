@@ -47,6 +47,8 @@ final class LoneRegion implements AutoCloseable {
   /** Runs the later slices of long range reads. */
   Executor scans = Runnable::run;
 
+  final WriteThrottle throttle = new WriteThrottle();
+
   private final TestStore disk;
 
   LoneRegion(Path directory) {
@@ -112,7 +114,8 @@ final class LoneRegion implements AutoCloseable {
         new SharedLeaseContext(LeaseConfig.defaults(), 0),
         new ResolvedRevisionLoop(new CountingOracle(), SimRegions.noFollowers()),
         new SpaceGate(),
-        new BatchCounter());
+        new BatchCounter(),
+        throttle);
   }
 
   @Override

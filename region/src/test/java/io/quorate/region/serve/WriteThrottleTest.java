@@ -2,9 +2,12 @@ package io.quorate.region.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.Response;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WriteThrottleTest {
   private static final int MIB = 1 << 20;
@@ -47,5 +50,27 @@ class WriteThrottleTest {
             WriteThrottle.REFUSED,
             WriteThrottle.REFUSED);
     assertThat(throttle.reserve(1, SECOND)).as("refused writes take no turn").isEqualTo(SECOND / 4);
+  }
+
+  @Test
+  void onlyWritesThatAddDataWait(@TempDir Path directory) {
+    try (LoneRegion region = new LoneRegion(directory)) {
+      region.throttle.update(0.5, 1, 0);
+      assertThat(region.throttle.reserve(MIB, 0)).isZero();
+      region.put("waits");
+      assertThat(region.alarms).hasSize(1);
+      assertThat(region.throttle.reserve(10 * MIB, 0)).isPositive();
+      region.put("refused");
+      assertThat(region.responses)
+          .singleElement()
+          .matches(response -> response.getRegionError().hasServerBusy());
+      region.get("read");
+      region.delete("deleted");
+      region.log.endBarrier();
+      assertThat(region.responses)
+          .hasSizeGreaterThan(1)
+          .filteredOn(Response::hasRegionError)
+          .hasSize(1);
+    }
   }
 }

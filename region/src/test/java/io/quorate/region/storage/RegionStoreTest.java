@@ -75,9 +75,14 @@ final class RegionStoreTest {
   void aCorruptVersionIsNeverServed() throws RocksDBException {
     overwrite("data", VersionKey.encode(Keyspace.USER, KEY, 5, 0, false), 12);
     region = store.store().open(new RegionId(7));
-    assertThatThrownBy(() -> region.newest(KEY))
+    assertThatThrownBy(
+            () -> region.indexedVersion(new NotedChange(new ChangeRevision(5, 0), KEY, false)))
         .isInstanceOf(CorruptDataException.class)
         .hasMessage("corrupt version record of key k: checksum mismatch");
+    overwrite("heads", HeadIndex.storageKey(KEY), 2);
+    assertThatThrownBy(() -> store.store().open(new RegionId(7)).newest(KEY))
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessage("corrupt head record: checksum mismatch");
   }
 
   @Test
