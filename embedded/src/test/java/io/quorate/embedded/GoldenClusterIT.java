@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.BlockingClient;
 import io.quorate.client.QuorateClient;
@@ -12,6 +13,7 @@ import io.quorate.model.Protocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -56,6 +58,15 @@ class GoldenClusterIT {
       assertThat(client.placement().listRegions().join()).hasSize(3);
       assertThat(client.leases().timeToLive(LEASE, false).join().grantedTtlSeconds())
           .isEqualTo(3_000);
+
+      // The conversion to the newest format has begun, and a crash interrupts or follows it.
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> cluster.store(1).orElseThrow().engine().database().hasFamily("heads"));
+      cluster.killStore(1);
+      cluster.startStore(1);
+      assertThat(revisions.stream().flatMap(revision -> lines(client, revision)))
+          .containsExactlyElementsOf(history);
 
       BlockingClient kv = client.blocking();
       assertThat(kv.put(utf8("a"), utf8("third")).revision()).isGreaterThan(revisions.get(6));

@@ -14,6 +14,7 @@ import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.history.GcLoop;
+import io.quorate.region.history.GcReplica;
 import io.quorate.region.merge.MergeListener;
 import io.quorate.region.merge.MergeLoop;
 import io.quorate.region.oracle.Oracle;
@@ -138,10 +139,11 @@ public final class StoreEngine implements AutoCloseable {
         readRounds,
         throttle.throttle());
     this.compactions = new CompactionHost(store);
-    this.history = new GcLoop(
-        config.cleaning(),
-        () -> hosts.values().stream().map(RegionHost::history).toList(),
-        compactions);
+    this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions);
+  }
+
+  private List<GcReplica> gcReplicas() {
+    return hosts.values().stream().map(RegionHost::history).toList();
   }
 
   private ResolvedRevisionLoop resolvedRevisions(Oracle oracle) {

@@ -7,6 +7,8 @@ import io.quorate.region.mvcc.VersionSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds the keys of one replica to the {@link HeadIndex}, step by step, while the replica serves: those that were written
@@ -16,6 +18,8 @@ import java.util.Optional;
  * version and the write of its head.
  */
 public final class HeadIndexer {
+  private static final Logger LOG = LoggerFactory.getLogger(HeadIndexer.class);
+
   /** Size of the keys and values after which a step ends. */
   private static final int STEP_BYTES = 1 << 20;
 
@@ -24,6 +28,7 @@ public final class HeadIndexer {
   private final HeadIndex index;
   private final RegionStore.Mark mark;
   private KeyRange remaining;
+  private long indexed;
 
   private HeadIndexer(SharedStore store, RegionStore region, HeadIndex index) {
     this.store = store;
@@ -73,8 +78,9 @@ public final class HeadIndexer {
     if (!replica.addMissing(mark, index, keys, heads)) {
       return true;
     }
-    if (!more) {
-      var unused = replica.complete(mark);
+    indexed += keys.size();
+    if (!more && replica.complete(mark) && indexed > 0) {
+      LOG.info("newest versions indexed: region={} keys={}", mark.region().id(), indexed);
     }
     return !more;
   }

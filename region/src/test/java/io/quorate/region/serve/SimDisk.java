@@ -54,7 +54,8 @@ final class SimDisk {
   SimDisk(RaftDatabase database) {
     this.database = database;
     for (FamilySpec spec : StoreFamilies.all()) {
-      ColumnFamilyHandle family = database.family(spec.name());
+      ColumnFamilyHandle family =
+          spec.onDemand() ? database.createFamily(spec.name()) : database.family(spec.name());
       families.put(family.getID(), family);
     }
   }
@@ -62,7 +63,7 @@ final class SimDisk {
   /** Opens the data for one life of the store. It must not write after the next crash. */
   SharedStore open() {
     int life = crashes;
-    return new SharedStore(
+    SharedStore store = new SharedStore(
         database.db(),
         database::family,
         batch -> {
@@ -70,6 +71,8 @@ final class SimDisk {
           write(batch);
         },
         SharedStoreConfig.defaults().withCacheBytes(1 << 20));
+    store.useHeadIndex(database);
+    return store;
   }
 
   /** Returns an executor that drops the tasks that are due after the next crash. They would read what it has left. */
