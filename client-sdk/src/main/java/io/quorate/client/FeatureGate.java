@@ -6,9 +6,10 @@ import io.quorate.model.Protocol;
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Holds back requests until the cluster has feature level {@link Protocol#KEY_OPERATIONS}. An older store would ignore
+ * Holds back requests until the cluster has the feature level that they need. An older store would ignore
  * their new fields. Owned by {@link RegionClient}. Thread-safe.
  */
 final class FeatureGate {
@@ -21,52 +22,55 @@ final class FeatureGate {
   private final OracleClient oracle;
 
   /** The level never falls. */
-  private volatile boolean open;
+  private final AtomicLong level = new AtomicLong();
 
   FeatureGate(RegionClient regions, OracleClient oracle) {
     this.regions = regions;
     this.oracle = oracle;
   }
 
-  /** Returns whether the cluster is known to have the level. */
+  /** Returns whether the cluster is known to have level {@link Protocol#KEY_OPERATIONS}. */
   boolean isOpen() {
-    return open;
+    return level.get() >= Protocol.KEY_OPERATIONS;
   }
 
   /** Requests PD's current state, and notes its level. */
   CompletableFuture<OracleState> current(long deadlineNanos) {
     return regions.bounded(oracle.current(), deadlineNanos).thenApply(state -> {
-      if (state.featureLevel() >= Protocol.KEY_OPERATIONS) {
-        open = true;
-      }
+      level.accumulateAndGet(state.featureLevel(), Math::max);
       return state;
     });
   }
 
   /** Returns a future that completes when the cluster has the level, and otherwise fails with a {@link QuorateException}. */
   CompletableFuture<Void> await(long deadlineNanos) {
-    long now = System.nanoTime();
-    return open
-        ? CompletableFuture.allOf()
-        : poll(now + Math.min(WAIT_NANOS, (deadlineNanos - now) / 2), deadlineNanos);
+    return await(Protocol.KEY_OPERATIONS, deadlineNanos);
   }
 
-  private CompletableFuture<Void> poll(long untilNanos, long deadlineNanos) {
+  /** Same, for any level. */
+  CompletableFuture<Void> await(int needed, long deadlineNanos) {
+    long now = System.nanoTime();
+    return level.get() >= needed
+        ? CompletableFuture.allOf()
+        : poll(needed, now + Math.min(WAIT_NANOS, (deadlineNanos - now) / 2), deadlineNanos);
+  }
+
+  private CompletableFuture<Void> poll(int needed, long untilNanos, long deadlineNanos) {
     return current(deadlineNanos).thenCompose(state -> {
-      if (open) {
+      if (level.get() >= needed) {
         return CompletableFuture.allOf();
       }
       if (System.nanoTime() - untilNanos >= 0) {
         throw new RefusedException(
             RefusalCode.INVALID_ARGUMENT,
-            "quorate: the request needs feature level " + Protocol.KEY_OPERATIONS
+            "quorate: the request needs feature level " + needed
                 + ", the cluster has " + state.featureLevel()
                 + ": upgrade all stores and placement drivers");
       }
       return regions
           .cancellableDelays()
           .pause(POLL_NANOS)
-          .thenCompose(done -> poll(untilNanos, deadlineNanos));
+          .thenCompose(done -> poll(needed, untilNanos, deadlineNanos));
     });
   }
 }

@@ -62,18 +62,22 @@ record ImportSender(QuorateClient client) {
         Bytes.of(batch.getKvs(0).getKey()),
         Bytes.of(batch.getKvs(batch.getKvsCount() - 1).getKey()).next());
     RegionClient regions = client.regions();
-    return regions.execute(
-        new ComposedOperation<>(
-            OpKind.IMPORT,
-            span.start(),
-            span,
-            /* writes= */ true,
-            /* respectsLocks= */ true,
-            Math.max(1, batch.getSerializedSize() - Protocol.RESTORE_OVERHEAD_BYTES),
-            request -> request.setImportKeys(batch),
-            Response.BodyCase.IMPORT_KEYS,
-            response -> true),
-        regions.deadlineNanos(Optional.empty()),
-        /* direct= */ true);
+    long deadline = regions.deadlineNanos(Optional.empty());
+    return regions
+        .features()
+        .await(Protocol.WHOLE_RANGES, deadline)
+        .thenCompose(supported -> regions.execute(
+            new ComposedOperation<>(
+                OpKind.IMPORT,
+                span.start(),
+                span,
+                /* writes= */ true,
+                /* respectsLocks= */ true,
+                Math.max(1, batch.getSerializedSize() - Protocol.RESTORE_OVERHEAD_BYTES),
+                request -> request.setImportKeys(batch),
+                Response.BodyCase.IMPORT_KEYS,
+                response -> true),
+            deadline,
+            /* direct= */ true));
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.Quorate;
 import io.quorate.cli.common.ExitCode;
@@ -88,6 +89,22 @@ class RegionCheckIT {
 
     assertThat(check.exitCode()).as(check.out()).isEqualTo(ExitCode.NO);
     assertThat(check.out()).contains("differs from the leader's");
+  }
+
+  @Test
+  void replicaWithAWrongIndexFailsTheCheck() throws Exception {
+    RaftDatabase database = followerStore().engine().database();
+    await().atMost(TIMEOUT).until(() -> database.hasFamily("heads"));
+    cluster.client().blocking().put(Bytes.utf8("key-0"), Bytes.EMPTY);
+    assertThat(check().exitCode()).isZero();
+    byte[] head =
+        database.db().get(database.family("heads"), "ukey-0".getBytes(StandardCharsets.UTF_8));
+    database.db().put(database.family("heads"), "uother".getBytes(StandardCharsets.UTF_8), head);
+
+    Ended check = check();
+
+    assertThat(check.exitCode()).as(check.out()).isEqualTo(ExitCode.NO);
+    assertThat(check.out()).contains("index of newest versions is wrong for key other");
   }
 
   @Test

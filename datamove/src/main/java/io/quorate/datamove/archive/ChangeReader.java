@@ -45,6 +45,10 @@ final class ChangeReader {
     try {
       read = read(storage.read(file.name()), file, records);
     } catch (StorageException.Missing e) {
+      if (file.isGrowing() && file.span().from() == file.span().to()) {
+        // Its writer has deleted it, since it had no changes.
+        return;
+      }
       ChangeFile newer = storage.list().stream()
           .flatMap(entry -> ChangeFile.complete(entry.name(), entry.bytes()).stream())
           .filter(each -> each.covers(file.span()))

@@ -2,6 +2,7 @@ package io.quorate.region.consistency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.failure.CorruptDataException;
+import io.quorate.model.Bytes;
 import io.quorate.raft.LogException;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.storage.RegionChecksum;
@@ -64,6 +65,10 @@ public final class ConsistencyChecker {
   @GuardedBy("this")
   private @Nullable String corruption;
 
+  /** What the newest check has found in the index; empty if nothing. The replica does not stop: its versions are intact. */
+  @GuardedBy("this")
+  private String indexFault = "";
+
   public ConsistencyChecker(RegionStore store, Executor readers, Consumer<String> onCorruption) {
     this.store = store;
     this.readers = readers;
@@ -107,7 +112,15 @@ public final class ConsistencyChecker {
 
   private void run(long index, RegionChecksum walk, CompletableFuture<RegionChecksum.Sum> result) {
     try (walk) {
-      result.complete(walk.run());
+      RegionChecksum.Sum computed = walk.run();
+      Optional<Bytes> unindexed = walk.checkIndex();
+      synchronized (this) {
+        indexFault = unindexed
+            .map(key -> "the index of newest versions is wrong for key " + key
+                + "; replace the replica with 'quorate region move-peer'")
+            .orElse("");
+      }
+      result.complete(computed);
     } catch (RuntimeException e) {
       // Catch all exceptions: without a checksum there is no comparison.
       LOG.error(
@@ -142,14 +155,16 @@ public final class ConsistencyChecker {
     String words = "checksums at log index " + own.index() + " for revisions from "
         + own.revision() + ": local=" + Long.toHexString(own.sum()) + " versions=" + own.count()
         + ", leader=" + Long.toHexString(expected.sum()) + " versions=" + expected.count();
+    String fault;
     synchronized (this) {
+      fault = indexFault;
       last = new Verdict(own, equal, System.currentTimeMillis());
       if (!equal) {
         corruption = "replica data differs from the leader's: " + words;
       }
     }
-    report(
-        new Result(own.index(), equal ? "" : "replica data differs from the leader's: " + words));
+    report(new Result(
+        own.index(), equal ? fault : "replica data differs from the leader's: " + words));
     if (equal) {
       LOG.debug("consistency check passed: region={} {}", store.descriptor().id(), words);
     } else {

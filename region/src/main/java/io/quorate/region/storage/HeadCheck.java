@@ -1,11 +1,10 @@
 package io.quorate.region.storage;
 
-import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
-import java.util.List;
+import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -17,12 +16,12 @@ final class HeadCheck {
   private HeadCheck() {}
 
   /**
-   * Checks the heads of a range.
+   * Returns the first key of the range whose head differs from its newest version.
    *
    * @param complete whether every live key must have a head
-   * @throws CorruptDataException if a head differs from the newest version of its key
    */
-  static void run(SharedStore store, KeyRange range, Snapshot snapshot, boolean complete)
+  static Optional<Bytes> firstMismatch(
+      SharedStore store, KeyRange range, Snapshot snapshot, boolean complete)
       throws RocksDBException {
     RegionColumnRanges.FamilySlice slice = HeadIndex.slice(range);
     try (Slice upper = new Slice(slice.upper().unsafeArray());
@@ -34,38 +33,32 @@ final class HeadCheck {
         KeyWalk keys =
             new RocksWalk(store, range, VersionSource.NEWEST, /* values= */ true, snapshot)) {
       heads.seek(slice.lower().unsafeArray());
-      while (keys.next()) {
-        Bytes key = keys.key();
-        while (heads.isValid() && HeadIndex.userKey(heads.key()).compareTo(key) < 0) {
-          skipWithoutVersion(heads);
+      while (true) {
+        Optional<Bytes> key = keys.next() ? Optional.of(keys.key()) : Optional.empty();
+        // Only the head of a deleted key may outlive its versions.
+        for (;
+            heads.isValid()
+                && (key.isEmpty() || HeadIndex.userKey(heads.key()).compareTo(key.get()) < 0);
+            heads.next()) {
+          if (Head.decode(heads.value()).version().isLive()) {
+            return Optional.of(HeadIndex.userKey(heads.key()));
+          }
         }
-        boolean found = heads.isValid() && HeadIndex.userKey(heads.key()).equals(key);
         heads.status();
-        if (found
-            ? !List.of(Head.SEARCH, Head.of(keys.version())).contains(Head.decode(heads.value()))
-            : complete && keys.isLive()) {
-          throw mismatch(key);
-        }
-        if (found) {
-          heads.next();
+        if (key.isEmpty() || !matches(heads, keys, complete)) {
+          return key;
         }
       }
-      while (heads.isValid()) {
-        skipWithoutVersion(heads);
-      }
-      heads.status();
     }
   }
 
-  private static void skipWithoutVersion(RocksIterator heads) {
-    if (Head.decode(heads.value()).version().isLive()) {
-      throw mismatch(HeadIndex.userKey(heads.key()));
+  /** Checks the current key, and passes its head. */
+  private static boolean matches(RocksIterator heads, KeyWalk keys, boolean complete) {
+    if (!heads.isValid() || !HeadIndex.userKey(heads.key()).equals(keys.key())) {
+      return !complete || !keys.isLive();
     }
+    Head head = Head.decode(heads.value());
     heads.next();
-  }
-
-  private static CorruptDataException mismatch(Bytes key) {
-    return new CorruptDataException(
-        "the index of newest versions differs from the versions of key " + key);
+    return head.equals(Head.SEARCH) || head.equals(Head.of(keys.version()));
   }
 }

@@ -107,7 +107,7 @@ final class NewestCache {
 
   /** Removes a key that apply has just written. Waits for a reader that is storing an older version. */
   void remove(Bytes key) {
-    cells.invalidate(key);
+    cells.asMap().compute(key, (same, cell) -> null);
   }
 
   /** Removes the keys of a region that is no longer on this store. */

@@ -1,9 +1,11 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -52,11 +54,18 @@ public final class RegionChecksum implements AutoCloseable {
     this.snapshot = store.db().getSnapshot();
   }
 
-  /**
-   * Scans the whole range and returns the checksum.
-   *
-   * @throws CorruptDataException if the index of newest versions differs from the versions
-   */
+  /** Compares the replica's index of newest versions with these. Returns a key for which they differ. */
+  public Optional<Bytes> checkIndex() {
+    try {
+      return store.heads() == null
+          ? Optional.empty()
+          : HeadCheck.firstMismatch(store, range, snapshot, indexed);
+    } catch (RocksDBException e) {
+      throw store.readFailed("checking the index of newest versions", e);
+    }
+  }
+
+  /** Scans the whole range and returns the checksum. */
   public Sum run() {
     sum = 0;
     count = 0;
@@ -71,9 +80,7 @@ public final class RegionChecksum implements AutoCloseable {
       sumVersions(options);
       sumAll(SharedStore.LOCK, options);
       sumAll(SharedStore.TXN, options);
-      if (store.heads() != null) {
-        HeadCheck.run(store, range, snapshot, indexed);
-      }
+
     } catch (RocksDBException e) {
       throw store.readFailed("computing the region checksum", e);
     }

@@ -271,7 +271,7 @@ final class GcProperties {
             .isEqualTo(kept.isEmpty() ? Version.NONE : kept.get(kept.size() - 1).orAbsent());
       }
       try (RegionChecksum checksum = part.region.sum(1, 0)) {
-        var unused = checksum.run();
+        assertThat(checksum.checkIndex()).isEmpty();
       }
     }
 

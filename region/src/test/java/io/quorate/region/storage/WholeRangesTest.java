@@ -2,7 +2,6 @@ package io.quorate.region.storage;
 
 import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -296,9 +295,7 @@ class WholeRangesTest {
         .db()
         .delete(store.store().family(SharedStore.HEADS), HeadIndex.storageKey(key(3)));
     try (RegionChecksum checksum = region.sum(1, 0)) {
-      assertThatThrownBy(checksum::run)
-          .hasMessageContaining("index of newest versions")
-          .hasMessageContaining(key(3).toString());
+      assertThat(checksum.checkIndex()).contains(key(3));
     }
   }
 }
