@@ -49,10 +49,16 @@ final class DataSet {
 
   /** Returns a function that draws numbers of keys: uniformly, or with YCSB's zipfian distribution. */
   ToIntFunction<SplittableRandom> distribution(boolean zipfian) {
-    if (!zipfian) {
-      return random -> random.nextInt(keys);
+    return zipfian ? Zipfian.of(keys) : random -> random.nextInt(keys);
+  }
+
+  /** A class of its own, since the rehearsal loads the options of all benchmarks without YCSB's jars. */
+  private static final class Zipfian {
+    private Zipfian() {}
+
+    static ToIntFunction<SplittableRandom> of(int keys) {
+      ScrambledZipfianGenerator numbers = new ScrambledZipfianGenerator(keys);
+      return random -> numbers.nextValue().intValue();
     }
-    ScrambledZipfianGenerator numbers = new ScrambledZipfianGenerator(keys);
-    return random -> numbers.nextValue().intValue();
   }
 }

@@ -93,6 +93,17 @@ class ChangeFilesTest {
   }
 
   @Test
+  void aGrowingFileWithoutChangesMayBeDeletedWhileItIsRead(@TempDir Path directory) {
+    DirectoryStorage storage = new DirectoryStorage(directory);
+    ArchiveStore store = new ArchiveStore(storage);
+    ChangeWriter out = new AppendedChanges(storage, 7);
+    List<ChangeFile> listed = store.readableChanges();
+    out.close();
+    assertThat(listed).hasSize(1);
+    assertThat(read(store, listed)).isEmpty();
+  }
+
+  @Test
   void aMergeCanBeKilledAtAnyPoint() {
     boolean killed = true;
     for (int writes = 0; killed; writes++) {
