@@ -110,6 +110,18 @@ public final class VersionRecord {
     return in.takeByte() > TOMBSTONE && in.takeLong() == client && in.takeVarint() == sequence;
   }
 
+  /** Returns the hash of the record's idempotency key; 0 if it has none. Reads the record like {@link #hasIdempotencyKey}. */
+  public static int idempotencyHash(byte[] record) {
+    ByteReader in = new ByteReader(record, "version record");
+    in.takeByte();
+    return in.takeByte() > TOMBSTONE ? idempotencyHash(in.takeLong(), in.takeVarint()) : 0;
+  }
+
+  /** Client ids are random, so their sum with a sequence number needs no further mixing. */
+  public static int idempotencyHash(long client, long sequence) {
+    return Long.hashCode(client + sequence);
+  }
+
   /** @deprecated use {@link #hasIdempotencyKey} */
   @Deprecated
   public static boolean isNamed(byte[] record, long client, long sequence) {

@@ -10,9 +10,7 @@ import io.quorate.region.command.Refusal;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.VersionRecord;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -75,47 +73,6 @@ final class DedupeStore {
       SharedStore store, Bytes key, IdempotencyKey idempotencyKey) {
     return Optional.ofNullable(store.read(SharedStore.DEDUPE, place(key, idempotencyKey)))
         .map(DedupeStore::read);
-  }
-
-  /**
-   * Finds a version in the range that carries the idempotency key. Only versions after {@link IdempotencyKey#after()}
-   * and up to the given revision are searched.
-   */
-  static OptionalLong findVersion(
-      SharedStore store, KeyRange range, IdempotencyKey idempotencyKey, long upTo) {
-    try (Slice lower = new Slice(DataRange.lower(range));
-        Slice upper = new Slice(DataRange.upper(range.end()));
-        ReadOptions options = new ReadOptions()
-            .setTotalOrderSeek(true)
-            .setIterateLowerBound(lower)
-            .setIterateUpperBound(upper);
-        RocksIterator versions = store.db().newIterator(store.data(), options)) {
-      versions.seekToFirst();
-      while (versions.isValid()) {
-        byte[] place = versions.key();
-        long revision = VersionKey.revision(place);
-        if (revision > upTo) {
-          versions.next();
-        } else if (revision <= idempotencyKey.after()) {
-          versions.seek(VersionKey.after(place));
-        } else if (hasIdempotencyKey(versions, idempotencyKey)) {
-          return OptionalLong.of(revision);
-        } else {
-          versions.next();
-        }
-      }
-      versions.status();
-      return OptionalLong.empty();
-    } catch (RocksDBException e) {
-      throw store.readFailed("reading an idempotency record", e);
-    }
-  }
-
-  private static boolean hasIdempotencyKey(RocksIterator version, IdempotencyKey idempotencyKey) {
-    byte[] head = new byte[VersionRecord.HEAD_BYTES];
-    int unused = version.value(head);
-    return VersionRecord.hasIdempotencyKey(
-        head, idempotencyKey.client(), idempotencyKey.sequence());
   }
 
   /** Deletes the dedupe records whose idempotency keys have expired. Called on the region's apply thread. */

@@ -66,26 +66,28 @@ final class LockColumnFamilies {
   /** Adds a change to the batch. */
   static void write(
       SharedStore store, WriteBatchEncoder batch, RegionId region, LockChange change) {
+    int locks = store.family(SharedStore.LOCK).getID();
+    int records = store.family(SharedStore.TXN).getID();
     if (change instanceof LockChange.Write write) {
       WriteLock now = write.now();
       if (now == null) {
-        batch.delete(store.lockId(), place(write.key()));
+        batch.delete(locks, place(write.key()));
       } else {
-        batch.put(store.lockId(), place(write.key()), LockCodec.encode(now));
+        batch.put(locks, place(write.key()), LockCodec.encode(now));
       }
     } else if (change instanceof LockChange.Read read) {
       if (read.held()) {
-        batch.put(store.lockId(), place(read.lock()), LockCodec.encode(read.lock()));
+        batch.put(locks, place(read.lock()), LockCodec.encode(read.lock()));
       } else {
-        batch.delete(store.lockId(), place(read.lock()));
+        batch.delete(locks, place(read.lock()));
       }
     } else if (change instanceof LockChange.Decision record) {
       TxnRecord now = record.now();
       byte[] place = place(record.key(), record.txn());
       if (now == null) {
-        batch.delete(store.txnId(), place);
+        batch.delete(records, place);
       } else {
-        batch.put(store.txnId(), place, LockCodec.encode(now));
+        batch.put(records, place, LockCodec.encode(now));
       }
     } else if (change instanceof LockChange.MinStart start) {
       batch.put(

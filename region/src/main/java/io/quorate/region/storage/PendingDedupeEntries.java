@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.command.Append;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DedupeResult;
@@ -60,8 +61,10 @@ final class PendingDedupeEntries implements DedupeView {
               && versions.head(range.start()).modRevision() <= idempotencyKey.after())) {
         continue;
       }
-      OptionalLong revision =
-          DedupeStore.findVersion(store, range.intersect(region), idempotencyKey, recent.since());
+      IdempotencyKeySearch search = store.idempotencyKeys();
+      OptionalLong revision = command instanceof Append append
+          ? search.find(append, region, idempotencyKey, recent.since())
+          : search.find(range.intersect(region), idempotencyKey, recent.since());
       if (revision.isPresent()) {
         return Optional.of(new DedupeResult(revision.getAsLong(), true, Optional.empty()));
       }

@@ -53,9 +53,8 @@ public final class SharedStore implements AutoCloseable {
   private final int changesId;
   private final int metaId;
   private final int leaseId;
-  private final int lockId;
-  private final int txnId;
   private final NewestCache cache;
+  private final IdempotencyKeySearch idempotencyKeys = new IdempotencyKeySearch(this);
   private final int countedBlockKeys;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
   private final Object creationLock = new Object();
@@ -95,8 +94,6 @@ public final class SharedStore implements AutoCloseable {
     this.changesId = family.apply(CHANGES).getID();
     this.metaId = meta.getID();
     this.leaseId = family.apply(LEASE).getID();
-    this.lockId = family.apply(LOCK).getID();
-    this.txnId = family.apply(TXN).getID();
     this.cache = new NewestCache(config.cacheBytes());
     this.countedBlockKeys = config.countedBlockKeys();
   }
@@ -427,7 +424,7 @@ public final class SharedStore implements AutoCloseable {
 
   /**
    * Returns the id of the column family, as used by {@link io.quorate.raft.storage.WriteBatchEncoder}. The same holds
-   * for the next methods.
+   * for the next three methods.
    */
   int dataId() {
     return dataId;
@@ -445,12 +442,8 @@ public final class SharedStore implements AutoCloseable {
     return leaseId;
   }
 
-  int lockId() {
-    return lockId;
-  }
-
-  int txnId() {
-    return txnId;
+  IdempotencyKeySearch idempotencyKeys() {
+    return idempotencyKeys;
   }
 
   NewestCache cache() {
