@@ -5,6 +5,7 @@ import io.quorate.cli.admin.CompactCommand;
 import io.quorate.cli.admin.InspectCommand;
 import io.quorate.cli.admin.LocksCommand;
 import io.quorate.cli.admin.OperatorCommand;
+import io.quorate.cli.admin.PdMemberCommands;
 import io.quorate.cli.admin.RecoverCommand;
 import io.quorate.cli.admin.RegionCommand;
 import io.quorate.cli.admin.SafepointCommand;
@@ -47,6 +48,7 @@ import io.quorate.cli.soak.SoakLeaseCommand;
 import io.quorate.cli.soak.SoakWatchCommand;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import picocli.CommandLine;
 
@@ -115,7 +117,9 @@ final class Commands {
       }
     }
     if (wanted.test("pd")) {
-      ScheduleOptions.addTo(root.getSubcommands().get("pd"));
+      CommandLine pd = Objects.requireNonNull(root.getSubcommands().get("pd"));
+      ScheduleOptions.addTo(pd);
+      PdMemberCommands.addTo(pd);
     }
   }
 }

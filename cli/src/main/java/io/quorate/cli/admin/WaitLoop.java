@@ -1,9 +1,11 @@
 package io.quorate.cli.admin;
 
+import io.quorate.cli.common.ExitCode;
 import io.quorate.cli.common.Failure;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.model.StoreId;
+import io.quorate.proto.ChangeMemberResponse;
 import io.quorate.proto.OperatorStatus;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStatus;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Waits until an operation of the placement driver is complete, and prints its progress. Blocks the command's thread.
@@ -132,6 +135,24 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
     });
   }
 
+  /**
+   * Repeats the steps of a change of the PD group until it is done.
+   *
+   * @return false after the timeout
+   * @throws CompletionException if the leader refuses the change
+   */
+  boolean member(Supplier<CompletableFuture<ChangeMemberResponse>> step) {
+    String[] reported = {""};
+    return await(() -> {
+      ChangeMemberResponse now = step.get().join();
+      if (!now.getDone() && !now.getProgress().equals(reported[0])) {
+        reported[0] = now.getProgress();
+        print(reported[0]);
+      }
+      return now.getDone();
+    });
+  }
+
   private void print(String line) {
     progress.println(line);
     progress.flush();
@@ -145,6 +166,9 @@ record WaitLoop(PlacementClient placement, PrintWriter progress, Duration timeou
           return true;
         }
       } catch (PlacementException | CompletionException e) {
+        if (Failure.of(e).exitCode() == ExitCode.REFUSED) {
+          throw e;
+        }
         print(
             "no response from the placement driver, retrying: " + Failure.of(e).message());
       }

@@ -6,7 +6,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code quorate pd …}. */
-@Command(name = "pd", description = "Run a placement driver.", subcommands = PdRunCommand.class)
+@Command(
+    name = "pd",
+    description = "Run, list, add or remove placement drivers.",
+    subcommands = PdRunCommand.class)
 public final class PdCommand implements Runnable {
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -14,6 +17,7 @@ public final class PdCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "a command is missing: run");
+    throw new ParameterException(
+        spec.commandLine(), "a command is missing: run, list, add or remove");
   }
 }

@@ -98,6 +98,12 @@ public final class PdRunCommand implements Callable<Integer> {
   private String rebuild = "";
 
   @Option(
+      names = "--join",
+      description =
+          "With an empty --data-dir: never create a cluster, but wait until 'quorate pd add' adds this placement driver to those of --peers.")
+  private boolean join;
+
+  @Option(
       names = "--rejoin",
       description =
           "Use this if this placement driver has lost its data and the others have theirs. It starts with an empty --data-dir, copies their data, and votes only afterwards.")
@@ -173,7 +179,7 @@ public final class PdRunCommand implements Callable<Integer> {
             advertise.isEmpty() ? "" : HostPort.parse("--advertise", advertise).toString(),
             members)
         .withRebuild(rebuild)
-        .withRejoin(rejoin)
+        .withRejoin(join || rejoin)
         .withTimings(raft.electionTimeout(), defaults.tick())
         .withBootstrap(bootstrapStores, shape.shape().keys(), shape.shape().replicas());
   }

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class LeaderFinder {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFinder.class);
 
+  /** A client must know added members before its leader fails. */
+  private static final long REFRESH_SECONDS = 10;
+
   private final PlacementClientConfig config;
   private final ChannelFactory factory;
   private final ScheduledExecutorService loop;
@@ -37,6 +42,7 @@ final class LeaderFinder {
   private @Nullable Endpoint leader;
   private @Nullable Endpoint suspect;
   private @Nullable CompletableFuture<Endpoint> search;
+  private @Nullable ScheduledFuture<?> refreshing;
   private int failedRounds;
   private boolean closed;
 
@@ -89,6 +95,7 @@ final class LeaderFinder {
         suspect = null;
         failedRounds = 0;
         leader = round.leader();
+        startRefreshing();
         found.complete(round.leader());
       } else {
         failedRounds++;
@@ -102,6 +109,31 @@ final class LeaderFinder {
       }
     });
     return found;
+  }
+
+  private void startRefreshing() {
+    if (refreshing == null && !closed) {
+      refreshing = loop.scheduleWithFixedDelay(
+          this::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  private void refresh() {
+    if (leader != null && !closed) {
+      var unused = Unary.call(
+              channel(leader),
+              PlacementServiceGrpc.getMembersMethod(),
+              MembersRequest.newBuilder().setEnvelope(identity.envelope()).build(),
+              config.timeoutNanos(0),
+              /* trace= */ "")
+          .thenAccept(response -> {
+            if (!closed && response.getEnvelope().getClusterId() == identity.clusterId()) {
+              response
+                  .getMembersList()
+                  .forEach(member -> channel(Endpoint.parse(member.getAddress())));
+            }
+          });
+    }
   }
 
   /** Returns the members as known by the member with the highest term. Fails if none responds. */
@@ -149,6 +181,9 @@ final class LeaderFinder {
       Endpoint named = Endpoint.parse(leaderAddress);
       if (!named.equals(endpoint)) {
         leader = named;
+        if (!channels.containsKey(named)) {
+          refresh();
+        }
       }
     }
   }
@@ -167,6 +202,9 @@ final class LeaderFinder {
 
   void close() {
     closed = true;
+    if (refreshing != null) {
+      refreshing.cancel(false);
+    }
     channels.values().forEach(LoopChannel::close);
   }
 

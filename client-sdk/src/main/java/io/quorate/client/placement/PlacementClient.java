@@ -95,6 +95,11 @@ public final class PlacementClient implements AutoCloseable {
     return new RecoveryClient(new EnvelopeCaller());
   }
 
+  /** Returns the client that adds and removes placement drivers. */
+  public MembersClient group() {
+    return new MembersClient(new EnvelopeCaller());
+  }
+
   /** Returns the client for compaction and GC barriers. */
   public HistoryClient history() {
     return new HistoryClient(new EnvelopeCaller());

@@ -7,6 +7,7 @@ import io.quorate.auth.Principal;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AuthPlacementGrpc;
 import io.quorate.proto.HistoryServiceGrpc;
+import io.quorate.proto.MemberAdminGrpc;
 import io.quorate.proto.PlacementAdminGrpc;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RebuildRequest;
@@ -37,6 +38,7 @@ final class AuditText {
       HistoryServiceGrpc.getHoldBarrierMethod().getFullMethodName(),
       HistoryServiceGrpc.getReleaseBarrierMethod().getFullMethodName(),
       HistoryServiceGrpc.getRaiseRevisionMethod().getFullMethodName(),
+      MemberAdminGrpc.getChangeMemberMethod().getFullMethodName(),
       RecoveryAdminGrpc.getGiveUpStoresMethod().getFullMethodName(),
       RecoveryAdminGrpc.getRebuildPlacementMethod().getFullMethodName(),
       AuthPlacementGrpc.getAdministerMethod().getFullMethodName());

@@ -120,7 +120,8 @@ final class FeatureLevelHost {
         members.clear();
       }
       members.put(own, new Report(Protocol.FEATURE_LEVEL_MAX, now));
-      next = FeatureLevelRule.next(image, addresses.keySet(), levels(members), levels(stores));
+      next = FeatureLevelRule.next(
+          image, MemberAddresses.ids(group.log().membership()), levels(members), levels(stores));
     }
     if (next.isPresent()) {
       raise(next.getAsLong());

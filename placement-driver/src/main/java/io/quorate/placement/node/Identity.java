@@ -2,9 +2,12 @@ package io.quorate.placement.node;
 
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,12 +21,13 @@ import java.util.zip.CRC32C;
  * @param groupName identifies the group in messages between PD members, since the cluster id is known only after the
  *     group has committed it. The members hash it from their initial member list, so groups with different lists reject
  *     each other. A single member chooses it at random. It never changes.
- * @param members ids of the group's members; their addresses may change
+ * @param members ids of the group's voters when the directory was created
  * @param seeded whether the initial Raft state was written; if it is missing afterwards, data was lost
  * @param cluster cluster id; empty until this member has learned it
  * @param rebuild name of the rebuild for which the directory was created; empty for a new cluster
  * @param joining whether the member must not vote yet, see {@link JoinRule}
  * @param knownVoters other members that this one has seen as voters
+ * @param addresses of the members; empty until the group has other members than in the first member list
  */
 record Identity(
     long member,
@@ -34,18 +38,30 @@ record Identity(
     Optional<Long> cluster,
     String rebuild,
     boolean joining,
-    SortedSet<Long> knownVoters) {
+    SortedSet<Long> knownVoters,
+    SortedMap<Long, String> addresses) {
   private static final String KIND = "placement-driver";
   private static final int FORMAT = 1;
+  private static final String ADDRESS = "address.";
 
   Identity {
     members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
     knownVoters = Collections.unmodifiableSortedSet(new TreeSet<>(knownVoters));
+    addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
   }
 
   Identity withSeeded() {
     return new Identity(
-        member, incarnation, groupName, members, true, cluster, rebuild, joining, knownVoters);
+        member,
+        incarnation,
+        groupName,
+        members,
+        true,
+        cluster,
+        rebuild,
+        joining,
+        knownVoters,
+        addresses);
   }
 
   Identity withCluster(long id) {
@@ -58,19 +74,55 @@ record Identity(
         Optional.of(id),
         rebuild,
         joining,
-        knownVoters);
+        knownVoters,
+        addresses);
   }
 
   Identity withJoined() {
     return new Identity(
-        member, incarnation, groupName, members, seeded, cluster, rebuild, false, knownVoters);
+        member,
+        incarnation,
+        groupName,
+        members,
+        seeded,
+        cluster,
+        rebuild,
+        false,
+        knownVoters,
+        addresses);
   }
 
   Identity withVoter(long id) {
     SortedSet<Long> voters = new TreeSet<>(knownVoters);
     voters.add(id);
     return new Identity(
-        member, incarnation, groupName, members, seeded, cluster, rebuild, joining, voters);
+        member,
+        incarnation,
+        groupName,
+        members,
+        seeded,
+        cluster,
+        rebuild,
+        joining,
+        voters,
+        addresses);
+  }
+
+  /** Keeps the addresses of other members: the applied membership goes back after a restart. */
+  Identity withAddresses(Map<Long, String> current) {
+    SortedMap<Long, String> all = new TreeMap<>(addresses);
+    all.putAll(current);
+    return new Identity(
+        member,
+        incarnation,
+        groupName,
+        members,
+        seeded,
+        cluster,
+        rebuild,
+        joining,
+        knownVoters,
+        all);
   }
 
   Properties toProperties() {
@@ -88,6 +140,7 @@ record Identity(
     }
     properties.setProperty("joining", Boolean.toString(joining));
     properties.setProperty("voters", joined(knownVoters));
+    addresses.forEach((id, address) -> properties.setProperty(ADDRESS + id, address));
     properties.setProperty("checksum", checksum(properties));
     return properties;
   }
@@ -124,7 +177,17 @@ record Identity(
             .map(id -> Long.parseUnsignedLong(id, 16)),
         properties.getProperty("rebuild", ""),
         Boolean.parseBoolean(properties.getProperty("joining")),
-        ids(properties.getProperty("voters", "")));
+        ids(properties.getProperty("voters", "")),
+        addresses(properties));
+  }
+
+  private static SortedMap<Long, String> addresses(Properties properties) {
+    SortedMap<Long, String> addresses = new TreeMap<>();
+    properties.stringPropertyNames().stream()
+        .filter(name -> name.startsWith(ADDRESS))
+        .forEach(name -> addresses.put(
+            Long.valueOf(name.substring(ADDRESS.length())), properties.getProperty(name)));
+    return addresses;
   }
 
   private static SortedSet<Long> ids(String joined) {

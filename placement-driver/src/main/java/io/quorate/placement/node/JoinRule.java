@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,8 @@ import java.util.Set;
  * helped to commit.
  *
  * @param self id of the member
- * @param size number of members of the group
- * @param rejoin whether the administrator has confirmed that the member's data is lost
+ * @param size number of voters of the group; a greater number is safe
+ * @param rejoin whether the administrator has confirmed that the group exists and that the member has no data
  */
 record JoinRule(long self, int size, boolean rejoin) {
   /**
@@ -24,10 +25,18 @@ record JoinRule(long self, int size, boolean rejoin) {
    * @param logTerm term of its last entry; 0 if it has only the initial state
    * @param logIndex index of its last entry
    * @param knownVoters members that it has ever seen as voters
+   * @param currentVoters the voters of the group if it is the leader, otherwise none
    */
-  record Report(boolean voter, long term, long logTerm, long logIndex, Set<Long> knownVoters) {
+  record Report(
+      boolean voter,
+      long term,
+      long logTerm,
+      long logIndex,
+      Set<Long> knownVoters,
+      Set<Long> currentVoters) {
     Report {
       knownVoters = Set.copyOf(knownVoters);
+      currentVoters = Set.copyOf(currentVoters);
     }
   }
 
@@ -39,7 +48,10 @@ record JoinRule(long self, int size, boolean rejoin) {
     /** The member has voted before, as the witness knows. It must stop. */
     record Refuse(long witness) implements Step {}
 
-    /** The group is new. The member votes at once. */
+    /** The member was removed from the group. It must stop. */
+    record Removed() implements Step {}
+
+    /** The group is new, or the member has never been one of its voters. It has no vote to forget, and does not abstain. */
     record Vote() implements Step {}
 
     /** The member follows leaders from this term on, and votes when its log has reached this position. */
@@ -61,7 +73,15 @@ record JoinRule(long self, int size, boolean rejoin) {
         .filter(other -> other.getValue().knownVoters().contains(self))
         .map(Map.Entry::getKey)
         .min(Long::compare);
-    if (witness.isPresent() && !rejoin) {
+    boolean outside = others.values().stream()
+        .filter(other -> !other.currentVoters().isEmpty())
+        .max(Comparator.comparingLong(Report::term))
+        .filter(leader -> !leader.currentVoters().contains(self))
+        .isPresent();
+    if (outside) {
+      return witness.isPresent() ? new Step.Removed() : new Step.Vote();
+    }
+    if (witness.isPresent() && (!rejoin || size < 3)) {
       return new Step.Refuse(witness.get());
     }
     int majority = size / 2 + 1;

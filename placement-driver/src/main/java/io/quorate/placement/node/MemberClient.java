@@ -6,10 +6,15 @@ import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.raft.transport.ChannelFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Requests the state of another PD member, each time on a new connection. Thread-safe; never blocks. */
+/** Requests the state of another PD member, each time on a new connection. Thread-safe. */
 final class MemberClient {
   private static final long DEADLINE_SECONDS = 5;
 
@@ -19,7 +24,7 @@ final class MemberClient {
     this.channels = channels;
   }
 
-  /** The future fails if the member does not respond in time. */
+  /** The future fails if the member does not respond in time. Never blocks. */
   CompletableFuture<MembersResponse> members(String address, MembersRequest request) {
     CompletableFuture<MembersResponse> result = new CompletableFuture<>();
     ManagedChannel channel = channels.open(address);
@@ -43,5 +48,21 @@ final class MemberClient {
           }
         });
     return result;
+  }
+
+  /** Returns the responses, with their states, of the other members that respond. Blocks until the rest have failed. */
+  SortedMap<Long, MembersResponse> states(long self, Map<Long, String> members) {
+    MembersRequest request = MembersRequest.newBuilder().setWithState(true).build();
+    Map<Long, CompletableFuture<MembersResponse>> calls = new HashMap<>();
+    members.forEach((id, address) -> {
+      if (id != self) {
+        calls.put(id, members(address, request));
+      }
+    });
+    SortedMap<Long, MembersResponse> responses = new TreeMap<>();
+    calls.forEach((id, call) -> call.handle((response, failure) -> Optional.ofNullable(response))
+        .join()
+        .ifPresent(response -> responses.put(id, response)));
+    return responses;
   }
 }

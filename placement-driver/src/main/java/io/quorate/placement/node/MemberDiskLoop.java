@@ -2,7 +2,10 @@ package io.quorate.placement.node;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.model.Protocol;
 import io.quorate.proto.MemberDisk;
+import io.quorate.proto.PlacementMember;
+import io.quorate.raft.Membership;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import java.time.Duration;
@@ -23,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the state of this member's disk to the other PD members, and transfers the leadership while the disk is full. Owned by the
+ * Reports the state of this member's disk and the known addresses to the other PD members, and transfers the leadership while the disk is full. Owned by the
  * node. Uses its own thread; {@link #disks} is thread-safe.
  */
 final class MemberDiskLoop implements AutoCloseable {
@@ -37,7 +40,8 @@ final class MemberDiskLoop implements AutoCloseable {
 
   private final long self;
   private final DiskSpaceLoop space;
-  private final Supplier<Set<Long>> members;
+  private final MemberAddresses addresses;
+  private final Supplier<Membership> membership;
   private final BooleanSupplier joining;
   private final RaftHost host;
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
@@ -46,18 +50,19 @@ final class MemberDiskLoop implements AutoCloseable {
   /**
    * For one member.
    *
-   * @param members ids of all members
    * @param joining whether this member does not vote yet
    */
   MemberDiskLoop(
       long self,
       DiskSpaceLoop space,
-      Supplier<Set<Long>> members,
+      MemberAddresses addresses,
+      Supplier<Membership> membership,
       BooleanSupplier joining,
       RaftHost host) {
     this.self = self;
     this.space = space;
-    this.members = members;
+    this.addresses = addresses;
+    this.membership = membership;
     this.joining = joining;
     this.host = host;
     this.thread = Executors.newSingleThreadScheduledExecutor(
@@ -79,6 +84,7 @@ final class MemberDiskLoop implements AutoCloseable {
     try {
       MemberDisk disk = MemberDisk.parseFrom(message);
       if (disk.getMemberId() == from) {
+        addresses.onHeartbeat(disk);
         reports.put(from, new Report(disk, System.nanoTime()));
       }
     } catch (InvalidProtocolBufferException e) {
@@ -101,8 +107,12 @@ final class MemberDiskLoop implements AutoCloseable {
 
   /** Sends this member's state to the others. Thread-safe. */
   void reportNow() {
-    byte[] message = own().toByteArray();
-    for (long member : members.get()) {
+    Map<Long, String> contacts = addresses.contacts(membership.get());
+    MemberDisk.Builder heartbeat = own().toBuilder();
+    contacts.forEach((id, address) ->
+        heartbeat.addAddresses(PlacementMember.newBuilder().setMemberId(id).setAddress(address)));
+    byte[] message = heartbeat.build().toByteArray();
+    for (long member : contacts.keySet()) {
       if (member != self) {
         host.sendStoreMessage(member, message);
       }
@@ -125,11 +135,20 @@ final class MemberDiskLoop implements AutoCloseable {
         .setFull(space.isFull())
         .setStalled(!host.diskStall().isEmpty())
         .setJoining(joining.getAsBoolean())
+        .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX)
         .build();
   }
 
-  /** The disks of this member and of those that reported lately, by member. */
+  /** Returns the disks of the members that reported lately, ordered by id. */
   List<MemberDisk> disks() {
+    Set<Long> members = MemberAddresses.ids(membership.get());
+    return heartbeats().stream()
+        .filter(disk -> members.contains(disk.getMemberId()))
+        .toList();
+  }
+
+  /** Like {@link #disks}, with this process and others that are not members. */
+  List<MemberDisk> heartbeats() {
     long now = System.nanoTime();
     reports.values().removeIf(report -> now - report.atNanos() > REPORT_AGE_NANOS);
     reports.put(self, new Report(own(), now));

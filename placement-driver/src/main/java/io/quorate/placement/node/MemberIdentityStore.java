@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import io.quorate.proto.MembersResponse;
 import io.quorate.raft.storage.DataDirectory;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.storage.RaftDatabaseConfig;
@@ -7,17 +8,13 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +39,10 @@ final class MemberIdentityStore implements AutoCloseable {
    * Locks the directory and reads its identity, or creates one.
    *
    * @param draw returns random numbers for a new identity
+   * @param others returns the responses of the other configured members; called only for a new identity
    */
-  static MemberIdentityStore open(PlacementConfig config, LongSupplier draw) {
+  static MemberIdentityStore open(
+      PlacementConfig config, LongSupplier draw, Supplier<Map<Long, MembersResponse>> others) {
     DataDirectory directory;
     try {
       directory = DataDirectory.open(config.dataDir(), IDENTITY_FILE, "PD");
@@ -51,7 +50,7 @@ final class MemberIdentityStore implements AutoCloseable {
       throw new PlacementStartException(String.valueOf(e.getMessage()));
     }
     try {
-      return new MemberIdentityStore(directory, readOrCreate(directory, config, draw));
+      return new MemberIdentityStore(directory, readOrCreate(directory, config, draw, others));
     } catch (IOException | UncheckedIOException e) {
       directory.close();
       throw new PlacementStartException("data directory " + config.dataDir() + " cannot be used ("
@@ -63,22 +62,14 @@ final class MemberIdentityStore implements AutoCloseable {
   }
 
   private static Identity readOrCreate(
-      DataDirectory directory, PlacementConfig config, LongSupplier draw) throws IOException {
-    TreeSet<Long> members = new TreeSet<>(config.members().keySet());
-    members.add(config.memberId());
+      DataDirectory directory,
+      PlacementConfig config,
+      LongSupplier draw,
+      Supplier<Map<Long, MembersResponse>> others)
+      throws IOException {
     Optional<byte[]> stored = directory.readIdentity();
     if (stored.isEmpty()) {
-      long group = members.size() == 1 ? draw.getAsLong() : groupName(config);
-      Identity created = new Identity(
-          config.memberId(),
-          draw.getAsLong(),
-          group,
-          members,
-          false,
-          Optional.empty(),
-          config.rebuild(),
-          /* joining= */ members.size() > 1,
-          new TreeSet<>());
+      Identity created = NewIdentity.of(config, others.get(), draw);
       write(directory, created);
       if (!created.rebuild().isEmpty()) {
         LOG.warn(
@@ -95,40 +86,15 @@ final class MemberIdentityStore implements AutoCloseable {
           + " belongs to PD member " + identity.member() + ", this is member " + config.memberId()
           + ": use a separate --data-dir for each member");
     }
-    if (!identity.members().equals(members)) {
+    Set<Long> members = NewIdentity.configuredMembers(config);
+    if (identity.addresses().isEmpty() && !identity.members().equals(members)) {
       throw new PlacementStartException(
           "data directory " + config.dataDir() + " belongs to a PD group of members "
               + Identity.joined(identity.members()) + ", but the configured members are "
               + Identity.joined(members)
-              + ": start it with its original member list");
+              + ": start it with its original member list, and change the group with 'quorate pd add' or 'remove'");
     }
     return identity;
-  }
-
-  /**
-   * Returns the group name of a new directory. A rebuild gets its own name, so members of the lost group cannot join
-   * the rebuilt one.
-   */
-  private static long groupName(PlacementConfig config) {
-    Map<Long, String> named = new TreeMap<>(config.members());
-    if (!config.rebuild().isEmpty()) {
-      named.put(0L, "rebuild " + config.rebuild());
-    }
-    return hash(named);
-  }
-
-  /** Returns the first eight bytes of the SHA-256 of the member list, ordered by id. Never 0. */
-  static long hash(Map<Long, String> members) {
-    StringBuilder text = new StringBuilder();
-    new TreeMap<>(members)
-        .forEach((id, address) -> text.append(id).append('=').append(address).append(','));
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256")
-          .digest(text.toString().getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(digest).getLong() | 1;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   /** Does not block. */

@@ -4,7 +4,6 @@ import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MemberState;
-import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicatedLog;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and records which other members
- * are voters. Owned by the node. Has its own thread, which waits for the other members and the disk. Thread-safe.
+ * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and records the voters
+ * and addresses of the group. Owned by the node. Has its own thread, which waits for the other members and the disk. Thread-safe.
  */
 final class MemberJoinLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberJoinLoop.class);
@@ -35,15 +33,13 @@ final class MemberJoinLoop implements AutoCloseable {
 
   private static final long PERIOD_MILLIS = 100;
   private static final long STOP_SECONDS = 10;
-  private static final MembersRequest WITH_STATE =
-      MembersRequest.newBuilder().setWithState(true).build();
 
   private final PlacementConfig config;
   private final MemberIdentityStore identity;
   private final RaftHost host;
   private final ReplicatedLog<?> log;
   private final MemberClient client;
-  private final JoinRule rule;
+  private final MemberAddresses addresses;
   private final ScheduledExecutorService thread;
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("joining the PD group failed", LOG::error);
@@ -57,14 +53,14 @@ final class MemberJoinLoop implements AutoCloseable {
       MemberIdentityStore identity,
       RaftHost host,
       ReplicatedLog<?> log,
-      MemberClient client) {
+      MemberClient client,
+      MemberAddresses addresses) {
     this.config = config;
     this.identity = identity;
     this.host = host;
     this.log = log;
     this.client = client;
-    this.rule =
-        new JoinRule(config.memberId(), identity.identity().members().size(), config.rejoin());
+    this.addresses = addresses;
     this.thread = Executors.newSingleThreadScheduledExecutor(
         DaemonThreads.named("pd-" + config.memberId() + "-join"));
   }
@@ -86,6 +82,7 @@ final class MemberJoinLoop implements AutoCloseable {
     try {
       join(disks);
       recordVoters(disks.disks());
+      recordAddresses();
     } catch (PlacementStartException refusal) {
       onRefusal.accept(String.valueOf(refusal.getMessage()));
     } catch (RuntimeException e) {
@@ -99,7 +96,12 @@ final class MemberJoinLoop implements AutoCloseable {
       return;
     }
     if (step instanceof JoinRule.Step.Wait) {
-      step = rule.decide(own(), others());
+      step = decide();
+      if (step instanceof JoinRule.Step.Removed) {
+        throw new PlacementStartException(
+            "PD member " + config.memberId()
+                + " was removed, and ids are not reused: start it with a new --id and an empty --data-dir");
+      }
       if (step instanceof JoinRule.Step.Refuse refuse) {
         throw new PlacementStartException(
             "PD member " + config.memberId() + " has voted before, as member "
@@ -122,7 +124,7 @@ final class MemberJoinLoop implements AutoCloseable {
       identity.update(Identity::withJoined);
       host.endAbstention();
       disks.reportNow();
-      LOG.info("PD member is a voter: pd={}", config.memberId());
+      LOG.info("PD member no longer abstains: pd={}", config.memberId());
     }
   }
 
@@ -130,6 +132,7 @@ final class MemberJoinLoop implements AutoCloseable {
     for (MemberDisk member : members) {
       long id = member.getMemberId();
       if (!member.getJoining()
+          && voters().contains(id)
           && id != config.memberId()
           && !identity.identity().knownVoters().contains(id)) {
         identity.update(known -> known.withVoter(id));
@@ -137,20 +140,46 @@ final class MemberJoinLoop implements AutoCloseable {
     }
   }
 
-  /** Returns the reports of the members of this group that respond. Blocks until the others have failed. */
-  private Map<Long, JoinRule.Report> others() {
-    Map<Long, CompletableFuture<MembersResponse>> calls = new HashMap<>();
-    config.members().forEach((id, address) -> {
-      if (id != config.memberId()) {
-        calls.put(id, client.members(address, WITH_STATE));
-      }
-    });
+  private Set<Long> voters() {
+    return MemberAddresses.ids(log.membership().voters());
+  }
+
+  private void recordAddresses() {
+    Identity known = identity.identity();
+    Set<Long> members = MemberAddresses.ids(log.membership());
+    Map<Long, String> current = addresses.of(members);
+    boolean changed = !members.equals(known.members()) || !known.addresses().isEmpty();
+    if (changed && !known.addresses().entrySet().containsAll(current.entrySet())) {
+      identity.update(now -> now.withAddresses(current));
+    }
+  }
+
+  /** Blocks until each other member has responded or failed. */
+  private JoinRule.Step decide() {
     Map<Long, JoinRule.Report> reports = new HashMap<>();
-    calls.forEach((id, call) -> call.handle((response, failure) -> Optional.ofNullable(response))
-        .join()
-        .flatMap(this::report)
-        .ifPresent(report -> reports.put(id, report)));
-    return reports;
+    // A member that has just started reports the voters of its last snapshot, which may be too few.
+    Set<Long> voters = NewIdentity.configuredMembers(config);
+    client
+        .states(config.memberId(), addresses.contacts(log.membership()))
+        .forEach((id, response) -> {
+          requireSameGroup(id, response.getState());
+          report(response).ifPresent(report -> {
+            reports.put(id, report);
+            voters.addAll(response.getState().getVotersList());
+          });
+        });
+    return new JoinRule(config.memberId(), voters.size(), config.rejoin()).decide(own(), reports);
+  }
+
+  /** Otherwise the new members of a list would create a second cluster beside the one that its first member runs. */
+  private void requireSameGroup(long id, MemberState other) {
+    if (config.rebuild().isEmpty()
+        && NewIdentity.hasGroup(other)
+        && other.getGroup() != identity.identity().groupName()) {
+      throw new PlacementStartException(
+          "PD member " + id + " of --peers belongs to another group than " + config.dataDir()
+              + ". To join that group, upgrade its members if they are older, empty the directory, and start with --join");
+    }
   }
 
   private Optional<JoinRule.Report> report(MembersResponse response) {
@@ -158,7 +187,7 @@ final class MemberJoinLoop implements AutoCloseable {
     if (!response.hasState()) {
       // An older version reports only its term.
       long logTerm = term > PlacementNodeAssembly.SEED_TERM ? term : 0;
-      return Optional.of(new JoinRule.Report(true, term, logTerm, 0, Set.of()));
+      return Optional.of(new JoinRule.Report(true, term, logTerm, 0, Set.of(), Set.of()));
     }
     return Optional.of(response.getState())
         .filter(state -> state.getGroup() == identity.identity().groupName())
@@ -167,11 +196,13 @@ final class MemberJoinLoop implements AutoCloseable {
 
   private static JoinRule.Report report(MemberState state, long term) {
     return new JoinRule.Report(
-        !state.getJoining(),
+        !state.getJoining()
+            && (state.getVotersCount() == 0 || state.getVotersList().contains(state.getMemberId())),
         Math.max(term, state.getLogTerm()),
         state.getLogIndex() > PlacementNodeAssembly.SEED_INDEX ? state.getLogTerm() : 0,
         state.getLogIndex(),
-        Set.copyOf(state.getKnownVotersList()));
+        Set.copyOf(state.getKnownVotersList()),
+        state.getLeading() ? Set.copyOf(state.getVotersList()) : Set.of());
   }
 
   private JoinRule.Report own() {
@@ -195,6 +226,10 @@ final class MemberJoinLoop implements AutoCloseable {
         .setLogTerm(end.term())
         .setLogIndex(end.index())
         .addAllKnownVoters(known.knownVoters())
+        .setMemberId(config.memberId())
+        // In this order: a leader has applied the current membership.
+        .setLeading(log.leadership().leading())
+        .addAllVoters(voters())
         .build();
   }
 

@@ -48,7 +48,7 @@ import java.util.function.Consumer;
  * @param raftSilence time without a response after which the Raft connection to another member is replaced; 1 s to 10 min
  * @param load bounds of the load history
  * @param tracer makes a span of each request that its caller traces
- * @param rejoin whether a new data directory replaces the lost one of this member
+ * @param rejoin whether a new data directory must join an existing group, as a new member or in place of this member's lost one
  */
 @Api
 public record PlacementConfig(
@@ -112,8 +112,8 @@ public record PlacementConfig(
     BootstrapPlan.checkSplitKeys(splitKeys);
     TransportConfig.checkSilence(raftSilence);
     require(
-        !rejoin || members.size() >= 3,
-        "--rejoin needs at least three members in --peers: without a majority of the others, use --rebuild");
+        !rejoin || members.size() >= 2,
+        "--join and --rejoin need the other members in --peers: without a majority of the others, use --rebuild");
   }
 
   /** Creates the configuration of a member that has not lost its data. */

@@ -65,6 +65,10 @@ public final class PlacementNode implements AutoCloseable {
     if (storage.identity().identity().joining()) {
       return "this member has a new data directory and does not vote before it has caught up: start all other members";
     }
+    if (!group.log().membership().voters().contains(group.log().self())) {
+      return "this placement driver is not a voter of its group: run 'quorate pd add " + memberId()
+          + "', or stop it if it was removed";
+    }
     return storage.space().isFull()
         ? "the disk of " + config.dataDir() + " is nearly full: free space, see --disk-reserve"
         : "";

@@ -1,5 +1,6 @@
 package io.quorate.placement.node;
 
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -33,7 +34,6 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -74,30 +74,31 @@ final class PlacementNodeAssembly {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final PlacementStateMachine machine = new PlacementStateMachine();
   private final HostPort listen;
-  private volatile Map<Long, String> members;
 
   PlacementNodeAssembly(PlacementConfig config, PlacementParts parts, Deque<AutoCloseable> open) {
     this.config = config;
     this.parts = parts;
     this.open = open;
     listen = HostPort.parse("--listen", config.listen());
-    members = config.members();
   }
 
   PlacementNode start() {
     LongSupplier draw = draw();
-    MemberIdentityStore identity = MemberIdentityStore.open(config, draw);
+    MemberClient others = new MemberClient(parts.channels());
+    MemberIdentityStore identity = MemberIdentityStore.open(
+        config, draw, () -> others.states(config.memberId(), config.members()));
     open.push(identity);
+    MemberAddresses addresses = new MemberAddresses(config, identity::identity);
     requireFreePort();
     DiskSpaceLoop space = DiskSpaceLoop.open(config.dataDir(), config.space());
     open.push(space);
     RaftDatabase db = database(identity, space);
     RaftConfig raftConfig = raftConfig(identity.identity());
-    RaftHost host = openHost(raftConfig, db);
+    RaftHost host = openHost(raftConfig, db, addresses);
     ReplicatedLog<ProposalResult> log = startGroup(identity, host, db);
     PlacementMetrics metrics = new PlacementMetrics(parts.metrics());
     RebuildHost rebuild = new RebuildHost(!identity.identity().rebuild().isEmpty(), machine::image);
-    PlacementGroup group = group(log, rebuild, metrics);
+    PlacementGroup group = group(log, rebuild, addresses, metrics);
     HealthMeters.bind(metrics, group.registry(), space);
     ScheduleHost schedules =
         new ScheduleHost(group, config.scheduleConfig(), System::nanoTime, metrics);
@@ -105,23 +106,30 @@ final class PlacementNodeAssembly {
     HistoryHost history =
         new HistoryHost(group, config.history(), System::nanoTime, System::currentTimeMillis);
     RecoveryHost recovery = new RecoveryHost(group, System::nanoTime);
-    MemberClient others = new MemberClient(parts.channels());
     FeatureLevelHost levels = new FeatureLevelHost(group, others, System::nanoTime);
     MemberDiskLoop disks = new MemberDiskLoop(
         config.memberId(),
         space,
-        () -> members.keySet(),
+        addresses,
+        log::membership,
         () -> identity.identity().joining(),
         host);
     open.push(disks);
-    MemberJoinLoop join = new MemberJoinLoop(config, identity, host, log, others);
+    MemberJoinLoop join = new MemberJoinLoop(config, identity, host, log, others, addresses);
     open.push(join);
     join.start(disks, failure::complete);
     LoadHost loads = new LoadHost(group.registry(), config.load(), System::nanoTime);
-    PlacementService service =
-        new PlacementService(config, group, recovery, levels, disks::disks, join::state);
-    String address =
-        serve(host, group, schedules, history, recovery, levels, loads, service, raftConfig);
+    List<BindableService> services = List.of(
+        host.transportService(),
+        new PlacementService(config, group, recovery, levels, disks::disks, join::state),
+        new MemberService(
+            group, addresses, disks::heartbeats, identity::identity, config.electionTimeout()),
+        recoveryService(group, recovery, levels),
+        new AdminService(group, schedules),
+        new LoadService(group, loads),
+        new HistoryService(config, group, history, System::currentTimeMillis));
+    String address = serve(group, services, raftConfig);
+    addresses.listensAt(address);
     PlacementLoop loop =
         new PlacementLoop(config, group, history, recovery, levels, loads, identity, draw);
     open.push(loop);
@@ -131,7 +139,7 @@ final class PlacementNodeAssembly {
     machine.attach(new Events(group, schedules, loop, failure));
     loop.start();
     scheduling.start();
-    logStart(address);
+    logStart(address, group.addresses());
     PlacementNode node = new PlacementNode(
         config,
         group,
@@ -143,18 +151,13 @@ final class PlacementNodeAssembly {
     return node;
   }
 
-  private RaftHost openHost(RaftConfig raftConfig, RaftDatabase db) {
-    RaftHost host = RaftHost.open(
-        raftConfig,
-        db,
-        member -> Optional.ofNullable(members.get(member)),
-        parts.channels(),
-        parts.metrics());
+  private RaftHost openHost(RaftConfig raftConfig, RaftDatabase db, MemberAddresses addresses) {
+    RaftHost host = RaftHost.open(raftConfig, db, addresses::of, parts.channels(), parts.metrics());
     open.push(host);
     return host;
   }
 
-  private void logStart(String address) {
+  private void logStart(String address, Map<Long, String> members) {
     LOG.info(
         "PD started: pd={} address={} data={} members={}",
         config.memberId(),
@@ -255,7 +258,10 @@ final class PlacementNodeAssembly {
   }
 
   private PlacementGroup group(
-      ReplicatedLog<ProposalResult> log, RebuildHost rebuild, PlacementMetrics metrics) {
+      ReplicatedLog<ProposalResult> log,
+      RebuildHost rebuild,
+      MemberAddresses addresses,
+      PlacementMetrics metrics) {
     PlacementGroup group = PlacementGroup.of(
         log,
         machine,
@@ -268,7 +274,7 @@ final class PlacementNodeAssembly {
             config.registry(),
             metrics),
         rebuild,
-        () -> members);
+        () -> addresses.of(MemberAddresses.ids(log.membership())));
     metrics.cluster(
         () -> machine.image().stores().size(),
         () -> machine.image().regions().size(),
@@ -276,16 +282,18 @@ final class PlacementNodeAssembly {
     return group;
   }
 
+  private RecoveryService recoveryService(
+      PlacementGroup group, RecoveryHost recovery, FeatureLevelHost levels) {
+    return new RecoveryService(
+        group,
+        recovery,
+        levels,
+        config.registry().liveness().disconnectedAfter(),
+        parts.key().isPresent());
+  }
+
   private String serve(
-      RaftHost host,
-      PlacementGroup group,
-      ScheduleHost schedules,
-      HistoryHost history,
-      RecoveryHost recovery,
-      FeatureLevelHost levels,
-      LoadHost loads,
-      PlacementService service,
-      RaftConfig raftConfig) {
+      PlacementGroup group, List<BindableService> services, RaftConfig raftConfig) {
     ExecutorService calls = Executors.newFixedThreadPool(
         CALL_THREADS, DaemonThreads.named("pd-" + config.memberId() + "-call"));
     open.push(calls::shutdownNow);
@@ -303,23 +311,13 @@ final class PlacementNodeAssembly {
         .keepAliveTimeout(config.keepAlive().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveTime(KEEP_ALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true)
-        .addService(host.transportService())
-        .addService(service)
-        .addService(new RecoveryService(
-            group,
-            recovery,
-            levels,
-            config.registry().liveness().disconnectedAfter(),
-            parts.key().isPresent()))
-        .addService(new AdminService(group, schedules))
-        .addService(new LoadService(group, loads))
-        .addService(new HistoryService(config, group, history, System::currentTimeMillis))
         .addService(new AuthService(group, parts.key(), passwords, parts.tokenTtl()))
         .intercept(new AuditInterceptor(AUDIT::info))
         .intercept(new PlacementAuthInterceptor(
             parts.key().isPresent(),
             config.history().usersMayCompact(),
             () -> group.image().auth()));
+    services.forEach(builder::addService);
     if (config.tracer() != RequestTracer.NONE) {
       builder.intercept(new TracingInterceptor(config.tracer()));
     }
@@ -339,13 +337,9 @@ final class PlacementNodeAssembly {
   private String advertised(int port) {
     String bound = listen.withPort(port).toString();
     // With several members, the member list contains the address of each.
-    String reached = config.advertise().isEmpty()
+    return config.advertise().isEmpty()
         ? config.members().getOrDefault(config.memberId(), bound)
         : config.advertise();
-    if (config.members().isEmpty()) {
-      members = Map.of(config.memberId(), reached);
-    }
-    return reached;
   }
 
   private static void stop(Server server) throws InterruptedException {

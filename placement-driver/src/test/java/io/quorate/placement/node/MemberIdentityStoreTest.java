@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +17,7 @@ class MemberIdentityStoreTest {
   void rootOfANewFileSystemIsEmpty() throws Exception {
     Files.createDirectory(directory.resolve("lost+found"));
     PlacementConfig config = PlacementConfig.defaults(directory);
-    try (MemberIdentityStore store = MemberIdentityStore.open(config, () -> 7)) {
+    try (MemberIdentityStore store = MemberIdentityStore.open(config, () -> 7, Map::of)) {
       assertThat(store.identity().member()).isEqualTo(1);
     }
   }
@@ -26,7 +27,7 @@ class MemberIdentityStoreTest {
     Files.createDirectory(directory.resolve("lost+found"));
     Files.writeString(directory.resolve("photo.jpg"), "not ours");
     PlacementConfig config = PlacementConfig.defaults(directory);
-    assertThatThrownBy(() -> MemberIdentityStore.open(config, () -> 7))
+    assertThatThrownBy(() -> MemberIdentityStore.open(config, () -> 7, Map::of))
         .isInstanceOf(PlacementStartException.class)
         .hasMessageContaining("photo.jpg");
   }

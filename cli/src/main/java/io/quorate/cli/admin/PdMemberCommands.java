@@ -1,0 +1,155 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.common.Output;
+import io.quorate.client.placement.MembersClient;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.proto.ChangeMemberResponse;
+import io.quorate.proto.MemberStatus;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate pd list}, {@code add} and {@code remove}. */
+public final class PdMemberCommands {
+  private PdMemberCommands() {}
+
+  /** Adds the commands to {@code quorate pd}. */
+  public static void addTo(CommandLine pd) {
+    pd.addSubcommand(new ListCommand())
+        .addSubcommand(new AddCommand())
+        .addSubcommand(new RemoveCommand());
+  }
+
+  private static void print(Output output, List<MemberStatus> members) {
+    output.print(members.stream().map(PdMemberCommands::json).toList(), out -> {
+      out.printf("%-4s %-8s %-5s %s%n", "pd", "role", "state", "address");
+      members.forEach(member -> out.printf(
+          "%-4d %-8s %-5s %s%n",
+          member.getMemberId(), role(member), member.getUp() ? "up" : "down", member.getAddress()));
+    });
+  }
+
+  private static Map<String, Object> json(MemberStatus member) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("id", member.getMemberId());
+    json.put("address", member.getAddress());
+    json.put("role", role(member));
+    json.put("up", member.getUp());
+    return json;
+  }
+
+  private static String role(MemberStatus member) {
+    return member.getRole().name().toLowerCase(Locale.ROOT);
+  }
+
+  @Command(
+      name = "list",
+      description =
+          "Prints the placement drivers, also running ones that wait for 'pd add' or were removed.")
+  private static final class ListCommand implements Callable<Integer> {
+    @Mixin
+    private ClientOptions cluster = new ClientOptions();
+
+    @Mixin
+    private Output output = new Output();
+
+    @Override
+    public Integer call() {
+      print(output, cluster.withPlacement(pd -> pd.group().list().join()));
+      return ExitCode.OK;
+    }
+  }
+
+  /** Changes members one after the other. */
+  private abstract static class ChangeCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Mixin
+    private ClientOptions cluster = new ClientOptions();
+
+    @Mixin
+    private Output output = new Output();
+
+    @Option(
+        names = "--wait-timeout",
+        paramLabel = "TIME",
+        defaultValue = "1m",
+        description =
+            "Maximum time for each placement driver. Exits with 1 after it. Default: ${DEFAULT-VALUE}.")
+    private Duration timeout = Duration.ZERO;
+
+    @Parameters(arity = "1..*", paramLabel = "ID", description = "The --id of a placement driver.")
+    List<Long> ids = new ArrayList<>();
+
+    abstract CompletableFuture<ChangeMemberResponse> step(MembersClient group, long id);
+
+    @Override
+    public Integer call() {
+      return cluster.withPlacement(this::change);
+    }
+
+    int change(PlacementClient pd) {
+      PrintWriter err = spec.commandLine().getErr();
+      WaitLoop wait = new WaitLoop(pd, err, timeout);
+      for (long id : ids) {
+        if (!wait.member(() -> step(pd.group(), id))) {
+          err.println("quorate: the change of PD member " + id
+              + " is not complete: run the command again to continue it");
+          return ExitCode.NO;
+        }
+      }
+      print(output, pd.group().list().join());
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "add",
+      description =
+          "Adds placement drivers that were started with 'pd run --join'. Each copies the log before it votes.")
+  private static final class AddCommand extends ChangeCommand {
+    @Override
+    CompletableFuture<ChangeMemberResponse> step(MembersClient group, long id) {
+      return group.add(id);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description =
+          "Removes placement drivers permanently. Stop their processes 10 seconds later, when all clients know the others.")
+  private static final class RemoveCommand extends ChangeCommand {
+    @Override
+    int change(PlacementClient pd) {
+      List<Long> known =
+          pd.group().list().join().stream().map(MemberStatus::getMemberId).toList();
+      if (!known.containsAll(ids)) {
+        throw new IllegalArgumentException(
+            "the placement drivers are " + known + ", which do not include all of " + ids);
+      }
+      return super.change(pd);
+    }
+
+    @Override
+    CompletableFuture<ChangeMemberResponse> step(MembersClient group, long id) {
+      return group.remove(id);
+    }
+  }
+}
