@@ -37,7 +37,12 @@ public interface ReplicatedLog<R> {
   /** Returns the index of the last applied entry, including no-op and membership entries. */
   long appliedIndex();
 
-  /** Returns the number of proposals without a result in all groups of this store. It is a measure of the load. */
+  /**
+   * Returns the number of proposals without a result in all groups of this store.
+   *
+   * @deprecated has no use in Quorate, and no replacement
+   */
+  @Deprecated
   default int pendingProposalsOfStore() {
     return 0;
   }

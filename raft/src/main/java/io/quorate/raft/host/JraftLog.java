@@ -75,6 +75,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   }
 
   @Override
+  @Deprecated
   public int pendingProposalsOfStore() {
     return group.proposals().pendingInHost();
   }

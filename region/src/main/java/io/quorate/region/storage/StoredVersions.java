@@ -6,6 +6,7 @@ import io.quorate.region.command.Import;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Restore;
+import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
@@ -39,6 +40,8 @@ final class StoredVersions implements VersionSource {
     for (LoggedCommand logged : commands) {
       if (logged.command() instanceof Put put) {
         addIfMissing(put.key(), missing);
+      } else if (logged.command() instanceof ExpireKeys expire) {
+        expire.keys().forEach(expired -> addIfMissing(expired.key(), missing));
       } else if (logged.command() instanceof Restore restore) {
         addAll(restore.kvs().stream().map(KeyVersion::key).toList(), missing);
       } else if (logged.command() instanceof Import batch) {

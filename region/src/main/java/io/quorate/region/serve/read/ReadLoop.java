@@ -29,12 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadLoop {
   /**
-   * Number of reads at the current revision in progress from which later ones wait for the end of the round. Such a
-   * round costs two round trips.
-   */
-  private static final int MANY_READS = 8;
-
-  /**
    * A read that waits for a round.
    *
    * @param revision revision to read at; 0 means the revision of the round
@@ -86,9 +80,7 @@ public final class ReadLoop {
 
     /** A parallel round costs as much as the first one, so it must serve at least as many reads. */
     boolean isWorthARound() {
-      return !reads.isEmpty()
-          && reads.size() >= inProgress
-          && (kind != Kind.AT_CURRENT_REVISION || inProgress < MANY_READS);
+      return !reads.isEmpty() && reads.size() >= inProgress;
     }
 
     List<Waiting> take() {

@@ -41,9 +41,6 @@ public final class WriteLoop implements WriteQueue {
   /** Number of commands in flight at which later ones wait and share an entry. */
   private static final int FEW_COMMANDS = 8;
 
-  /** Number of pending proposals of the store at which each region waits for its entry in flight. */
-  private static final int FEW_PROPOSALS = 4;
-
   private final RegionContext context;
   private final RegionHostConfig config;
   private final Oracle oracle;
@@ -137,15 +134,12 @@ public final class WriteLoop implements WriteQueue {
 
   /**
    * Returns whether the queued commands start a new entry now instead of waiting for the entries in flight: if few
-   * writes are in flight in the region and in the store, or the queue fills an entry. An entry costs the replicas, the
+   * writes are in flight in the region, or the queue fills an entry. An entry costs the replicas, the
    * oracle and the disks about the same, whatever its size. With many writers, few large entries are faster; with few
    * writers, many small parallel ones are.
    */
   private boolean isWorthAnEntry() {
-    return inFlight.active() == 0
-        || (inFlight.activeCommands() < FEW_COMMANDS
-            && raft.pendingProposalsOfStore() < FEW_PROPOSALS)
-        || fillsAnEntry();
+    return inFlight.active() == 0 || inFlight.activeCommands() < FEW_COMMANDS || fillsAnEntry();
   }
 
   private boolean fillsAnEntry() {
