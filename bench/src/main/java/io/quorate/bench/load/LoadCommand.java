@@ -90,6 +90,13 @@ public final class LoadCommand implements Callable<Integer> {
   int inFlight;
 
   @Option(
+      names = "--parallel",
+      defaultValue = "4",
+      description =
+          "With --op import: maximum number of batches in progress (default ${DEFAULT-VALUE}).")
+  int parallel;
+
+  @Option(
       names = "--series",
       description =
           "With --op load: file for one JSON line per second and per minute. A summary is printed; with --json and --pids, also a line like that of other runs.")
@@ -161,11 +168,11 @@ public final class LoadCommand implements Callable<Integer> {
       for (int number = 0; number < data.keys(); number++) {
         load.add(data.key(number), value(number));
       }
-      long keys = load.run(BulkImport.Options.DEFAULT, progress -> {});
+      long keys = load.run(new BulkImport.Options(/* resume= */ false, parallel), progress -> {});
       print(new LoadResult(
           "quorate",
           "import",
-          inFlight,
+          parallel,
           keys,
           0,
           (System.nanoTime() - start) / 1e9,
