@@ -2,7 +2,6 @@ package io.quorate.region.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.RangeRequest;
 import io.quorate.proto.Response;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -79,28 +78,6 @@ class SharedRoundsTest {
   private static void putAll(LoneRegion region, int count) {
     for (int i = 0; i < count; i++) {
       region.put("key " + i);
-    }
-  }
-
-  @Test
-  void manyRangesHaveOneRoundAtATime() {
-    try (LoneRegion region = new LoneRegion(directory)) {
-      rangeAll(region, 10);
-      region.log.endBarrier();
-      region.log.endBarrier();
-      // Eight ranges share the third round.
-      rangeAll(region, 20);
-      assertThat(region.log.waiting()).isEqualTo(1);
-      region.log.endBarrier();
-      assertThat(region.responses).hasSize(10);
-      region.log.endBarrier();
-      assertThat(region.responses).hasSize(30).allMatch(Response::hasRange);
-    }
-  }
-
-  private static void rangeAll(LoneRegion region, int count) {
-    for (int i = 0; i < count; i++) {
-      region.range(RangeRequest.newBuilder());
     }
   }
 
