@@ -23,7 +23,7 @@ final class NewIdentity {
    * Returns the identity of a new directory.
    *
    * @param others the responses of the other configured members
-   * @throws PlacementStartException if the member must join a group and no other member has responded
+   * @throws PlacementStartException if the member must join a group and none of its voters has responded
    */
   static Identity of(PlacementConfig config, Map<Long, MembersResponse> others, LongSupplier draw) {
     if (config.rejoin() && others.values().stream().noneMatch(NewIdentity::isVoter)) {
@@ -69,7 +69,7 @@ final class NewIdentity {
 
   /** Older versions report no state. */
   private static boolean isVoter(MembersResponse other) {
-    return !other.getState().getJoining();
+    return !other.hasState() || hasGroup(other.getState());
   }
 
   /** Returns whether the member belongs to a group that has been created. */

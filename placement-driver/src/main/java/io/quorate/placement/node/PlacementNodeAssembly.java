@@ -107,14 +107,7 @@ final class PlacementNodeAssembly {
         new HistoryHost(group, config.history(), System::nanoTime, System::currentTimeMillis);
     RecoveryHost recovery = new RecoveryHost(group, System::nanoTime);
     FeatureLevelHost levels = new FeatureLevelHost(group, others, System::nanoTime);
-    MemberDiskLoop disks = new MemberDiskLoop(
-        config.memberId(),
-        space,
-        addresses,
-        log::membership,
-        () -> identity.identity().joining(),
-        host);
-    open.push(disks);
+    MemberDiskLoop disks = openDiskLoop(identity, addresses, space, host, log);
     MemberJoinLoop join = new MemberJoinLoop(config, identity, host, log, others, addresses);
     open.push(join);
     join.start(disks, failure::complete);
@@ -132,13 +125,7 @@ final class PlacementNodeAssembly {
     addresses.listensAt(address);
     PlacementLoop loop =
         new PlacementLoop(config, group, history, recovery, levels, loads, identity, draw);
-    open.push(loop);
-    ScheduleLoop scheduling =
-        new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
-    open.push(scheduling);
-    machine.attach(new Events(group, schedules, loop, failure));
-    loop.start();
-    scheduling.start();
+    startLoops(group, schedules, loop);
     logStart(address, group.addresses());
     PlacementNode node = new PlacementNode(
         config,
@@ -149,6 +136,33 @@ final class PlacementNodeAssembly {
         new PlacementNode.Storage(identity, space, db, host));
     disks.start(node::leaveLeadershipTo);
     return node;
+  }
+
+  private MemberDiskLoop openDiskLoop(
+      MemberIdentityStore identity,
+      MemberAddresses addresses,
+      DiskSpaceLoop space,
+      RaftHost host,
+      ReplicatedLog<?> log) {
+    MemberDiskLoop disks = new MemberDiskLoop(
+        config.memberId(),
+        space,
+        addresses,
+        log::membership,
+        () -> identity.identity().joining(),
+        host);
+    open.push(disks);
+    return disks;
+  }
+
+  private void startLoops(PlacementGroup group, ScheduleHost schedules, PlacementLoop loop) {
+    open.push(loop);
+    ScheduleLoop scheduling =
+        new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
+    open.push(scheduling);
+    machine.attach(new Events(group, schedules, loop, failure));
+    loop.start();
+    scheduling.start();
   }
 
   private RaftHost openHost(RaftConfig raftConfig, RaftDatabase db, MemberAddresses addresses) {
