@@ -11,6 +11,7 @@ import io.quorate.proto.PlacementCommand;
 import io.quorate.raft.MembershipChange;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,6 +34,7 @@ final class PlacementCommandLoop implements AutoCloseable {
   private final StoreEngine engine;
   private final SplitLoop splits;
   private final RecoveryOrders recovery;
+  private final Duration electionTimeout;
   private final Runnable onDone;
   private final ThreadPoolExecutor executor;
 
@@ -44,11 +46,13 @@ final class PlacementCommandLoop implements AutoCloseable {
       StoreEngine engine,
       SplitLoop splits,
       RecoveryOrders recovery,
+      Duration electionTimeout,
       Runnable onDone) {
     this.self = self;
     this.engine = engine;
     this.splits = splits;
     this.recovery = recovery;
+    this.electionTimeout = electionTimeout;
     this.onDone = onDone;
     this.executor = new ThreadPoolExecutor(
         1,
@@ -100,11 +104,16 @@ final class PlacementCommandLoop implements AutoCloseable {
     }
   }
 
+  /**
+   * PD notices a failed store only after seconds, and repeats its command meanwhile. Each attempt to transfer to such a store would
+   * stop the region for an election timeout.
+   */
   private void transfer(PlacementCommand.TransferLeader order) {
     Peer to = Wire.peer(order.getTo());
     engine
         .region(new RegionId(order.getRegionId()))
         .filter(region -> region.descriptor().epoch().equals(Wire.epoch(order.getEpoch())))
+        .filter(region -> region.silenceOf(to.store()).compareTo(electionTimeout) < 0)
         .ifPresent(region -> {
           var unused = region.transferLeadership(to).exceptionally(failure -> {
             LOG.info(

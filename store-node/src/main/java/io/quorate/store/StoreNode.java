@@ -294,7 +294,12 @@ public final class StoreNode implements AutoCloseable {
         this::stopIfClusterKeyIsMissing);
     SplitLoop splits = new SplitLoop(config.split(), engine, placement, heartbeats.partsByLoad());
     orders[0] = new PlacementCommandLoop(
-        identity.store(), engine, splits, recovery, heartbeats::sendFullHeartbeat);
+        identity.store(),
+        engine,
+        splits,
+        recovery,
+        config.raft().electionTimeout(),
+        heartbeats::sendFullHeartbeat);
     opened.push(heartbeats);
     opened.push(splits);
     LeaseReaperLoop leases = new LeaseReaperLoop(engine, () -> QuorateClient.open(self()));

@@ -3,6 +3,7 @@ package io.quorate.region.membership;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
+import io.quorate.model.StoreId;
 import io.quorate.raft.LogException;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReplicaId;
@@ -13,6 +14,7 @@ import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.serve.call.LogFailures;
 import io.quorate.region.storage.RegionStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -150,5 +152,14 @@ public final class PeerChanges {
 
   private static <T> CompletableFuture<T> refused(LogException.Kind kind, String reason) {
     return CompletableFuture.failedFuture(new LogException(kind, reason));
+  }
+
+  /** Returns the time since the replica on a store last responded; zero if this replica is not the leader. */
+  public Duration silenceOf(StoreId store) {
+    return raft.progress().stream()
+        .filter(other -> other.replica().store() == store.value())
+        .map(other -> Duration.ofMillis(other.silentMillis()))
+        .findFirst()
+        .orElse(Duration.ZERO);
   }
 }

@@ -42,6 +42,7 @@ import io.quorate.region.split.SplitProposer;
 import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.region.storage.RegionChecksum;
 import io.quorate.region.storage.RegionStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -209,6 +210,10 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         paths.responder().readKeys(),
         paths.responder().readBytes(),
         paths.queuedWrites());
+  }
+
+  public Duration silenceOf(StoreId store) {
+    return changes.silenceOf(store);
   }
 
   /** Returns the last applied index of this replica. */
