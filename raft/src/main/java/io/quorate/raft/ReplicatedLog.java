@@ -105,4 +105,15 @@ public interface ReplicatedLog<R> {
    * chosen.
    */
   void campaign();
+
+  /**
+   * Reports that a request needs the group's leader, which this replica is not. The replica wakes if it sleeps, and a group that
+   * waits for its first election has it before others.
+   *
+   * @return completes when a failed leader has been replaced, or half a second after the failure; is complete if no leader has
+   *     failed. It is shared, and must not be completed or cancelled
+   */
+  default CompletableFuture<Void> awaitElection() {
+    return CompletableFuture.completedFuture(null);
+  }
 }

@@ -92,6 +92,15 @@ final class PlacementService extends PlacementServiceGrpc.PlacementServiceImplBa
           .asRuntimeException());
       return;
     }
+    if (group.log().leadership().leading()) {
+      respondWithMembers(request, out);
+    } else {
+      // A client that has lost the leader learns the new one without polling.
+      var unused = group.log().awaitElection().thenRun(() -> respondWithMembers(request, out));
+    }
+  }
+
+  private void respondWithMembers(MembersRequest request, StreamObserver<MembersResponse> out) {
     ClusterImage image = group.image();
     Leadership leadership = group.log().leadership();
     MembersResponse.Builder response = MembersResponse.newBuilder()

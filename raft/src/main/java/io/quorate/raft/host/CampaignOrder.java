@@ -2,73 +2,83 @@ package io.quorate.raft.host;
 
 import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SplittableRandom;
 
-/**
- * Decides the order in which replicas start an election after the leader's store has failed.
- * Stateless.
- */
+/** Decides when each replica starts a pre-vote after the leader's store has failed. Stateless. */
 final class CampaignOrder {
-  /**
-   * Time for one replica to win the election, including the fsync of its vote. Shorter than an
-   * election timeout.
-   */
-  static final long TURN_MILLIS = 250;
+  /** Time for one replica to ask the others for their pre-votes. */
+  static final long TURN_MILLIS = 100;
 
-  /** Additional time for a candidate that has received the vote of this replica. */
-  static final long EXTRA_MILLIS = 500;
+  /** Time for a candidate to win the election, including the fsync of the votes. */
+  static final long ELECTION_MILLIS = 500;
 
-  /** After this time, a replica no longer waits for other candidates. */
-  static final long LAST_TURN_MILLIS = 2_000;
+  /** After this time, only the election timeouts start further elections. */
+  static final long LAST_TURN_MILLIS = 3_000;
 
   /** What a replica does at its turn. */
   enum Step {
-    CAMPAIGN,
-    /** Another turn follows after {@link #EXTRA_MILLIS}. */
+    PRE_VOTE,
+    /** An election is in progress. */
     WAIT,
-    /** The group has a new leader. */
     END
   }
 
   private CampaignOrder() {}
 
   /**
-   * Decides what a replica does at its turn. A candidate with a shorter log raises the term and makes the replica forget
-   * its leader, but does not get its vote. The replica then campaigns: otherwise the group would wait for an election
-   * timeout.
+   * Decides what a replica does at its turn.
    *
-   * @param lost leader on the failed store
-   * @param leader leader that the replica knows now
-   * @param voted whether the replica has voted in a new term since this turn was scheduled
+   * @param place of the replica in the order; it keeps two candidates with a split vote from starting again together
+   * @param electingMillis time since this replica became a candidate or supported another one; empty if it did neither
    * @param waitedMillis time since the failure
    */
-  static Step step(ReplicaId lost, Optional<ReplicaId> leader, boolean voted, long waitedMillis) {
-    if (leader.isPresent() && !leader.get().equals(lost)) {
+  static Step step(int place, OptionalLong electingMillis, long waitedMillis) {
+    if (waitedMillis > LAST_TURN_MILLIS) {
       return Step.END;
     }
-    return voted && waitedMillis <= LAST_TURN_MILLIS ? Step.WAIT : Step.CAMPAIGN;
+    return electingMillis.isPresent()
+            && electingMillis.getAsLong() < ELECTION_MILLIS + 2 * place * TURN_MILLIS
+        ? Step.WAIT
+        : Step.PRE_VOTE;
   }
 
   /**
-   * Returns how long this replica waits before it starts an election; empty if it cannot be elected. All replicas of a
-   * group compute the same order. The order differs between groups, so that their leaders are spread over the stores.
-   *
-   * @param jitter added to the delay, 0 to a few tens of milliseconds
+   * Returns whether a replica refuses the pre-votes of others whose logs are no longer than its own. Two pre-votes that cross
+   * would both succeed, and split the vote.
    */
-  static OptionalLong delayMillis(
-      GroupId group, List<ReplicaId> voters, long lostStore, ReplicaId self, long jitter) {
+  static boolean refusesPreVotes(int place, long waitedMillis) {
+    return place == 0 && waitedMillis < ELECTION_MILLIS;
+  }
+
+  /**
+   * Returns whether a replica that has just refused a candidate starts a pre-vote without waiting for its turn.
+   *
+   * @param preVoteMillis time since its own last pre-vote
+   * @param electingMillis see {@link #step}
+   */
+  static boolean overtakes(OptionalLong preVoteMillis, OptionalLong electingMillis) {
+    return preVoteMillis.orElse(TURN_MILLIS) >= TURN_MILLIS
+        && electingMillis.orElse(ELECTION_MILLIS) >= ELECTION_MILLIS;
+  }
+
+  /**
+   * Returns the place of a replica in the order, from 0; empty if it cannot be elected. All replicas of a group compute the same
+   * order. The order differs between groups, so that their leaders are spread over the stores.
+   */
+  static OptionalInt place(GroupId group, List<ReplicaId> voters, long lostStore, ReplicaId self) {
     List<ReplicaId> successors = voters.stream()
         .filter(voter -> voter.store() != lostStore)
-        .sorted((a, b) -> Long.compare(a.replica(), b.replica()))
+        .sorted(Comparator.comparingLong(ReplicaId::replica))
         .toList();
-    int place = successors.indexOf(self);
-    if (place < 0) {
-      return OptionalLong.empty();
+    int index = successors.indexOf(self);
+    if (index < 0) {
+      return OptionalInt.empty();
     }
-    int first = (int) Long.remainderUnsigned(group.value(), successors.size());
-    int turn = Math.floorMod(place - first, successors.size());
-    return OptionalLong.of(turn * TURN_MILLIS + jitter);
+    int first = new SplittableRandom(group.value()).nextInt(successors.size());
+    return OptionalInt.of(Math.floorMod(index - first, successors.size()));
   }
 }

@@ -1,35 +1,71 @@
 package io.quorate.raft.host;
 
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.Message;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.jraft.JraftFields;
+import io.quorate.raft.sleep.Sleep;
+import io.quorate.raft.sleep.WakeReason;
 import io.quorate.raft.storage.SharedMetaStorage;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts elections of one replica without an election timeout: on request, or after the leader's store has failed
- * ({@link CampaignOrder}). Thread-safe. Delayed elections run on the host's timers.
+ * Starts elections of one replica without an election timeout: on request, after its start, or after the leader's store has
+ * failed ({@link CampaignOrder}). Thread-safe.
+ *
+ * <p>A refused connection is only a hint. The replica then treats the leader's lease as expired and starts a pre-vote, which
+ * fails while a majority still receives the leader's heartbeats.
  */
 final class CampaignTrigger {
   private static final Logger LOG = LoggerFactory.getLogger(CampaignTrigger.class);
+  private static final CompletableFuture<Void> NO_ELECTION =
+      CompletableFuture.completedFuture(null);
+
+  /** The replacement of one leader. */
+  private static final class Failover {
+    final ReplicaId lost;
+    final int place;
+    final long sinceMillis = GroupSleep.now();
+    /** Completed at the end, or when requests must not wait any longer. */
+    final CompletableFuture<Void> waited = new CompletableFuture<>();
+
+    volatile OptionalLong preVoteMillis = OptionalLong.empty();
+
+    Failover(ReplicaId lost, int place) {
+      this.lost = lost;
+      this.place = place;
+    }
+  }
 
   private final Group group;
   private final GroupNode node;
   private final SharedMetaStorage meta;
-  private final HostTimers timers;
+  private final GroupTimers timers;
+  private final HostParts host;
   private final Participation participation;
-  private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicReference<@Nullable Failover> failover = new AtomicReference<>();
 
-  CampaignTrigger(Group group, GroupNode node, SharedMetaStorage meta, HostParts host) {
+  /** When this replica last granted a pre-vote or a vote. It may do so before it notices the failure itself. */
+  private volatile OptionalLong supportMillis = OptionalLong.empty();
+
+  CampaignTrigger(Group group, SharedMetaStorage meta, GroupTimers timers, HostParts host) {
     this.group = group;
-    this.node = node;
+    this.node = group.node();
     this.meta = meta;
-    this.timers = host.timers();
+    this.timers = timers;
+    this.host = host;
     this.participation = host.participation();
   }
 
@@ -53,41 +89,144 @@ final class CampaignTrigger {
     }
   }
 
-  /** Schedules an election if this replica follows a leader on the failed store. */
-  void leaderLost(long store, long jitterMillis) {
-    Optional<ReplicaId> leader = group.leadership().leader();
-    ReplicaId self = group.self();
-    if (!group.ready()
-        || leader.isEmpty()
-        || leader.get().store() != store
-        || self.store() == store) {
-      return;
+  /** Wakes the replica, and starts an election if its group needs one. */
+  void wake(WakeReason reason) {
+    Sleep sleep = group.sleep().state();
+    boolean starting = sleep.isStarting();
+    sleep.wake(reason, GroupSleep.now());
+    if (starting && meta.votedFor(group.self())) {
+      preVote();
     }
-    CampaignOrder.delayMillis(group.id(), group.membership().voters(), store, self, jitterMillis)
-        .ifPresent(delay -> {
-          if (scheduled.compareAndSet(false, true)) {
-            long term = group.highestVoteTerm();
-            timers.later(delay, () -> takeTurn(leader.get(), term, delay));
-          }
-        });
+    checkLeaderStore();
   }
 
-  /** Takes this replica's turn, see {@link CampaignOrder#step}. */
-  private void takeTurn(ReplicaId lost, long termThen, long waited) {
-    long term = group.highestVoteTerm();
-    boolean voted = term > termThen && meta.mayHaveVoted();
-    CampaignOrder.Step step = CampaignOrder.step(lost, group.leadership().leader(), voted, waited);
-    if (step == CampaignOrder.Step.WAIT) {
-      timers.later(
-          CampaignOrder.EXTRA_MILLIS,
-          () -> takeTurn(lost, term, waited + CampaignOrder.EXTRA_MILLIS));
+  /** See {@link ReplicatedLog#awaitElection}. */
+  CompletableFuture<Void> awaitElection() {
+    wake(WakeReason.LEADER_LOST);
+    Failover current = failover.get();
+    return current == null ? NO_ELECTION : current.waited;
+  }
+
+  /** Starts a failover if this replica follows a leader whose store refuses connections. */
+  void checkLeaderStore() {
+    Optional<ReplicaId> leader = group.leadership().leader();
+    if (!group.ready()
+        || leader.isEmpty()
+        || !host.liveness().isRefusing(leader.get().store())) {
       return;
     }
-    scheduled.set(false);
-    if (step == CampaignOrder.Step.CAMPAIGN) {
-      LOG.info(
-          "starting an election, the leader's store is down: group={} leader={}", group.id(), lost);
-      campaign();
+    CampaignOrder.place(group.id(), group.membership().voters(), leader.get().store(), group.self())
+        .ifPresent(place -> begin(new Failover(leader.get(), place)));
+  }
+
+  private void begin(Failover next) {
+    if (!failover.compareAndSet(null, next)) {
+      return;
     }
+    LOG.debug("the leader's store is down: group={} leader={}", group.id(), next.lost);
+    host.timers().later(CampaignOrder.ELECTION_MILLIS, () -> next.waited.complete(null));
+    if (next.place == 0) {
+      takeTurn(next);
+    } else {
+      host.timers().later(next.place * CampaignOrder.TURN_MILLIS, () -> takeTurn(next));
+    }
+  }
+
+  private void takeTurn(Failover current) {
+    if (failover.get() != current) {
+      return;
+    }
+    long now = GroupSleep.now();
+    boolean replaced = node.getNodeState() == State.STATE_LEADER
+        || group
+            .leadership()
+            .leader()
+            .filter(leader -> !leader.equals(current.lost))
+            .isPresent();
+    CampaignOrder.Step step = replaced || !group.ready()
+        ? CampaignOrder.Step.END
+        : CampaignOrder.step(current.place, electing(current, now), now - current.sinceMillis);
+    if (step == CampaignOrder.Step.END) {
+      failover.compareAndSet(current, null);
+      current.waited.complete(null);
+      return;
+    }
+    if (step == CampaignOrder.Step.PRE_VOTE) {
+      current.preVoteMillis = OptionalLong.of(now);
+      preVote();
+    }
+    host.timers().later(2 * CampaignOrder.TURN_MILLIS, () -> takeTurn(current));
+  }
+
+  private OptionalLong electing(Failover current, long now) {
+    return age(
+        node.getNodeState() == State.STATE_CANDIDATE ? current.preVoteMillis : supportMillis, now);
+  }
+
+  private static OptionalLong age(OptionalLong since, long now) {
+    return since.isPresent() ? OptionalLong.of(now - since.getAsLong()) : since;
+  }
+
+  private void preVote() {
+    if (participation.isFull() && node.getNodeState() != State.STATE_LEADER) {
+      expireLeader();
+      timers.expireNow();
+    }
+  }
+
+  private void expireLeader() {
+    JraftFields.setLeaderContact(
+        node, GroupSleep.now() - host.config().electionTimeout().toMillis());
+  }
+
+  /** Handles another replica's request for a pre-vote or a vote. Blocks on disk I/O. */
+  Message vote(RequestVoteRequest request) {
+    // The candidate may have noticed the failure a moment earlier.
+    Optional<ReplicaId> leader = group.leadership().leader();
+    if (leader.isPresent() && host.liveness().isDisconnected(leader.get().store())) {
+      expireLeader();
+    }
+    Failover current = failover.get();
+    Message response;
+    if (!request.getPreVote()) {
+      response = node.handleRequestVoteRequest(request);
+    } else if (current != null && precedes(current, request)) {
+      response = RequestVoteResponse.newBuilder()
+          .setTerm(group.highestVoteTerm())
+          .setGranted(false)
+          .build();
+    } else {
+      response = node.handlePreVoteRequest(request);
+    }
+    long now = GroupSleep.now();
+    if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
+      supportMillis = OptionalLong.of(now);
+    } else if (current != null
+        && CampaignOrder.overtakes(age(current.preVoteMillis, now), electing(current, now))) {
+      current.preVoteMillis = OptionalLong.of(now);
+      preVote();
+    }
+    return response;
+  }
+
+  /** Returns whether this replica is the first in the order, and its log is as good as the candidate's. */
+  private boolean precedes(Failover current, RequestVoteRequest candidate) {
+    LogId theirs = new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm());
+    return CampaignOrder.refusesPreVotes(current.place, GroupSleep.now() - current.sinceMillis)
+        && JraftFields.log(node).getLastLogId(/* isFlush= */ true).compareTo(theirs) >= 0;
+  }
+
+  /** Called when the replica leads or follows a leader. */
+  void onLeaderKnown() {
+    Failover ended = failover.getAndSet(null);
+    if (ended != null) {
+      ended.waited.complete(null);
+    }
+  }
+
+  /** Returns whether requests should not be sent to this leader. */
+  boolean suspects(ReplicaId leader) {
+    Failover current = failover.get();
+    return current != null && current.lost.equals(leader);
   }
 }

@@ -9,7 +9,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.util.ThreadId;
-import com.alipay.sofa.jraft.util.Utils;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
@@ -58,6 +57,10 @@ final class Followers {
     changing = now;
   }
 
+  boolean isChanging() {
+    return changing;
+  }
+
   /**
    * Returns the index up to which every replica has the log; empty if this replica is not the
    * leader.
@@ -93,8 +96,12 @@ final class Followers {
     // Before its first successful response, a replicator's next index is only a guess.
     long matched =
         JraftFields.hasSucceeded(replicator) ? Replicator.getNextIndex(replicator) - 1 : -1;
-    long silent = Utils.monotonicMs() - Replicator.getLastRpcSendTimestamp(replicator);
-    return new ReplicaProgress(other, matched, Math.max(0, silent));
+    long now = GroupSleep.now();
+    long silent = now - Replicator.getLastRpcSendTimestamp(replicator);
+    return new ReplicaProgress(
+        other,
+        matched,
+        group.sleep().state().silentMillis(other.store(), Math.max(0, silent), now));
   }
 
   /** Sends an extra heartbeat to the replicas on that store. Takes the replicator's lock. */

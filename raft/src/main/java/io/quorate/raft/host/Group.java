@@ -60,6 +60,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private final UnappliedEntries unapplied;
   private final Proposals proposals;
   private final Followers followers;
+  private final GroupTimers timers;
+  private final GroupSleep sleep;
 
   private volatile @Nullable LogManager logManager;
   private volatile JraftFields.@Nullable Parts parts;
@@ -102,7 +104,9 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         host.pendingProposals(),
         host.metrics());
     this.followers = new Followers(this, host);
-    this.campaignTrigger = new CampaignTrigger(this, node, meta, host);
+    this.timers = new GroupTimers(host.timers());
+    this.sleep = new GroupSleep(this, meta, timers, host);
+    this.campaignTrigger = new CampaignTrigger(this, meta, timers, host);
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
   }
 
@@ -111,7 +115,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     storage.onDamage(this::onCorrupt);
     storage.onFailedRead(followers::releaseLocks);
     GroupStages stages = new GroupStages(host.loops(), storage, machine);
-    host.timers().whileStarting(() -> stages.whileStarting(this::initNode));
+    timers.whileStarting(() -> stages.whileStarting(this::initNode));
     ScheduledExecutorService scanner = JraftFields.readScanner(node);
     scanner.shutdownNow();
     JraftFields.Parts started = JraftFields.parts(node);
@@ -124,11 +128,9 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   private void initNode() {
     boolean up = node.init(GroupNode.options(
-        host.config(),
+        host,
         id.value(),
-        host.peers(),
-        host.transport(),
-        host.elections(),
+        sleep,
         new GroupNode.Stores(storage, meta, snapshots),
         machine,
         this::built));
@@ -274,7 +276,9 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   private void end(String reason) {
     ended = reason;
-    leadership.stopLeading();
+    var unused = notLeading();
+    // The leader must notice that this follower no longer responds.
+    sleep.wake();
     readIndexService.end(reason);
     applied.end();
   }
@@ -364,7 +368,16 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   @Override
   public long notLeading() {
-    return leadership.stopLeading();
+    long term = leadership.stopLeading();
+    if (term > 0) {
+      sleep.state().onLeadershipLost(term, GroupSleep.now());
+    }
+    return term;
+  }
+
+  @Override
+  public void onLeaderKnown() {
+    campaignTrigger.onLeaderKnown();
   }
 
   @Override
@@ -446,14 +459,16 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   // Methods that the host calls.
 
-  /** Starts an election immediately, without a pre-vote. Blocks on disk I/O. */
-  void campaign() {
-    campaignTrigger.campaign();
+  CampaignTrigger elections() {
+    return campaignTrigger;
   }
 
-  /** Schedules an election if this replica follows a leader on the failed store. */
-  void leaderLost(long store, long jitterMillis) {
-    campaignTrigger.leaderLost(store, jitterMillis);
+  GroupSleep sleep() {
+    return sleep;
+  }
+
+  long lastIndex() {
+    return started().log().getLastLogIndex();
   }
 
   LogTruncator logTruncator() {

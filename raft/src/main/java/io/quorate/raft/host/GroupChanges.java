@@ -38,6 +38,7 @@ final class GroupChanges {
     CompletableFuture<Status> ended = new CompletableFuture<>();
     PeerId peer = group.peers().toPeer(change.replica());
     group.followers().changing(true);
+    group.sleep().wake();
     waiting.execute(() -> {
       try {
         switch (change.kind()) {

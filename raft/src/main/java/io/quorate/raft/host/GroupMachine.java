@@ -48,6 +48,9 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
 
     void following(LeaderChangeContext context);
 
+    /** Called after the state machine was told that it leads, and after {@link #following}. */
+    void onLeaderKnown();
+
     void onLeaderUnknown();
 
     void failed(String reason);
@@ -234,6 +237,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
       LOG.info("became raft leader: group={} term={}", group, term);
       events.leading(term);
       machine.onLeading(term);
+      events.onLeaderKnown();
     }
   }
 
@@ -250,6 +254,7 @@ final class GroupMachine<R> implements com.alipay.sofa.jraft.StateMachine {
   @Override
   public void onStartFollowing(LeaderChangeContext context) {
     events.following(context);
+    events.onLeaderKnown();
   }
 
   @Override

@@ -17,7 +17,6 @@ import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.alipay.sofa.jraft.util.concurrent.SingleThreadExecutor;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.jraft.JraftThreads;
-import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.SharedLogStorage;
 import io.quorate.raft.storage.SharedMetaStorage;
 import io.quorate.raft.transport.GroupRpc;
@@ -89,15 +88,14 @@ final class GroupNode extends NodeImpl {
   }
 
   static NodeOptions options(
-      RaftConfig config,
+      HostParts host,
       long group,
-      PeerIds peers,
-      RaftTransport transport,
-      Executor elections,
+      GroupRpc.Activity activity,
       Stores stores,
       StateMachine machine,
       Stage stage) {
-    Options options = new Options(group, peers, transport, elections);
+    RaftConfig config = host.config();
+    Options options = new Options(group, host, activity);
     int election = Math.toIntExact(config.electionTimeout().toMillis());
     options.setElectionTimeoutMs(election);
     options.setFsm(machine);
@@ -136,21 +134,24 @@ final class GroupNode extends NodeImpl {
 
   private static final class Options extends NodeOptions implements GroupRpc {
     private final long group;
-    private final PeerIds peers;
-    private final RaftTransport transport;
-    private final Executor elections;
+    private final HostParts host;
+    private final Activity activity;
     private volatile boolean silent;
 
-    Options(long group, PeerIds peers, RaftTransport transport, Executor elections) {
+    Options(long group, HostParts host, Activity activity) {
       this.group = group;
-      this.peers = peers;
-      this.transport = transport;
-      this.elections = elections;
+      this.host = host;
+      this.activity = activity;
     }
 
     @Override
     public Executor elections() {
-      return elections;
+      return host.elections();
+    }
+
+    @Override
+    public Activity activity() {
+      return activity;
     }
 
     @Override
@@ -160,7 +161,7 @@ final class GroupNode extends NodeImpl {
 
     @Override
     public RaftTransport transport() {
-      return transport;
+      return host.transport();
     }
 
     @Override
@@ -170,7 +171,7 @@ final class GroupNode extends NodeImpl {
 
     @Override
     public long store(Endpoint endpoint) {
-      return peers.store(endpoint);
+      return host.peers().store(endpoint);
     }
   }
 

@@ -22,6 +22,7 @@ import io.quorate.raft.ReplicaId;
 import io.quorate.raft.mailbox.BlockingMode;
 import io.quorate.raft.mailbox.Mailbox;
 import io.quorate.raft.mailbox.MailboxThreads;
+import io.quorate.raft.sleep.Sleep;
 import io.quorate.raft.storage.SharedMetaStorage;
 import io.quorate.raft.transport.Inbound.Answers;
 import io.quorate.raft.transport.MessageTypes;
@@ -164,8 +165,7 @@ final class GroupRequests {
       return;
     }
     if (request instanceof RequestVoteRequest vote) {
-      response =
-          vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
+      response = group.elections().vote(vote);
     } else if (request instanceof TimeoutNowRequest now) {
       response = node.handleTimeoutNowRequest(
           now,
@@ -180,8 +180,14 @@ final class GroupRequests {
     }
   }
 
-  /** Handles a heartbeat. Takes the node's lock for a short check. */
-  RaftHeartbeatResponse onHeartbeat(RaftHeartbeat raftHeartbeat, long fromStore) {
+  /**
+   * Handles a heartbeat. Takes the node's lock for a short check.
+   *
+   * @param epoch liveness epoch of the leader's store when the heartbeat arrived
+   */
+  RaftHeartbeatResponse onHeartbeat(RaftHeartbeat raftHeartbeat, long fromStore, long epoch) {
+    Sleep sleep = group.sleep().state();
+    sleep.onMessage(fromStore, GroupSleep.now());
     AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
         .setGroupId(node.getGroupId())
         .setServerId(leader(fromStore, raftHeartbeat.getFromReplica()))
@@ -195,7 +201,12 @@ final class GroupRequests {
         request,
         new RpcRequestClosure(
             IgnoredResponseContext.INSTANCE, AppendEntriesResponse.getDefaultInstance()));
-    return responseCallback(raftHeartbeat.getCallId(), response);
+    RaftHeartbeatResponse reply = heartbeatResponse(raftHeartbeat.getCallId(), response);
+    boolean asleep = raftHeartbeat.getSleep()
+        && reply.getSuccess()
+        && reply.getLastIndex() == raftHeartbeat.getPreviousIndex()
+        && sleep.accept(fromStore, epoch, raftHeartbeat.getTerm(), GroupSleep.now());
+    return asleep ? reply.toBuilder().setAsleep(true).build() : reply;
   }
 
   static RaftHeartbeatResponse refused(long callId, String reason) {
@@ -205,7 +216,7 @@ final class GroupRequests {
         .build();
   }
 
-  private static RaftHeartbeatResponse responseCallback(long callId, @Nullable Message reply) {
+  private static RaftHeartbeatResponse heartbeatResponse(long callId, @Nullable Message reply) {
     if (reply instanceof ErrorResponse error) {
       return refused(callId, "refused: " + error.getErrorMsg());
     }

@@ -9,9 +9,11 @@ import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.TruncationBound;
+import io.quorate.proto.WakeUp;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.mailbox.MailboxThreads;
+import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.transport.Inbound;
 import io.quorate.raft.transport.MessageTypes;
 import io.quorate.raft.transport.SnapshotOutput;
@@ -20,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +30,12 @@ final class HostInbound implements Inbound {
   /** Heartbeats handled as one task. */
   private static final int PORTION = 64;
 
-  private static final int JITTER_MILLIS = 30;
-
   private final long store;
   private final Map<Long, Group> groups;
   private final Participation participation;
   private final StateSnapshotTransfer states;
+  private final StoreLiveness liveness;
+  private final SleepScanner scanner;
   private final PendingVotes votes;
   private final Executor compute = MailboxThreads.shared().compute();
 
@@ -47,6 +48,8 @@ final class HostInbound implements Inbound {
       TransportConfig config,
       Map<Long, Group> groups,
       Participation participation,
+      StoreLiveness liveness,
+      SleepScanner scanner,
       StateSnapshotTransfer states,
       Supplier<RangeSnapshotTransfer> ranges) {
     this.store = store;
@@ -54,6 +57,8 @@ final class HostInbound implements Inbound {
         new PendingVotes(config.earlyVotes(), config.earlyVotePatience().toNanos());
     this.groups = groups;
     this.participation = participation;
+    this.liveness = liveness;
+    this.scanner = scanner;
     this.states = states;
     this.ranges = ranges;
   }
@@ -67,7 +72,7 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public void word(long fromStore, ByteString message) {
+  public void storeMessage(long fromStore, ByteString message) {
     storeMessageListener.onMessage(fromStore, message.toByteArray());
   }
 
@@ -111,6 +116,7 @@ final class HostInbound implements Inbound {
           "group=" + message.getGroupId() + " has replica " + group.self() + " on this store, not r"
               + message.getToReplica());
     } else {
+      group.sleep().state().onMessage(fromStore, GroupSleep.now());
       group.requests().accept(message, responder);
     }
   }
@@ -135,23 +141,25 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
+  public void heartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
+    long epoch = liveness.epoch(fromStore, GroupSleep.now());
     for (int from = 0; from < raftHeartbeats.size(); from += PORTION) {
       List<RaftHeartbeat> portion =
           raftHeartbeats.subList(from, Math.min(raftHeartbeats.size(), from + PORTION));
-      compute.execute(() -> respond(fromStore, portion, responder));
+      compute.execute(() -> respond(fromStore, epoch, portion, responder));
     }
   }
 
-  private void respond(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
+  private void respond(
+      long fromStore, long epoch, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
     List<RaftHeartbeatResponse> all = new ArrayList<>(raftHeartbeats.size());
     for (RaftHeartbeat raftHeartbeat : raftHeartbeats) {
-      all.add(respond(fromStore, raftHeartbeat));
+      all.add(respond(fromStore, epoch, raftHeartbeat));
     }
-    responder.pulses(all);
+    responder.heartbeats(all);
   }
 
-  private RaftHeartbeatResponse respond(long fromStore, RaftHeartbeat raftHeartbeat) {
+  private RaftHeartbeatResponse respond(long fromStore, long epoch, RaftHeartbeat raftHeartbeat) {
     Group group = groups.get(raftHeartbeat.getGroupId());
     if (group == null || !group.ready() || group.self().replica() != raftHeartbeat.getToReplica()) {
       reportMissing(raftHeartbeat.getGroupId(), group, raftHeartbeat.getToReplica());
@@ -161,7 +169,7 @@ final class HostInbound implements Inbound {
       return GroupRequests.refused(raftHeartbeat.getCallId(), participation.reason());
     }
     try {
-      return group.requests().onHeartbeat(raftHeartbeat, fromStore);
+      return group.requests().onHeartbeat(raftHeartbeat, fromStore, epoch);
     } catch (RuntimeException e) {
       group.requests().report(e);
       return GroupRequests.refused(raftHeartbeat.getCallId(), String.valueOf(e.getMessage()));
@@ -185,9 +193,32 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public void unreachable(long store) {
-    for (Group group : groups.values()) {
-      group.leaderLost(store, ThreadLocalRandom.current().nextInt(JITTER_MILLIS));
+  public void storeHeartbeat(long fromStore) {
+    liveness.onHeartbeat(fromStore, GroupSleep.now());
+  }
+
+  @Override
+  public void wakeUp(long fromStore, WakeUp message) {
+    Group group = groups.get(message.getGroupId());
+    if (group != null) {
+      group.sleep().state().onWakeUp(fromStore, message.getEndedTerm(), GroupSleep.now());
     }
+  }
+
+  @Override
+  public void streamEnded(long fromStore) {
+    liveness.onStreamEnded(fromStore);
+  }
+
+  @Override
+  public void unreachable(long store) {
+    liveness.onRefused(store, GroupSleep.now());
+    for (Group group : groups.values()) {
+      // The scan wakes sleeping replicas in portions.
+      if (!group.sleep().state().isAsleep()) {
+        group.elections().checkLeaderStore();
+      }
+    }
+    scanner.scanSoon();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.raft.host;
 
 import io.quorate.memory.MemoryPool;
+import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.transport.RaftTransport;
@@ -22,6 +23,7 @@ final class HostParts {
   private final RangeSnapshotTransfer ranges;
   private final RaftTransport transport;
   private final Participation participation;
+  private final StoreLiveness liveness;
   private final RaftMetrics metrics;
   private final MemoryPool entries;
   private final AtomicInteger pendingProposals = new AtomicInteger();
@@ -37,6 +39,7 @@ final class HostParts {
       RangeSnapshotTransfer ranges,
       RaftTransport transport,
       Participation participation,
+      StoreLiveness liveness,
       RaftMetrics metrics) {
     this.config = config;
     this.database = database;
@@ -48,6 +51,7 @@ final class HostParts {
     this.ranges = ranges;
     this.transport = transport;
     this.participation = participation;
+    this.liveness = liveness;
     this.metrics = metrics;
     this.entries = new MemoryPool("Raft log entries", config.maxLogBytesInMemory(), Duration.ZERO);
   }
@@ -86,6 +90,10 @@ final class HostParts {
 
   Participation participation() {
     return participation;
+  }
+
+  StoreLiveness liveness() {
+    return liveness;
   }
 
   RaftMetrics metrics() {

@@ -1,9 +1,7 @@
 package io.quorate.raft.host;
 
-import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.timer.HashedWheelTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
-import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.DaemonThreads;
@@ -11,12 +9,9 @@ import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.raft.jraft.JraftThreads;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +29,6 @@ final class HostTimers implements AutoCloseable {
   private static final int WHEEL = 256;
   private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /**
-   * jraft requests timers without a reference to the host. So the host stores itself here while it starts a node on
-   * this thread.
-   */
-  private static final ThreadLocal<@Nullable HostTimers> STARTING = new ThreadLocal<>();
-
   private final RepeatedFailureLog timerFailures =
       new RepeatedFailureLog("jraft timer failed", LOG::error);
   private final HashedWheelTimer wheel;
@@ -53,28 +42,6 @@ final class HostTimers implements AutoCloseable {
     this.heartbeats = new Due(heartbeatExecutor, 64);
     // Elections may block on disk I/O one after the other, so fewer of them run as one task.
     this.elections = new Due(electionExecutor, 4);
-  }
-
-  static @Nullable HostTimers starting() {
-    return STARTING.get();
-  }
-
-  /** Starts a node so that it uses these timers. */
-  void whileStarting(Runnable start) {
-    STARTING.set(this);
-    try {
-      start.run();
-    } finally {
-      STARTING.remove();
-    }
-  }
-
-  Timer electionTimer() {
-    return new ElectionTimer();
-  }
-
-  Scheduler scheduler() {
-    return new HeartbeatScheduler();
   }
 
   /**
@@ -100,6 +67,32 @@ final class HostTimers implements AutoCloseable {
   /** Runs a task once on the election threads. */
   void later(long millis, Runnable task) {
     arm(timeout -> elections.add(task), millis);
+  }
+
+  /** Runs a task on the election threads now. */
+  void runElection(Runnable task) {
+    elections.add(task);
+  }
+
+  /** Runs a task on the threads for heartbeats now. */
+  void runHeartbeat(Runnable task) {
+    heartbeats.add(task);
+  }
+
+  /**
+   * Calls {@code due} on the timer's thread after the delay.
+   *
+   * @throws IllegalStateException if the host has closed
+   */
+  Timeout after(long nanos, Runnable due) {
+    return wheel.newTimeout(timeout -> due.run(), nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Shortens a delay so that it ends together with those of other heartbeats. */
+  static long aligned(long nanos) {
+    return nanos > 2 * HEARTBEAT_NANOS
+        ? nanos - Math.floorMod(System.nanoTime() + nanos, HEARTBEAT_NANOS)
+        : nanos;
   }
 
   /**
@@ -173,63 +166,6 @@ final class HostTimers implements AutoCloseable {
           timerFailures.failed(e);
         }
       }
-    }
-  }
-
-  /**
-   * Timers for jraft's elections, votes and step-downs. They share the host's timer wheel, which stays active when they
-   * stop.
-   */
-  private final class ElectionTimer implements Timer {
-    @Override
-    public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
-      return wheel.newTimeout(timeout -> elections.add(() -> run(task, timeout)), delay, unit);
-    }
-
-    private void run(TimerTask task, Timeout timeout) {
-      try {
-        task.run(timeout);
-      } catch (Exception e) {
-        timerFailures.failed(e);
-      }
-    }
-
-    @Override
-    public Set<Timeout> stop() {
-      return Set.of();
-    }
-  }
-
-  /** Runs jraft's heartbeats and other one-time tasks. */
-  private final class HeartbeatScheduler implements Scheduler {
-    @Override
-    public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-      OneShot shot = new OneShot(command);
-      long nanos = unit.toNanos(Math.max(0, delay));
-      if (nanos > 2 * HEARTBEAT_NANOS) {
-        long now = System.nanoTime();
-        long due = now + nanos;
-        nanos = due - Math.floorMod(due, HEARTBEAT_NANOS) - now;
-      }
-      shot.arm(wheel.newTimeout(timeout -> heartbeats.add(shot), nanos, TimeUnit.NANOSECONDS));
-      return shot;
-    }
-
-    @Override
-    public ScheduledFuture<?> scheduleAtFixedRate(
-        Runnable command, long initialDelay, long period, TimeUnit unit) {
-      throw new UnsupportedOperationException("jraft's nodes have no periodic tasks");
-    }
-
-    @Override
-    public ScheduledFuture<?> scheduleWithFixedDelay(
-        Runnable command, long initialDelay, long delay, TimeUnit unit) {
-      throw new UnsupportedOperationException("jraft's nodes have no periodic tasks");
-    }
-
-    @Override
-    public void shutdown() {
-      // The scheduler is shared by all groups of the host.
     }
   }
 }

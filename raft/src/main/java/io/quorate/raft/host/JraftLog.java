@@ -53,9 +53,17 @@ final class JraftLog<R> implements ReplicatedLog<R> {
 
   @Override
   public Leadership leadership() {
-    return isSuspended()
+    Leadership known = group.leadership().now();
+    boolean lost =
+        known.leader().isPresent() && group.elections().suspects(known.leader().get());
+    return lost || isSuspended()
         ? new Leadership(group.highestVoteTerm(), Optional.empty(), false)
-        : group.leadership().now();
+        : known;
+  }
+
+  @Override
+  public CompletableFuture<Void> awaitElection() {
+    return group.elections().awaitElection();
   }
 
   @Override
@@ -148,6 +156,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
   public CompletableFuture<Void> transferLeadership(ReplicaId to) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     waiting.execute(() -> guarded(done, () -> {
+      group.sleep().wake();
       Status status = node.transferLeadershipTo(group.peers().toPeer(to));
       if (status.isOk()) {
         done.complete(null);
@@ -160,7 +169,7 @@ final class JraftLog<R> implements ReplicatedLog<R> {
 
   @Override
   public void campaign() {
-    waiting.execute(group::campaign);
+    waiting.execute(group.elections()::campaign);
   }
 
   /**

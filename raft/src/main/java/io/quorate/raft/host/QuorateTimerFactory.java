@@ -42,19 +42,11 @@ public final class QuorateTimerFactory implements RaftTimerFactory {
 
   @Override
   public Timer createTimer(String name) {
-    return starting().electionTimer();
+    return GroupTimers.starting().newTimer();
   }
 
   @Override
   public Scheduler createScheduler(int workers, String name) {
-    return starting().scheduler();
-  }
-
-  private static HostTimers starting() {
-    HostTimers timers = HostTimers.starting();
-    if (timers == null) {
-      throw new IllegalStateException("jraft with Quorate's timers runs only nodes of a RaftHost");
-    }
-    return timers;
+    return GroupTimers.starting().newScheduler();
   }
 }

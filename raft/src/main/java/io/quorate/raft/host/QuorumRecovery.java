@@ -95,7 +95,7 @@ public final class QuorumRecovery {
           voters,
           refusal.orElse("none"));
       if (refusal.isEmpty()) {
-        group.campaign();
+        group.elections().campaign();
         appendWhenLeading(group, first, CHECKS_MAX);
       }
     });

@@ -16,6 +16,7 @@ import io.quorate.raft.jraft.JraftPatches;
 import io.quorate.raft.jraft.JraftThreads;
 import io.quorate.raft.mailbox.MailboxConfig;
 import io.quorate.raft.mailbox.MailboxThreads;
+import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.storage.DatabaseMetrics;
 import io.quorate.raft.storage.DiskWatchdogLoop;
 import io.quorate.raft.storage.GroupSeeds;
@@ -63,6 +64,7 @@ public final class RaftHost implements AutoCloseable {
   private final GroupSeeds seeds;
   private final RangeSnapshotTransfer ranges;
   private final HostInbound inbound;
+  private final SleepScanner scanner;
   private final Participation participation = new Participation();
   private final DiskWatchdogLoop watchdog;
   /**
@@ -96,8 +98,17 @@ public final class RaftHost implements AutoCloseable {
         database.directory().resolve("snapshots"),
         threads.senders(),
         created::get);
+    StoreLiveness liveness = new StoreLiveness(config.electionTimeout().toMillis());
+    this.scanner = new SleepScanner(config, groups);
     this.inbound = new HostInbound(
-        config.storeId(), config.transport(), groups, participation, states, () -> ranges);
+        config.storeId(),
+        config.transport(),
+        groups,
+        participation,
+        liveness,
+        scanner,
+        states,
+        () -> ranges);
     this.transport = new RaftTransport(
         new StoreIdentity(config.clusterId(), config.storeId(), config.incarnation()),
         config.transport(),
@@ -110,7 +121,16 @@ public final class RaftHost implements AutoCloseable {
     RaftMetrics.bindLeaderChecks(metrics, transport);
     ranges.bind(metrics);
     this.parts = new HostParts(
-        config, database, threads, timers, states, ranges, transport, participation, meters);
+        config,
+        database,
+        threads,
+        timers,
+        states,
+        ranges,
+        transport,
+        participation,
+        liveness,
+        meters);
     RaftMetrics.bindLoops(metrics, parts.loops());
     transport.sendWhile(participation::isFull);
     this.watchdog = DiskWatchdogLoop.start(database, metrics, participation::setStalled);
@@ -145,6 +165,7 @@ public final class RaftHost implements AutoCloseable {
     timers.every(EXPIRE_EVERY_MILLIS, parts::expireRounds);
     timers.every(EXPIRE_EVERY_MILLIS, inbound::expireVotes);
     timers.every(EXPIRE_EVERY_MILLIS, parts.loops()::tick);
+    timers.every(config.heartbeat().toMillis(), () -> scanner.tick(transport));
     timers.every(TRUNCATE_EVERY_MILLIS, () -> JraftThreads.callbacks().execute(this::truncateLogs));
   }
 
@@ -188,7 +209,7 @@ public final class RaftHost implements AutoCloseable {
   /** Sends an application message to another store. It may be lost, and arrives at most once. */
   public void sendStoreMessage(long store, byte[] message) {
     if (!closed) {
-      transport.link(store).word(ByteString.copyFrom(message));
+      transport.link(store).sendStoreMessage(ByteString.copyFrom(message));
     }
   }
 

@@ -48,6 +48,15 @@ final class RaftMetrics {
     Gauge.builder("quorate.raft.leading", groups, RaftMetrics::leading)
         .description("replicas that are leaders")
         .register(registry);
+    Gauge.builder("quorate.raft.sleeping", groups, RaftMetrics::sleeping)
+        .description("idle replicas that send no heartbeats and run no timers")
+        .register(registry);
+  }
+
+  private static long sleeping(Map<Long, Group> groups) {
+    return groups.values().stream()
+        .filter(group -> group.sleep().state().isAsleep())
+        .count();
   }
 
   static void bindLeaderChecks(MeterRegistry registry, RaftTransport transport) {

@@ -53,6 +53,8 @@ public final class JraftFields {
       field(NodeImpl.class, "conf", ConfigurationEntry.class);
   private static final Field ELECTION_TIMER =
       field(NodeImpl.class, "electionTimer", RepeatedTimer.class);
+  private static final Field LEADER_CONTACT =
+      field(NodeImpl.class, "lastLeaderTimestamp", long.class);
   private static final Field READ_SCANNER =
       field(ReadOnlyServiceImpl.class, "scheduledExecutorService", ScheduledExecutorService.class);
   private static final Field HAS_SUCCEEDED = field(Replicator.class, "hasSucceeded", boolean.class);
@@ -130,6 +132,15 @@ public final class JraftFields {
    */
   public static boolean hasSucceeded(ThreadId replicator) {
     return (Boolean) get(HAS_SUCCEEDED, replicator.getData());
+  }
+
+  /** Sets the time of the last contact with the leader, or of a leader with its majority, in jraft's monotonic milliseconds. */
+  public static void setLeaderContact(NodeImpl node, long millis) {
+    try {
+      LEADER_CONTACT.setLong(node, millis);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(LEADER_CONTACT + " is not accessible", e);
+    }
   }
 
   public static ReentrantLock lock(ThreadId replicator) {

@@ -11,6 +11,20 @@ import java.util.concurrent.Executor;
  */
 @Internal
 public interface GroupRpc {
+  /** Tells the replica what it sends, so that it can sleep and wake. Must not block. */
+  interface Activity {
+    /** Called before entries, a snapshot or a message of an election are sent. */
+    void wake();
+
+    /** Returns whether the heartbeat for a follower with the log up to the index offers sleep. */
+    boolean offersSleep(long store, long term, long index);
+
+    /** Called when the follower has accepted the offer. */
+    void onAsleep(long store, long term, long index);
+  }
+
+  Activity activity();
+
   RaftTransport transport();
 
   long group();

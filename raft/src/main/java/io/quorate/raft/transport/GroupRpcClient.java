@@ -99,8 +99,12 @@ final class GroupRpcClient implements RpcClient {
     if (request instanceof AppendEntriesRequest append
         && append.getEntriesCount() == 0
         && !append.hasData()) {
-      link.sendHeartbeat(sendHeartbeat(rpc, append), callback, timeoutMs);
+      sendHeartbeat(rpc, link, append, callback, timeoutMs);
       return;
+    }
+    // Probes of a store that is down are repeated forever, and must not keep the group awake.
+    if (!(request instanceof AppendEntriesRequest probe) || probe.getEntriesCount() > 0) {
+      rpc.activity().wake();
     }
     Message message = (Message) request;
     InvokeCallback responseCallback = request instanceof RequestVoteRequest
@@ -118,7 +122,25 @@ final class GroupRpcClient implements RpcClient {
     }
   }
 
-  private RaftHeartbeat.Builder sendHeartbeat(GroupRpc rpc, AppendEntriesRequest append) {
+  private void sendHeartbeat(
+      GroupRpc rpc,
+      PeerLink link,
+      AppendEntriesRequest append,
+      InvokeCallback callback,
+      long timeoutMs) {
+    long term = append.getTerm();
+    long index = append.getPrevLogIndex();
+    RaftHeartbeat.Builder heartbeat = heartbeat(rpc, append)
+        .setSleep(append.getCommittedIndex() == index
+            && rpc.activity().offersSleep(link.store(), term, index));
+    link.sendHeartbeat(
+        heartbeat,
+        new PeerLink.HeartbeatCallback(
+            callback, () -> rpc.activity().onAsleep(link.store(), term, index)),
+        timeoutMs);
+  }
+
+  private RaftHeartbeat.Builder heartbeat(GroupRpc rpc, AppendEntriesRequest append) {
     return RaftHeartbeat.newBuilder()
         .setGroupId(rpc.group())
         .setFromReplica(replica(append.getServerId()))

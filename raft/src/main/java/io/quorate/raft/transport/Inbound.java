@@ -9,6 +9,7 @@ import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.TruncationBound;
+import io.quorate.proto.WakeUp;
 import java.util.List;
 
 /**
@@ -23,7 +24,7 @@ public interface Inbound {
   void request(long fromStore, RaftMessage request, Answers responder);
 
   /** Handles the heartbeats of one or more groups. */
-  void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
+  void heartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
 
   /**
    * Returns whether this store cannot confirm the leader of that term: the replica knows a later term, or does not
@@ -35,12 +36,20 @@ public interface Inbound {
   void truncationBounds(long fromStore, List<TruncationBound> bounds);
 
   /** Receives an application message from the other store. It belongs to no group. */
-  default void word(long fromStore, ByteString message) {}
+  default void storeMessage(long fromStore, ByteString message) {}
 
   /** Sends a snapshot to another store. The implementation must do this on a thread that may block. */
   default void snapshot(SnapshotFetch request, SnapshotOutput out) {
     out.refuse("snapshots are not supported");
   }
+
+  /** The store takes part in its groups. */
+  default void storeHeartbeat(long fromStore) {}
+
+  default void wakeUp(long fromStore, WakeUp message) {}
+
+  /** The stream from the store has ended or was replaced, so messages may be lost. */
+  default void streamEnded(long fromStore) {}
 
   /** A connection attempt to the store has just failed. */
   void unreachable(long store);
@@ -51,6 +60,6 @@ public interface Inbound {
 
     void refuse(long callId, String reason);
 
-    void pulses(List<RaftHeartbeatResponse> responses);
+    void heartbeats(List<RaftHeartbeatResponse> responses);
   }
 }

@@ -9,10 +9,13 @@ import io.quorate.proto.RaftHeartbeat;
 import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.TruncationBound;
+import io.quorate.proto.WakeUp;
 import io.quorate.raft.mailbox.BatchEnd;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -66,6 +69,13 @@ final class OutboundBuffer {
 
   @GuardedBy("lock")
   private final ArrayDeque<ByteString> storeMessages = new ArrayDeque<>();
+
+  /** At most one for each group. */
+  @GuardedBy("lock")
+  private final Map<Long, WakeUp> wakeUps = new HashMap<>();
+
+  @GuardedBy("lock")
+  private boolean storeHeartbeat;
 
   @GuardedBy("lock")
   private long bytes;
@@ -138,6 +148,27 @@ final class OutboundBuffer {
       lock.unlock();
     }
     BatchEnd.run(start);
+  }
+
+  void offerStoreHeartbeat() {
+    lock.lock();
+    try {
+      storeHeartbeat = true;
+    } finally {
+      lock.unlock();
+    }
+    flush();
+  }
+
+  void offerWakeUp(WakeUp message) {
+    lock.lock();
+    try {
+      wakeUps.merge(
+          message.getGroupId(), message, (a, b) -> a.getEndedTerm() > b.getEndedTerm() ? a : b);
+    } finally {
+      lock.unlock();
+    }
+    flush();
   }
 
   void offerBounds(List<TruncationBound> newest) {
@@ -231,6 +262,8 @@ final class OutboundBuffer {
       raftHeartbeatResponses = new ArrayList<>();
       bounds = new ArrayList<>();
       storeMessages.clear();
+      wakeUps.clear();
+      storeHeartbeat = false;
       sharedMemory.release(bytes);
       bytes = 0;
     } finally {
@@ -328,6 +361,12 @@ final class OutboundBuffer {
     if (!storeMessages.isEmpty()) {
       frame.addAllStoreMessages(storeMessages);
       storeMessages.clear();
+      any = true;
+    }
+    if (storeHeartbeat || !wakeUps.isEmpty()) {
+      frame.setStoreHeartbeat(storeHeartbeat).addAllWakeUps(wakeUps.values());
+      storeHeartbeat = false;
+      wakeUps.clear();
       any = true;
     }
     urgent = any;

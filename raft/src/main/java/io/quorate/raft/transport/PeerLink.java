@@ -17,6 +17,7 @@ import io.quorate.proto.RaftHeartbeat;
 import io.quorate.proto.RaftHeartbeatResponse;
 import io.quorate.proto.RaftMessage;
 import io.quorate.proto.TruncationBound;
+import io.quorate.proto.WakeUp;
 import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.BlockingMode;
 import io.quorate.raft.mailbox.LocalRunQueue;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,8 +117,21 @@ public final class PeerLink {
     }
   }
 
+  long store() {
+    return store;
+  }
+
+  /** Receives the response to a heartbeat, and before it the follower's report that it sleeps. */
+  record HeartbeatCallback(InvokeCallback callback, Runnable onAsleep) implements InvokeCallback {
+    @Override
+    public void complete(@Nullable Object result, @Nullable Throwable failure) {
+      callback.complete(result, failure);
+    }
+  }
+
   /** Sends a heartbeat with the next frame or tick. */
-  void sendHeartbeat(RaftHeartbeat.Builder heartbeat, InvokeCallback callback, long timeoutMillis) {
+  void sendHeartbeat(
+      RaftHeartbeat.Builder heartbeat, HeartbeatCallback callback, long timeoutMillis) {
     if (!stream.ensure()) {
       fail(callback, "store " + store + " is not reachable");
       return;
@@ -151,9 +166,21 @@ public final class PeerLink {
   }
 
   /** Sends an application message to the other store. It may be lost. */
-  public void word(ByteString message) {
+  public void sendStoreMessage(ByteString message) {
     if (stream.ensure()) {
       outboundBuffer.offerStoreMessage(message);
+    }
+  }
+
+  void sendStoreHeartbeat() {
+    if (stream.ensure()) {
+      outboundBuffer.offerStoreHeartbeat();
+    }
+  }
+
+  void sendWakeUp(WakeUp message) {
+    if (stream.ensure()) {
+      outboundBuffer.offerWakeUp(message);
     }
   }
 
@@ -172,7 +199,13 @@ public final class PeerLink {
    * Inbound#unreachable}.
    */
   void probe() {
+    stream.skipDelay();
     stream.ensure();
+  }
+
+  /** Allows a new connection at once: the store has just connected to this one. */
+  void onStoreConnected() {
+    stream.skipDelay();
   }
 
   /** Fails expired calls, and closes a stream that has pending calls but receives nothing. */
@@ -233,6 +266,9 @@ public final class PeerLink {
     Optional<Calls.Call> call = calls.remove(reply.getCallId());
     if (call.isEmpty()) {
       return;
+    }
+    if (reply.getAsleep() && call.get().callback() instanceof HeartbeatCallback heartbeat) {
+      heartbeat.onAsleep().run();
     }
     Message response;
     if (reply.getFailure().isEmpty()) {

@@ -97,6 +97,16 @@ final class PeerStream {
     return true;
   }
 
+  /** Ends the delay before the next connection attempt. */
+  void skipDelay() {
+    lock.lock();
+    try {
+      retryAtNanos = System.nanoTime();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** Closes the connection as if it had failed. */
   void reset(String reason) {
     Connection had;

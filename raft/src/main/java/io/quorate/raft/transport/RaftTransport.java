@@ -7,6 +7,7 @@ import io.quorate.failure.ClosedException;
 import io.quorate.memory.MemoryPool;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotPiece;
+import io.quorate.proto.WakeUp;
 import io.quorate.raft.mailbox.MailboxThreads;
 import java.time.Duration;
 import java.util.Map;
@@ -52,9 +53,41 @@ public final class RaftTransport implements AutoCloseable {
     this.addresses = addresses;
     this.channels = channels;
     this.inbound = inbound;
-    // The other store has stopped or restarted: a connection attempt shows which.
-    this.service = new RaftTransportService(
-        self, config, addresses, inbound, executor, store -> link(store).probe());
+    this.service =
+        new RaftTransportService(self, config, addresses, inbound, executor, new StreamEvents());
+  }
+
+  /** Handles the start and the end of the streams from other stores. */
+  private final class StreamEvents implements RaftTransportService.Listener {
+    @Override
+    public void opened(long store) {
+      inbound.streamEnded(store);
+      PeerLink link = links.get(store);
+      if (link != null) {
+        link.onStoreConnected();
+      }
+    }
+
+    @Override
+    public void ended(long store) {
+      inbound.streamEnded(store);
+      // The other store may have stopped: a connection attempt shows it.
+      link(store).probe();
+    }
+  }
+
+  /** Tells a store that this one takes part in its groups, unless it does not. */
+  public void sendStoreHeartbeat(long store) {
+    if (!closed && isSending()) {
+      link(store).sendStoreHeartbeat();
+    }
+  }
+
+  /** Wakes a replica on another store. The message is lost only together with the stream. */
+  public void sendWakeUp(long store, WakeUp message) {
+    if (!closed) {
+      link(store).sendWakeUp(message);
+    }
   }
 
   /** Returns the service that the application must add to its gRPC server. */

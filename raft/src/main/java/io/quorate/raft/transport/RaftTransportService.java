@@ -15,13 +15,13 @@ import io.quorate.proto.RaftMessage;
 import io.quorate.proto.RaftTransportGrpc;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotPiece;
+import io.quorate.proto.WakeUp;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,12 +34,19 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransportService.class);
   private static final int READY_BYTES = 1 << 20;
 
+  /** Receives the start and the end of streams. A stream that is replaced has no end. */
+  interface Listener {
+    void opened(long store);
+
+    void ended(long store);
+  }
+
   private final StoreIdentity self;
   private final TransportConfig config;
   private final PeerAddresses others;
   private final Inbound inbound;
   private final Executor executor;
-  private final LongConsumer lost;
+  private final Listener listener;
   private final Map<Long, Incoming> streams = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
@@ -49,13 +56,13 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
       PeerAddresses others,
       Inbound inbound,
       Executor executor,
-      LongConsumer lost) {
+      Listener listener) {
     this.self = self;
     this.config = config;
     this.others = others;
     this.inbound = inbound;
     this.executor = executor;
-    this.lost = lost;
+    this.listener = listener;
   }
 
   @Override
@@ -107,6 +114,12 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         handshake(frame);
         return;
       }
+      if (frame.getStoreHeartbeat()) {
+        inbound.storeHeartbeat(from);
+      }
+      for (WakeUp message : frame.getWakeUpsList()) {
+        inbound.wakeUp(from, message);
+      }
       if (frame.getMessagesCount() > 0) {
         LocalRunQueue.handle(() -> {
           for (RaftMessage message : frame.getMessagesList()) {
@@ -115,7 +128,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         });
       }
       if (frame.getHeartbeatsCount() > 0) {
-        inbound.pulses(from, frame.getHeartbeatsList(), this);
+        inbound.heartbeats(from, frame.getHeartbeatsList(), this);
       }
       if (frame.hasCheckLeader()) {
         confirm(frame.getCheckLeader());
@@ -124,7 +137,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         inbound.truncationBounds(from, frame.getTruncationBoundsList());
       }
       for (ByteString message : frame.getStoreMessagesList()) {
-        inbound.word(from, message);
+        inbound.storeMessage(from, message);
       }
     }
 
@@ -139,6 +152,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
       if (older != null) {
         older.refuse(Status.ABORTED, "store " + from + " opened a newer stream");
       }
+      listener.opened(from);
       responses.onNext(Handshake.to(from, first.getEnvelope().getFromIncarnation(), self));
       outboundBuffer.attach(this, Loops.ofThisThread());
     }
@@ -191,7 +205,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
       ended = true;
       outboundBuffer.detach();
       if (from != 0 && streams.remove(from, this) && !closed) {
-        lost.accept(from);
+        listener.ended(from);
       }
     }
 
@@ -225,7 +239,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     }
 
     @Override
-    public void pulses(List<RaftHeartbeatResponse> responses) {
+    public void heartbeats(List<RaftHeartbeatResponse> responses) {
       outboundBuffer.offerHeartbeatResponses(responses);
     }
 

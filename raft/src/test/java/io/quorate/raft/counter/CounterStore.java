@@ -2,6 +2,7 @@ package io.quorate.raft.counter;
 
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
@@ -32,6 +33,7 @@ final class CounterStore implements AutoCloseable {
   private final RaftDatabase database;
   private final RaftHost host;
   private final Server server;
+  private final MeterRegistry metrics = new SimpleMeterRegistry();
   private final Map<Long, Counters> machines = new ConcurrentHashMap<>();
   private final Map<Long, ReplicatedLog<Long>> logs = new ConcurrentHashMap<>();
 
@@ -50,7 +52,7 @@ final class CounterStore implements AutoCloseable {
       // The third store has the format of earlier versions.
       database.useSegments();
     }
-    this.host = RaftHost.open(config, database, addresses, channels, new SimpleMeterRegistry());
+    this.host = RaftHost.open(config, database, addresses, channels, metrics);
     try {
       this.server = NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
@@ -66,6 +68,10 @@ final class CounterStore implements AutoCloseable {
 
   long id() {
     return id;
+  }
+
+  int sleeping() {
+    return (int) metrics.get("quorate.raft.sleeping").gauge().value();
   }
 
   int port() {

@@ -6,7 +6,7 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.host.CampaignOrder.Step;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class CampaignOrderTest {
@@ -16,43 +16,58 @@ class CampaignOrderTest {
   private static final List<ReplicaId> VOTERS = List.of(THREE, ONE, TWO);
 
   @Test
-  void survivorsAreUsedInRotation() {
-    assertThat(delay(4, TWO)).isEqualTo(5);
-    assertThat(delay(4, THREE)).isEqualTo(CampaignOrder.TURN_MILLIS + 5);
-  }
-
-  @Test
-  void otherGroupsBeginWithOthers() {
-    assertThat(delay(5, TWO)).isEqualTo(CampaignOrder.TURN_MILLIS + 5);
-    assertThat(delay(5, THREE)).isEqualTo(5);
+  void survivorsHaveDifferentPlacesAndShareTheFirstOneOverAllGroups() {
+    int first = 0;
+    // Region ids grow in even steps.
+    for (long group = 4; group <= 400; group += 4) {
+      assertThat(List.of(place(group, TWO), place(group, THREE))).containsExactlyInAnyOrder(0, 1);
+      first += place(group, TWO) == 0 ? 1 : 0;
+    }
+    assertThat(first).isBetween(35, 65);
   }
 
   @Test
   void learnersAndTheLostStoreDoNotCampaign() {
-    assertThat(CampaignOrder.delayMillis(new GroupId(4), VOTERS, 1, new ReplicaId(4, 14), 0))
+    assertThat(CampaignOrder.place(new GroupId(4), VOTERS, 1, new ReplicaId(4, 14)))
         .isEmpty();
-    assertThat(CampaignOrder.delayMillis(new GroupId(4), VOTERS, 1, ONE, 0)).isEmpty();
+    assertThat(CampaignOrder.place(new GroupId(4), VOTERS, 1, ONE)).isEmpty();
   }
 
   @Test
-  void aReplicaCampaignsUnlessItHasVotedOrHasANewLeader() {
-    assertThat(step(Optional.of(ONE), /* voted= */ false, 250)).isEqualTo(Step.CAMPAIGN);
-    assertThat(step(Optional.empty(), /* voted= */ false, 250)).isEqualTo(Step.CAMPAIGN);
-    assertThat(step(Optional.empty(), /* voted= */ true, 250)).isEqualTo(Step.WAIT);
-    assertThat(step(Optional.of(TWO), /* voted= */ true, 250)).isEqualTo(Step.END);
+  void aReplicaWaitsForAnElectionInProgress() {
+    assertThat(CampaignOrder.step(1, OptionalLong.empty(), 100)).isEqualTo(Step.PRE_VOTE);
+    assertThat(CampaignOrder.step(1, OptionalLong.of(90), 100)).isEqualTo(Step.WAIT);
   }
 
   @Test
-  void theWaitForOtherCandidatesEnds() {
-    assertThat(step(Optional.empty(), /* voted= */ true, CampaignOrder.LAST_TURN_MILLIS + 1))
-        .isEqualTo(Step.CAMPAIGN);
+  void afterASplitVoteTheFirstReplicaRepeatsAlone() {
+    OptionalLong electing = OptionalLong.of(CampaignOrder.ELECTION_MILLIS + 100);
+    assertThat(CampaignOrder.step(0, electing, 700)).isEqualTo(Step.PRE_VOTE);
+    assertThat(CampaignOrder.step(1, electing, 700)).isEqualTo(Step.WAIT);
   }
 
-  private static Step step(Optional<ReplicaId> leader, boolean voted, long waitedMillis) {
-    return CampaignOrder.step(ONE, leader, voted, waitedMillis);
+  @Test
+  void ofTwoCrossingPreVotesOnlyTheFirstReplicasSucceeds() {
+    assertThat(CampaignOrder.refusesPreVotes(0, 150)).isTrue();
+    assertThat(CampaignOrder.refusesPreVotes(1, 150)).isFalse();
+    assertThat(CampaignOrder.refusesPreVotes(0, CampaignOrder.ELECTION_MILLIS)).isFalse();
   }
 
-  private static long delay(long group, ReplicaId self) {
-    return CampaignOrder.delayMillis(new GroupId(group), VOTERS, 1, self, 5).orElseThrow();
+  @Test
+  void aReplicaThatRefusedACandidateStartsAtOnceUnlessItJustDid() {
+    OptionalLong never = OptionalLong.empty();
+    assertThat(CampaignOrder.overtakes(never, never)).isTrue();
+    assertThat(CampaignOrder.overtakes(OptionalLong.of(10), never)).isFalse();
+    assertThat(CampaignOrder.overtakes(never, OptionalLong.of(10))).isFalse();
+  }
+
+  @Test
+  void theTurnsEnd() {
+    assertThat(CampaignOrder.step(0, OptionalLong.empty(), CampaignOrder.LAST_TURN_MILLIS + 1))
+        .isEqualTo(Step.END);
+  }
+
+  private static int place(long group, ReplicaId self) {
+    return CampaignOrder.place(new GroupId(group), VOTERS, 1, self).orElseThrow();
   }
 }

@@ -61,7 +61,8 @@ final class AdmissionController {
       Resolver resolver,
       LeaseLoop leases,
       LeaseRegistrar registrar,
-      LockWaitLoop lockWaits) {}
+      LockWaitLoop lockWaits,
+      ElectionWait elections) {}
 
   AdmissionController(
       RegionContext context,
@@ -99,6 +100,15 @@ final class AdmissionController {
     long now = context.now();
     long deadline = now + timeout;
     request.reached(StageTimes.Stage.MAILBOX, now);
+    if (context.term() == 0 && !message.getRange().getSerializable()) {
+      paths.elections().afterElection(() -> admit(request, sink, deadline));
+    } else {
+      admit(request, sink, deadline);
+    }
+  }
+
+  private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
+    Request message = request.message();
     Parsed parsed = Requests.parse(message);
     if (parsed instanceof Parsed.Refused refused) {
       Call.reject(request, sink, refused.refusal());

@@ -98,7 +98,14 @@ final class RequestPaths {
         context,
         services,
         new AdmissionController.Paths(
-            writes, reads, reader, resolver, leases, registrar, txns.turns()),
+            writes,
+            reads,
+            reader,
+            resolver,
+            leases,
+            registrar,
+            txns.turns(),
+            new ElectionWait(context, raft, config.maxWaitingReads())),
         load,
         raft.self().replica());
   }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.raft.sleep;
+
+import org.jspecify.annotations.NullMarked;
