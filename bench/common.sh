@@ -49,5 +49,8 @@ until_true() {
 # cluster_pids DIRECTORY: prints the process ids of a cluster, separated by commas.
 cluster_pids() { cat "$1"/*.pid | paste -sd,; }
 
+# metric PORT NAME: prints the sum of a metric over its labels, as a whole number.
+metric() { curl -s "127.0.0.1:$1/metrics" | awk -v name="$2" '$1 ~ "^" name "([{]|$)" { sum += $NF } END { printf "%.0f\n", sum }'; }
+
 # stop_cluster DIRECTORY: stops the cluster if there is one. Never fails, so that a trap continues.
 stop_cluster() { "$quorate" cluster stop --dir "$1" >/dev/null 2>&1 || true; }

@@ -2,6 +2,7 @@ package io.quorate.bench;
 
 import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
+import io.quorate.bench.elastic.GapsCommand;
 import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.load.RehearsalCommand;
 import io.quorate.bench.load.SummaryCommand;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Command;
       SummaryCommand.class,
       BalanceCommand.class,
       DisturbCommand.class,
+      GapsCommand.class,
       GroupCostCommand.class,
       MicroCommand.class,
       RehearsalCommand.class

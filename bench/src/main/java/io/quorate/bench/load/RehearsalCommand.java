@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -73,8 +74,19 @@ public final class RehearsalCommand implements Callable<Integer> {
             .commit();
       });
       playEtcd(cluster.storeAddress(1), value.toByteString());
+      // A failover that loads its classes first takes much longer.
+      cluster.killStore(leaderStore(cluster));
+      play(1, FEW, ClosedLoop.Mode.ASYNC, put);
     }
     return failed == 0 ? 0 : 1;
+  }
+
+  private static int leaderStore(EmbeddedCluster cluster) {
+    return IntStream.rangeClosed(1, 3)
+        .filter(store ->
+            cluster.store(store).filter(node -> !node.engine().led().isEmpty()).isPresent())
+        .findFirst()
+        .orElse(1);
   }
 
   private void playEtcd(String store, ByteString value) throws InterruptedException {
