@@ -10,6 +10,7 @@ import io.quorate.model.RegionError.Misdirected;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
+import io.quorate.proto.GroupProgress;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.WatchCreate;
 import io.quorate.proto.WatchRequest;
@@ -42,6 +43,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private final AccessGuard.OfWatches guard;
   private final Consumer<WatchStream> onEnd;
   private final WatchConnection connection;
+  private final WatchGroups groups = new WatchGroups();
   private final AtomicBoolean ended = new AtomicBoolean();
   private boolean known;
 
@@ -97,10 +99,14 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     for (long id : request.getProgressList()) {
       connection.progress(id);
     }
+    for (GroupProgress progress : request.getGroupProgressList()) {
+      groups.request(progress).forEach(connection::progress);
+    }
   }
 
   private void create(WatchCreate create) {
     KeyRange range = Wire.range(create.getRange());
+    groups.add(create.getWatchId(), create.getGroup());
     connection.create(
         new WatchSpec(
             create.getWatchId(),
@@ -124,6 +130,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public void send(WatchResponse message) {
+    groups.filter(message).forEach(this::add);
+  }
+
+  private void add(WatchResponse message) {
     if (message.hasRefused() && AccessGuard.isAuthFailure(message.getRefused())) {
       authFailure = message.getRefused().getMessage();
     }

@@ -46,6 +46,9 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   private int failures;
   private boolean resolvedRevisionRequested;
   private boolean created;
+  /** Whether the store reports one resolved revision for all region watches of the session. */
+  private boolean grouped;
+
   private long lastReceivedNanos;
   private long openedNanos;
   /** Incremented when the state changes, so that outdated timers and lookups have no effect. */
@@ -121,6 +124,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     stream = on;
     phase = Phase.LISTENING;
     created = false;
+    grouped = false;
     resolvedRevisionRequested = false;
     openedNanos = System.nanoTime();
     lastReceivedNanos = openedNanos;
@@ -138,6 +142,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
             .setPrevious(options.previous())
             .setAnyReplica(options.anyReplica())
             .setBelowCompacted(options.belowCompacted())
+            .setGroup(session.group())
             .setResumed(start.revision() > session.start()),
         this);
   }
@@ -156,6 +161,7 @@ final class RegionWatch implements WatchStream.ResponseHandler {
       failed(WatchSession.failure(response));
     } else {
       created |= response.getCreated();
+      grouped |= response.getGrouped();
       if (response.getResolved() != 0) {
         resolvedRevisionRequested = false;
       }
@@ -194,8 +200,28 @@ final class RegionWatch implements WatchStream.ResponseHandler {
     }
   }
 
+  @Override
+  public void onGroupResolved(long revision) {
+    if (phase == Phase.LISTENING && grouped) {
+      lastReceivedNanos = System.nanoTime();
+      resolvedRevisionRequested = false;
+      session.onResolved(this, revision);
+    }
+  }
+
+  /** Requests the resolved revision that the session waits for, together with its other regions on the store. */
+  void awaitResolvedRevision(long revision) {
+    WatchStream on = stream;
+    if (phase != Phase.LISTENING
+        || !grouped
+        || on == null
+        || !on.requestGroupProgress(id, revision)) {
+      requestResolvedRevision();
+    }
+  }
+
   /** Requests the resolved revision, unless a request is pending. */
-  void requestResolvedRevision() {
+  private void requestResolvedRevision() {
     WatchStream on = stream;
     if (phase == Phase.LISTENING && created && !resolvedRevisionRequested && on != null) {
       resolvedRevisionRequested = true;

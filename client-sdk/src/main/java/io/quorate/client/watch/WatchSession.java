@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ final class WatchSession implements Watch {
   /** Size from which on revisions are divided with {@link WatchOptions#fragments}. */
   private static final long FRAGMENT_BYTES = 1 << 20;
 
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
+  private final long number = NUMBERS.incrementAndGet();
   private final WatchClient client;
   private final KeyRange range;
   private final WatchOptions options;
@@ -180,10 +184,20 @@ final class WatchSession implements Watch {
         merge().event(regionWatch.part(), entry);
       }
     }
-    if (response.getResolved() != 0) {
-      merge().resolved(regionWatch.part(), response.getResolved());
+    onResolved(regionWatch, response.getResolved());
+  }
+
+  /** Handles a resolved revision of a region watch; 0 is none. */
+  void onResolved(RegionWatch regionWatch, long revision) {
+    if (revision != 0) {
+      merge().resolved(regionWatch.part(), revision);
     }
     client.touch(this);
+  }
+
+  /** Returns the group of the region watches on each store; 0 if they need none because they do not wait for each other. */
+  long group() {
+    return options.immediate() || range.isSingle() ? 0 : number;
   }
 
   private static WatchMerge.Entry entry(ByteString bytes) {
@@ -221,8 +235,9 @@ final class WatchSession implements Watch {
     reportProgress(frontier);
     long awaited = progress.isPending() ? progress.awaited() : 0;
     for (RegionWatch regionWatch : regionWatches.values()) {
-      if (regionWatch.part().frontier() < Math.max(awaited, created.waitsFor(regionWatch.part()))) {
-        regionWatch.requestResolvedRevision();
+      long needed = Math.max(awaited, created.waitsFor(regionWatch.part()));
+      if (regionWatch.part().frontier() < needed) {
+        regionWatch.awaitResolvedRevision(needed);
       }
     }
     applyBackpressure(created);

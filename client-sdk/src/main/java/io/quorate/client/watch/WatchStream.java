@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.proto.Envelope;
+import io.quorate.proto.GroupProgress;
 import io.quorate.proto.WatchCreate;
 import io.quorate.proto.WatchRequest;
 import io.quorate.proto.WatchResponse;
@@ -26,7 +27,17 @@ final class WatchStream {
   interface ResponseHandler {
     void onResponse(WatchResponse response);
 
+    /** No event at or below the revision will follow on the created watches of this one's group. */
+    void onGroupResolved(long revision);
+
     void broken(String reason);
+  }
+
+  /** The region watches of one session on this stream. The store reports one resolved revision for all of them. */
+  private static final class Group {
+    final Map<Long, ResponseHandler> members = new HashMap<>();
+    /** The member that sent the pending request; 0 if none is pending. */
+    long requestedBy;
   }
 
   private final StoreDescriptor store;
@@ -34,6 +45,8 @@ final class WatchStream {
   private final Envelope envelope;
   private final Runnable afterMessage;
   private final Map<Long, ResponseHandler> responseHandlers = new HashMap<>();
+  private final Map<Long, Group> groups = new HashMap<>();
+  private final Map<Long, Long> groupOfWatch = new HashMap<>();
   private WatchRequest.Builder pendingRequests = WatchRequest.newBuilder();
   private @Nullable ClientCall<WatchRequest, WatchResponseBatch> call;
   private int generation;
@@ -62,6 +75,13 @@ final class WatchStream {
   long create(WatchCreate.Builder create, ResponseHandler responseHandler) {
     long id = ++lastId;
     responseHandlers.put(id, responseHandler);
+    if (create.getGroup() != 0) {
+      groups
+          .computeIfAbsent(create.getGroup(), any -> new Group())
+          .members
+          .put(id, responseHandler);
+      groupOfWatch.put(id, create.getGroup());
+    }
     pendingRequests.addCreates(create.setWatchId(id));
     flushLater();
     return id;
@@ -69,7 +89,7 @@ final class WatchStream {
 
   /** Ends a region watch. Its handler receives nothing more. */
   void cancel(long id) {
-    if (responseHandlers.remove(id) != null) {
+    if (remove(id) != null) {
       pendingRequests.addCancels(id);
       flushLater();
     }
@@ -81,9 +101,60 @@ final class WatchStream {
     flushLater();
   }
 
+  /**
+   * Requests the resolved revision of a region watch's group, unless a request is pending.
+   *
+   * @param revision that the session waits for
+   * @return false if the watch is alone in its group, and must ask for itself
+   */
+  boolean requestGroupProgress(long id, long revision) {
+    long number = groupOfWatch.getOrDefault(id, 0L);
+    Group group = groups.get(number);
+    if (group == null || group.members.size() == 1) {
+      return false;
+    }
+    if (group.requestedBy == 0) {
+      group.requestedBy = id;
+      pendingRequests.addGroupProgress(
+          GroupProgress.newBuilder().setGroup(number).setRevision(revision));
+      flushLater();
+    }
+    return true;
+  }
+
+  private void onGroupProgress(GroupProgress progress) {
+    Group group = groups.get(progress.getGroup());
+    if (group != null) {
+      group.requestedBy = 0;
+      List.copyOf(group.members.values())
+          .forEach(member -> member.onGroupResolved(progress.getRevision()));
+    }
+  }
+
+  private @Nullable ResponseHandler remove(long id) {
+    Long number = groupOfWatch.remove(id);
+    Group group = number == null ? null : groups.get(number);
+    if (group != null) {
+      group.members.remove(id);
+      // The store does not answer if it has ended all created watches of the group before the
+      // request arrives.
+      group.requestedBy = group.requestedBy == id ? 0 : group.requestedBy;
+      if (group.members.isEmpty()) {
+        groups.remove(number);
+      }
+    }
+    return responseHandlers.remove(id);
+  }
+
+  private void removeAll() {
+    responseHandlers.clear();
+    groups.clear();
+    groupOfWatch.clear();
+  }
+
   void close() {
     end("closed");
-    responseHandlers.clear();
+    removeAll();
     channel.close();
   }
 
@@ -99,6 +170,7 @@ final class WatchStream {
     if (pendingRequests.getCreatesCount()
             + pendingRequests.getCancelsCount()
             + pendingRequests.getProgressCount()
+            + pendingRequests.getGroupProgressCount()
         == 0) {
       return;
     }
@@ -145,7 +217,7 @@ final class WatchStream {
   private void broken(String reason) {
     end(reason);
     List<ResponseHandler> handlers = List.copyOf(responseHandlers.values());
-    responseHandlers.clear();
+    removeAll();
     String message = "store " + store.id() + " at " + store.clientAddress() + ": " + reason;
     handlers.forEach(responseHandler -> responseHandler.broken(message));
     afterMessage.run();
@@ -174,10 +246,13 @@ final class WatchStream {
       }
       current.request(1);
       for (WatchResponse response : batch.getResponsesList()) {
+        if (response.hasGroupProgress()) {
+          onGroupProgress(response.getGroupProgress());
+          continue;
+        }
         boolean last = response.getEndCase() != WatchResponse.EndCase.END_NOT_SET;
-        ResponseHandler responseHandler = last
-            ? responseHandlers.remove(response.getWatchId())
-            : responseHandlers.get(response.getWatchId());
+        ResponseHandler responseHandler =
+            last ? remove(response.getWatchId()) : responseHandlers.get(response.getWatchId());
         if (responseHandler != null) {
           responseHandler.onResponse(response);
         }
