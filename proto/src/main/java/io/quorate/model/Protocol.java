@@ -23,7 +23,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
    * it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 6;
+  public static final int FEATURE_LEVEL_MAX = 7;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
@@ -40,8 +40,14 @@ public final class Protocol {
   /** Feature level from which regions accept range locks and imports. */
   public static final int WHOLE_RANGES = 6;
 
+  /** Feature level from which a retried write is recognized until the GC safe point, however many revisions have passed. */
+  public static final int LASTING_RETRIES = 7;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
+
+  /** A region that owns more leases is split between their ids. Regions with more than half as many together are not merged. */
+  public static final int MAX_LEASES_PER_REGION = 10_000;
 
   /** Name of the GC barrier that a restore holds. Restored keys do not expire while it exists. */
   public static final String RESTORE_BARRIER = "restore";

@@ -67,6 +67,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final Set<RegionId> partsByLoad = ConcurrentHashMap.newKeySet();
   private volatile boolean full = true;
   private volatile boolean stopping;
+  private volatile long startedNanos = System.nanoTime();
 
   private volatile @Nullable HeartbeatStream stream;
   private volatile long respondedNanos = System.nanoTime();
@@ -132,6 +133,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   }
 
   void start(PlacementClient placement) {
+    startedNanos = System.nanoTime();
     disk.start(config.storeBeat());
     stream = placement.heartbeatStream(config.keepAlive().timeout(), this);
     long period = config.storeBeat().toNanos();
@@ -308,6 +310,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .setTerm(term)
         .setApproximateBytes(region.approximateBytes())
         .setApproximateKeys(region.approximateKeys())
+        .setLeases(region.leases().count())
         .setAppliedIndex(region.appliedIndex());
     addSplitRegions(region, heartbeat);
     ReplicaHealth replicas = region.health();
@@ -363,6 +366,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private StoreStats stats(int leaders, Map<RegionId, Long> held) {
     StoreStats.Builder stats = StoreStats.newBuilder()
         .setStopping(stopping)
+        .setUptimeMs(1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
         .setDiskStalled(!engine.raft().diskStall().isEmpty())
         .setRegionCount(engine.regions().size())
         .setLeaderCount(leaders)

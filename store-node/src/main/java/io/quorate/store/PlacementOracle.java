@@ -116,4 +116,9 @@ final class PlacementOracle implements Oracle {
         response.featureLevel(),
         response.term());
   }
+
+  @Override
+  public long lastingRetriesFrom() {
+    return memory.lastingRetriesFrom();
+  }
 }

@@ -4,6 +4,7 @@ import io.quorate.client.placement.PlacementClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Bytes;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -40,7 +41,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits regions that this store leads when they are too large or too hot, or by PD's command. Splits one region at a
+ * Splits regions that this store leads when they are too large or too hot, own too many leases, or by PD's command. Splits one region at a
  * time, since it scans the data to find the keys.
  * <p>Owner: {@link StoreNode}. Has its own thread. Commands may come from any thread.
  */
@@ -116,6 +117,9 @@ final class SplitLoop implements AutoCloseable {
     Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : led) {
       RegionDescriptor now = region.descriptor();
+      if (splitByLeases(region, now.epoch())) {
+        continue;
+      }
       long bytes = region.approximateBytes();
       SizeHistory history = sizes.computeIfAbsent(now.id(), id -> new SizeHistory());
       long liveKeys = region.approximateKeys();
@@ -143,6 +147,17 @@ final class SplitLoop implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether it did. */
+  private boolean splitByLeases(RegionHost region, RegionEpoch epoch) {
+    int count = region.leases().count();
+    return count > Protocol.MAX_LEASES_PER_REGION
+        && await(region.leases().ids(), "leases of " + region.descriptor().id())
+            .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION))
+            .filter(keys -> !keys.isEmpty()
+                && !split(region, epoch, keys, count + " leases").isEmpty())
+            .isPresent();
   }
 
   /** Returns the mean number of replicas on the live stores that have any; empty if PD does not respond. */

@@ -26,7 +26,9 @@ import io.quorate.placement.schedule.Step;
 import io.quorate.placement.schedule.StoreView;
 import io.quorate.proto.PlacementCommand;
 import io.quorate.proto.StoreStats;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -228,6 +230,10 @@ final class ScheduleHost implements PlacementCommandSource {
     ClusterInfo cluster = clusterInfo.get();
     long now = cluster.nowNanos();
     List<StoreView> stores = new ArrayList<>();
+    Duration longestUptime = cluster.stores().stream()
+        .map(ScheduleHost::uptime)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
     ClusterView.Busy busy;
     long number;
     synchronized (this) {
@@ -236,13 +242,18 @@ final class ScheduleHost implements PlacementCommandSource {
         return Optional.empty();
       }
       for (ClusterInfo.StoreInfo store : cluster.stores()) {
-        stores.add(storeView(store, open.quota(store.store().id(), now)));
+        stores.add(
+            storeView(store, open.quota(store.store().id(), uptime(store), longestUptime, now)));
       }
       busy = open.busy(now);
       number = round;
     }
     return Optional.of(ClusterView.of(stores, cluster.regions(), busy, now, number)
         .withDamaged(cluster.damaged()));
+  }
+
+  private static Duration uptime(ClusterInfo.StoreInfo store) {
+    return Duration.ofMillis(store.stats().map(StoreStats::getUptimeMs).orElse(0L));
   }
 
   private static StoreView storeView(ClusterInfo.StoreInfo reported, StoreView.Quota quota) {

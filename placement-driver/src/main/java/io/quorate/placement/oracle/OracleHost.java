@@ -1,6 +1,7 @@
 package io.quorate.placement.oracle;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.ExtendRevisions;
 import io.quorate.placement.cluster.PlacementCodec;
@@ -73,6 +74,9 @@ public final class OracleHost {
   private boolean settling;
 
   @GuardedBy("lock")
+  private RevisionReserve reserve;
+
+  @GuardedBy("lock")
   private boolean exhausted;
   /** Term in which an extension of the bound was proposed and is not applied yet; 0 if there is none. */
   @GuardedBy("lock")
@@ -81,7 +85,7 @@ public final class OracleHost {
   /**
    * @param image returns the newest applied cluster state
    * @param leaderAddress returns the address of PD's leader, empty if unknown
-   * @param nanoTime monotonic clock, for metrics only
+   * @param nanoTime monotonic clock, for metrics and the size of the reserve
    */
   public OracleHost(
       ReplicatedLog<ProposalResult> log,
@@ -96,6 +100,7 @@ public final class OracleHost {
     this.nanoTime = nanoTime;
     this.limits = limits;
     this.metrics = metrics;
+    this.reserve = new RevisionReserve(limits.windowSize(), 0, 0);
   }
 
   /**
@@ -107,6 +112,7 @@ public final class OracleHost {
         return;
       }
       window = RevisionWindow.startOf(term, image.get().revisionBound());
+      reserve = new RevisionReserve(limits.windowSize(), window.counter(), nanoTime.getAsLong());
       exhausted = false;
       LOG.info("revision oracle started: term={} revision={}", term, window.counter());
     }
@@ -302,16 +308,21 @@ public final class OracleHost {
 
   private void extendIfDue() {
     RevisionWindow from;
+    long bound;
     synchronized (lock) {
       if (window == null
           || extendingTerm == window.term()
-          || !(exhausted || window.isExtensionDue(limits.windowSize()))) {
+          || !(exhausted || window.isExtensionDue(reserve.size()))) {
         return;
       }
       from = window;
       extendingTerm = from.term();
+      // Below this level a new leader that skips a large reserve would make all retries fail.
+      if (image.get().featureLevel() >= Protocol.LASTING_RETRIES) {
+        reserve = reserve.next(limits.windowSize(), from.counter(), nanoTime.getAsLong());
+      }
+      bound = Math.max(from.bound(), from.counter() + reserve.size());
     }
-    long bound = from.counter() + limits.windowSize();
     var unused = log.propose(PlacementCodec.encode(new ExtendRevisions(bound)), from.term())
         .whenComplete((proposalResult, failure) -> extended(from.term(), bound, failure));
   }

@@ -5,7 +5,7 @@ import io.quorate.model.Protocol;
 /**
  * Limits of the revision oracle.
  *
- * @param windowSize revisions that are persisted ahead of use; a change of leader loses at most this many
+ * @param windowSize least number of revisions that are persisted ahead of use; more at high rates of writes
  * @param countMax revisions of one request; at most half of the window
  * @param waitingAsksMax requests that may wait for a confirmation; further ones are answered with BUSY
  */
@@ -19,8 +19,8 @@ public record OracleLimits(long windowSize, int countMax, int waitingAsksMax) {
   }
 
   /**
-   * Returns the defaults. A new leader skips the rest of the window, and an idempotency key expires after a million
-   * revisions. So the window is small enough for a write to be retried across four changes of leader.
+   * Returns the defaults. A new leader skips the rest of the window. Below feature level 7 an idempotency key expires after a
+   * million revisions, so the window is small enough for a write to be retried across four changes of leader.
    */
   public static OracleLimits defaults() {
     return new OracleLimits(200_000, Protocol.MAX_REVISIONS_PER_REQUEST, 100_000);

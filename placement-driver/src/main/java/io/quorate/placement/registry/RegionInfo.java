@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param approximateKeys number of its keys
  * @param health state of its replicas
  * @param load load of its leader
+ * @param leases number of leases that it owns
  */
 public record RegionInfo(
     RegionDescriptor descriptor,
@@ -28,7 +29,20 @@ public record RegionInfo(
     long approximateBytes,
     long approximateKeys,
     RegionHealth health,
-    RegionLoad load) {
+    RegionLoad load,
+    int leases) {
+  /** Creates a region without leases. */
+  public RegionInfo(
+      RegionDescriptor descriptor,
+      Optional<Peer> leader,
+      long term,
+      long approximateBytes,
+      long approximateKeys,
+      RegionHealth health,
+      RegionLoad load) {
+    this(descriptor, leader, term, approximateBytes, approximateKeys, health, load, 0);
+  }
+
   /** Creates a region with healthy replicas and no load. */
   public RegionInfo(
       RegionDescriptor descriptor,
@@ -72,7 +86,8 @@ public record RegionInfo(
         heartbeat.getApproximateBytes(),
         heartbeat.getApproximateKeys(),
         RegionHealth.of(heartbeat, before, nowNanos),
-        RegionLoad.of(heartbeat, before, nowNanos));
+        RegionLoad.of(heartbeat, before, nowNanos),
+        heartbeat.getLeases());
   }
 
   public LocatedRegion toWire() {

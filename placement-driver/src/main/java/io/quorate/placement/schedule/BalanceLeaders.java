@@ -86,7 +86,7 @@ public final class BalanceLeaders implements Scheduler {
         || HotRegions.isHot(region, scheduleConfig)) {
       return 0;
     }
-    int follower = OperatorBuilder.follower(schedulingPlan, region, any -> true);
+    int follower = OperatorBuilder.follower(schedulingPlan, region, schedulingPlan::takesLeaders);
     return follower < 0
         ? 0
         : schedulingPlan.store(leader).tally().leaders()
@@ -113,7 +113,7 @@ public final class BalanceLeaders implements Scheduler {
     if (leader < 0 || from == null) {
       return SchedulingDecision.nothing("no heartbeat was received from a leader on a live store");
     }
-    int follower = OperatorBuilder.follower(schedulingPlan, region, any -> true);
+    int follower = OperatorBuilder.follower(schedulingPlan, region, schedulingPlan::takesLeaders);
     if (follower < 0) {
       return SchedulingDecision.nothing("none of its other replicas can become leader");
     }
@@ -146,9 +146,7 @@ public final class BalanceLeaders implements Scheduler {
   private static int extreme(SchedulingPlan schedulingPlan, boolean[] done, boolean most) {
     int found = -1;
     for (int i = 0; i < schedulingPlan.storeCount(); i++) {
-      boolean counts = most
-          ? schedulingPlan.store(i).isUp()
-          : StoreFilterReason.ofLeader(schedulingPlan.store(i)) == null;
+      boolean counts = most ? schedulingPlan.store(i).isUp() : schedulingPlan.takesLeaders(i);
       if (!counts || done[i]) {
         continue;
       }

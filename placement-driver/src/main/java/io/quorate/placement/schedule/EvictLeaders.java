@@ -54,7 +54,9 @@ public final class EvictLeaders implements Scheduler {
     if (leader < 0 || !schedulingPlan.store(leader).shedsLeaders()) {
       return SchedulingDecision.nothing("its leader's store is not being emptied of leaders");
     }
-    int successor = OperatorBuilder.follower(schedulingPlan, region, any -> true);
+    int preferred = OperatorBuilder.follower(schedulingPlan, region, schedulingPlan::takesLeaders);
+    int successor =
+        preferred >= 0 ? preferred : OperatorBuilder.follower(schedulingPlan, region, any -> true);
     if (successor < 0) {
       return SchedulingDecision.nothing(
           "its leader must be transferred, but none of its other replicas can become leader");

@@ -122,6 +122,7 @@ public final class HotRegions implements Scheduler {
     for (Peer peer : region.descriptor().peers()) {
       int store = OperatorBuilder.healthyFollower(schedulingPlan, region, peer);
       if (store >= 0
+          && schedulingPlan.takesLeaders(store)
           && (best < 0
               || schedulingPlan.store(store).tally().leaderLoad()
                   < schedulingPlan.store(best).tally().leaderLoad())) {

@@ -1,6 +1,7 @@
 package io.quorate.placement.schedule;
 
 import io.quorate.model.Peer;
+import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.LoadSplitTrial;
 import io.quorate.placement.registry.RegionInfo;
@@ -100,6 +101,9 @@ public final class MergeChecker implements Scheduler {
             > scheduleConfig.bytes(Setting.MAX_MERGE_REGION_KEYS)) {
       return SchedulingDecision.nothing(
           "together they would exceed max-merge-region-size or max-merge-region-keys");
+    }
+    if (left.leases() + right.leases() > Protocol.MAX_LEASES_PER_REGION / 2) {
+      return SchedulingDecision.nothing("together they would own too many leases");
     }
     String reason =
         "regions " + left.descriptor().id() + " and " + right.descriptor().id()

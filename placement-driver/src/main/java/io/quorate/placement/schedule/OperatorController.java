@@ -6,6 +6,7 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.proto.PlacementCommand;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,6 +80,7 @@ public final class OperatorController {
 
   private final ScheduleConfig scheduleConfig;
   private final StoreQuota quota;
+  private final LeaderRamp ramp = new LeaderRamp();
   private final Map<RegionId, Progress> running = new LinkedHashMap<>();
   private final Map<RegionId, Sent> sent = new HashMap<>();
   private final Map<RegionId, Progress> coolingDown = new LinkedHashMap<>();
@@ -248,6 +250,8 @@ public final class OperatorController {
             State.CANCELLED,
             mergeFailureReason(step, region.get(), regions).get(),
             nowNanos);
+      } else if (isSlowTransfer(progress, region.get(), nowNanos)) {
+        end(progress, State.TIMEOUT, "'" + step + "' timed out", nowNanos);
       } else if (nowNanos - progress.stepNanos() >= timeoutNanos(step, region.get())) {
         end(progress, State.TIMEOUT, "'" + step + "' timed out", nowNanos);
       } else {
@@ -256,6 +260,20 @@ public final class OperatorController {
     }
     coolingDown.values().removeIf(progress -> !isCoolingDown(progress, nowNanos));
     return due;
+  }
+
+  /** Records a transfer that is overdue. Returns whether it ends: only one that is the whole of a scheduler's operator does. */
+  private boolean isSlowTransfer(Progress progress, RegionInfo region, long nowNanos) {
+    Operator operator = progress.operator();
+    if (!(operator.steps().get(progress.step()) instanceof Step.TransferLeader transfer)
+        || transfer.isDone(region)
+        || nowNanos - progress.stepNanos() < LeaderRamp.TRANSFER_NANOS) {
+      return false;
+    }
+    ramp.onFailedTransfer(transfer.to(), nowNanos);
+    return operator.steps().size() == 1
+        && operator.kind() != Operator.Kind.ADMIN
+        && !operator.by().equals(EvictLeaders.NAME);
   }
 
   /**
@@ -346,7 +364,22 @@ public final class OperatorController {
   }
 
   public StoreView.Quota quota(StoreId store, long nowNanos) {
-    return quota.left(store, nowNanos);
+    return quota(store, Duration.ZERO, Duration.ZERO, nowNanos);
+  }
+
+  /**
+   * Returns what the limits allow a store now.
+   *
+   * @param uptime of the store; zero if unknown
+   * @param longestUptime of any store
+   */
+  public StoreView.Quota quota(
+      StoreId store, Duration uptime, Duration longestUptime, long nowNanos) {
+    StoreView.Quota left = quota.left(store, nowNanos);
+    return new StoreView.Quota(
+        left.add(),
+        left.remove(),
+        ramp.share(store, uptime.toNanos(), longestUptime.toNanos(), nowNanos));
   }
 
   public Collection<Progress> running() {

@@ -57,7 +57,7 @@ public final class SchedulingDiagnostics {
     lines.add("counts " + tally.replicas() + " replicas with " + tally.bytes() / (1 << 20)
         + " MiB, leads " + tally.leaders() + ", including operators in progress");
     lines.add("new replicas: " + description(StoreFilterReason.ofTarget(store, scheduleConfig)));
-    lines.add("leaderships: " + description(StoreFilterReason.ofLeader(store)));
+    lines.add("leaderships: " + description(StoreFilterReason.ofBalancedLeader(store, view)));
     if (store.isMeantToServe() && !store.isGivenUp()) {
       lines.add(balance(view, scheduleConfig, store));
     } else {

@@ -77,6 +77,11 @@ final class SchedulingPlan {
         : view.busy().resting().get(id);
   }
 
+  /** Returns whether balancing may give the store another leader. */
+  boolean takesLeaders(int store) {
+    return StoreFilterReason.ofBalancedLeader(stores[store], view) == null;
+  }
+
   /** Returns the store of the region's leader if the store is up; otherwise -1. */
   int leader(RegionInfo region) {
     Peer leader = region.leader().orElse(null);

@@ -19,7 +19,9 @@ public enum StoreFilterReason {
   HOLDS("it already holds a replica of the region"),
   ISOLATION("the replicas would be spread less (location-labels)"),
   NO_BETTER("the replicas would not be spread better"),
-  DISK_STALLED("its disk is stalled (--disk-stall-timeout)");
+  DISK_STALLED("its disk is stalled (--disk-stall-timeout)"),
+  RAMPING_UP(
+      "it has just started or was too slow for a leader transfer, and receives leaders gradually");
 
   /**
    * With fewer regions, a fixed amount of free space is sufficient regardless of the ratio. This helps small clusters
@@ -60,6 +62,17 @@ public enum StoreFilterReason {
   /** Returns why the store may not receive more leaders; null if it may. */
   static @Nullable StoreFilterReason ofLeader(StoreView store) {
     return ofService(store);
+  }
+
+  /** Returns why balancing may not give the store another leader; null if it may. */
+  static @Nullable StoreFilterReason ofBalancedLeader(StoreView store, ClusterView view) {
+    StoreFilterReason ineligible = ofLeader(store);
+    double share = store.quota().leaderShare();
+    if (ineligible != null || share >= 1) {
+      return ineligible;
+    }
+    double mean = (double) view.regionCount() / view.storeCount();
+    return store.tally().leaders() + 1 > share * mean ? RAMPING_UP : null;
   }
 
   /** Returns why balancing may not take a replica from the store; null if it may. */

@@ -40,12 +40,20 @@ public record StoreView(
     public static final Disk UNKNOWN = new Disk(0, 0, 0);
   }
 
-  /** What the store limits allow now, in replicas of normal size. */
-  public record Quota(double add, double remove) {
+  /**
+   * What the store limits allow now, in replicas of normal size.
+   *
+   * @param leaderShare below 1: balancing gives the store only this share of the mean number of leaders
+   */
+  public record Quota(double add, double remove, double leaderShare) {
+    public Quota(double add, double remove) {
+      this(add, remove, 1);
+    }
+
     public static final Quota FREE = new Quota(1_000, 1_000);
 
     Quota less(double added, double removed) {
-      return new Quota(add - added, remove - removed);
+      return new Quota(add - added, remove - removed, leaderShare);
     }
   }
 

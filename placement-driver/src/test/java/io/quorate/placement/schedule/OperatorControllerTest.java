@@ -13,6 +13,7 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionHealth;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegionLoad;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -324,5 +325,53 @@ class OperatorControllerTest {
     }
     operatorController.ended(10_000).forEach(progress -> numbers.add(progress.number()));
     assertThat(numbers).hasSize(1_000).startsWith(1_500L, 1_499L);
+  }
+
+  @Test
+  void aSlowTransferPausesItsTargetForAllRegionsAndThePauseDoubles() {
+    StoreId target = TWO.store();
+    long failed = failTransfer(0);
+    assertThat(last().state()).isEqualTo(OperatorController.State.TIMEOUT);
+    assertThat(share(target, failed + 9 * SECOND)).isZero();
+    assertThat(share(THREE.store(), failed)).isEqualTo(1);
+    assertThat(share(target, failed + 20 * SECOND)).isEqualTo(0.5);
+
+    long again = failTransfer(failed + 20 * SECOND);
+    assertThat(share(target, again + 19 * SECOND)).isZero();
+    assertThat(share(target, again + 40 * SECOND)).isEqualTo(1);
+  }
+
+  @Test
+  void aStoreThatStartedLaterThanTheOthersRampsUp() {
+    Duration uptime = Duration.ofSeconds(5);
+    assertThat(operatorController
+            .quota(TWO.store(), uptime, Duration.ofHours(1), 0)
+            .leaderShare())
+        .isEqualTo(0.25);
+    assertThat(operatorController.quota(TWO.store(), uptime, uptime, 0).leaderShare())
+        .isEqualTo(1);
+  }
+
+  private double share(StoreId store, long at) {
+    return operatorController.quota(store, at).leaderShare();
+  }
+
+  private long failTransfer(long at) {
+    Operator transfer = new Operator(
+        BalanceLeaders.NAME,
+        Operator.Kind.LEADER,
+        start,
+        List.of(new Step.TransferLeader(ONE.store(), TWO.store())),
+        "a test");
+    assertThat(admit(transfer, start, at)).isEmpty();
+    long late = at + LeaderRamp.TRANSFER_NANOS;
+    assertThat(operatorController.tick(
+            operatorController.running(),
+            id -> Optional.of(start),
+            any -> false,
+            any -> false,
+            late))
+        .isEmpty();
+    return late;
   }
 }

@@ -8,14 +8,16 @@ package io.quorate.region.command;
  * @param after a revision assigned before the write was first sent; the write is applied at a greater revision or not
  *     at all
  * @param repeated whether the write was sent before, with an outcome that the client does not know
+ * @param lasting whether the key expires only with the GC safe point, and not after {@link #WINDOW} revisions
  */
-public record IdempotencyKey(long client, long sequence, long after, boolean repeated) {
+public record IdempotencyKey(
+    long client, long sequence, long after, boolean repeated, boolean lasting) {
   /** Used for writes that are never retried. */
   public static final IdempotencyKey NONE = new IdempotencyKey(0, 0, 0, false);
 
   /**
-   * Number of revisions after which an idempotency key expires, whatever the GC safe point is. Part of rule version 2.
-   * Limits the cost of one lookup and the number of {@linkplain DedupeView dedupe records}.
+   * Number of revisions after which a key that is not {@link #lasting} expires. Part of rule version 2. It limits the cost of the
+   * lookup for a client that was idle, whose first attempt is then repeated with a newer revision.
    */
   public static final long WINDOW = 1_000_000;
 
@@ -24,6 +26,31 @@ public record IdempotencyKey(long client, long sequence, long after, boolean rep
       throw new IllegalArgumentException(
           "an idempotency key needs a revision of 0 or more, not " + after);
     }
+  }
+
+  public IdempotencyKey(long client, long sequence, long after, boolean repeated) {
+    this(client, sequence, after, repeated, /* lasting= */ false);
+  }
+
+  /**
+   * Returns this key as a leader proposes it.
+   *
+   * @param lastingFrom revision from which all replicas keep their dedupe records until the GC safe point
+   */
+  public IdempotencyKey proposed(long lastingFrom) {
+    return repeated && after >= lastingFrom
+        ? new IdempotencyKey(client, sequence, after, repeated, /* lasting= */ true)
+        : this;
+  }
+
+  /** Returns whether an earlier attempt may no longer be found in a region with this state. */
+  public boolean isExpired(long gcSafePoint, long lastRevision) {
+    return after < (lasting ? lastingHorizon(gcSafePoint) : horizon(gcSafePoint, lastRevision));
+  }
+
+  /** Returns the oldest {@link #after} of a {@link #lasting} key that has not expired. */
+  public static long lastingHorizon(long gcSafePoint) {
+    return gcSafePoint - 1;
   }
 
   public boolean isPresent() {
@@ -37,10 +64,10 @@ public record IdempotencyKey(long client, long sequence, long after, boolean rep
   }
 
   /**
-   * Returns the oldest {@link #after} of a key that has not expired. Versions written exactly at the GC safe point
+   * Returns the oldest {@link #after} of any other key that has not expired. Versions written exactly at the GC safe point
    * still exist, therefore the result may be one below it.
    */
   public static long horizon(long gcSafePoint, long lastRevision) {
-    return Math.max(gcSafePoint - 1, lastRevision - WINDOW);
+    return Math.max(lastingHorizon(gcSafePoint), lastRevision - WINDOW);
   }
 }

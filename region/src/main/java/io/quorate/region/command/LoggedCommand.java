@@ -54,9 +54,7 @@ public record LoggedCommand(
     // The key names a revision that was not assigned when the write was sent. A later search would
     // start above the versions that the write creates.
     boolean predicted = idempotencyKey.after() >= revision;
-    if (predicted
-        || idempotencyKey.after()
-            < IdempotencyKey.horizon(view.gcSafePoint(), view.lastRevision())) {
+    if (predicted || idempotencyKey.isExpired(view.gcSafePoint(), view.lastRevision())) {
       return Optional.of(new ApplyResult(List.of(), new Outcome.Forgotten(view.lastRevision())));
     }
     return view.past().find(idempotencyKey, command).map(past -> replayResponse(view, index, past));

@@ -1,5 +1,6 @@
 package io.quorate.region.oracle;
 
+import io.quorate.model.Protocol;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -52,4 +53,12 @@ public interface Oracle {
    * response.
    */
   OracleState newestKnown();
+
+  /**
+   * Returns a revision that was current when the cluster had {@link Protocol#LASTING_RETRIES}; {@code Long.MAX_VALUE} if none is
+   * known. No older build has applied a later revision.
+   */
+  default long lastingRetriesFrom() {
+    return Long.MAX_VALUE;
+  }
 }

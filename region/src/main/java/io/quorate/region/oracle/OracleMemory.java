@@ -1,10 +1,12 @@
 package io.quorate.region.oracle;
 
+import io.quorate.model.Protocol;
 import java.util.Optional;
 
 /** Holds the newest oracle state that a store has seen. Rejects older responses. Thread-safe. */
 public final class OracleMemory {
   private volatile OracleState newest;
+  private volatile long lastingRetriesFrom = Long.MAX_VALUE;
 
   /**
    * Creates the initial state of a store.
@@ -17,6 +19,11 @@ public final class OracleMemory {
 
   public OracleState newest() {
     return newest;
+  }
+
+  /** See {@link Oracle#lastingRetriesFrom}. */
+  public long lastingRetriesFrom() {
+    return lastingRetriesFrom;
   }
 
   /**
@@ -56,6 +63,9 @@ public final class OracleMemory {
         Math.max(response.authRevision(), newest.authRevision()),
         Math.max(response.featureLevel(), newest.featureLevel()),
         response.term());
+    if (response.featureLevel() >= Protocol.LASTING_RETRIES) {
+      lastingRetriesFrom = Math.min(lastingRetriesFrom, response.revision());
+    }
     return Optional.empty();
   }
 }

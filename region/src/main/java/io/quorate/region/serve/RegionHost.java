@@ -33,6 +33,7 @@ import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionErrorFactory;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.RegionRequest;
+import io.quorate.region.serve.lease.LeaseLoop;
 import io.quorate.region.serve.txn.TxnLoop;
 import io.quorate.region.serve.watch.Resolver;
 import io.quorate.region.serve.watch.WatchAdmission;
@@ -316,10 +317,12 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return changes.health();
   }
 
-  /**
-   * Returns revoked leases whose keys are not all deleted yet, if this replica leads their owner region. See {@link
-   * #finishRevoke}.
-   */
+  /** Returns the leases that the region owns. */
+  public LeaseLoop leases() {
+    return paths.leases();
+  }
+
+  /** Returns the revoked leases that wait for {@link #finishRevoke}, if this replica is the leader. */
   public List<LeaseRecord> revoking() {
     return paths.leases().revoking();
   }
@@ -457,8 +460,6 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     machine.broken();
     services.listener().onFailed(this, reason);
   }
-
-  // ------------------------------------------------------------------ on the mailbox
 
   void post(Runnable task) {
     mailbox.putBlocking(task);

@@ -1,10 +1,13 @@
 package io.quorate.region.split;
 
 import io.quorate.model.Bytes;
+import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.storage.KeySizeHistogram;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** Chooses the split keys of a region that is too large. Pure. */
 public final class SplitKeys {
@@ -55,6 +58,18 @@ public final class SplitKeys {
   }
 
   /** Returns the number of parts: one below the limit, otherwise parts of about two thirds of the limit. */
+  /** Returns keys that divide the leases into parts of at most half the limit, or into as many as one split allows. */
+  public static List<Bytes> byLeases(long[] ids, int limit) {
+    if (ids.length <= limit) {
+      return List.of();
+    }
+    List<Bytes> keys = Arrays.stream(ids).mapToObj(LeaseRecord::key).sorted().toList();
+    long parts = Math.min(MAX_SPLIT_KEYS + 1, ceilDiv(2L * ids.length, limit));
+    return LongStream.range(1, parts)
+        .mapToObj(part -> keys.get((int) (part * keys.size() / parts)))
+        .toList();
+  }
+
   private static long parts(long has, long limit) {
     return has < limit ? 1 : Math.max(2, ceilDiv(3 * has, 2 * limit));
   }

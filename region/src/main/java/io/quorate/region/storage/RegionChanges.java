@@ -195,10 +195,7 @@ public final class RegionChanges {
       store.putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
       LeaseColumnFamily.sweep(store, batch, id, gcSafePoint);
       DedupeStore.deleteExpired(
-          store,
-          batch,
-          before.descriptor().range(),
-          IdempotencyKey.horizon(gcSafePoint, position.lastRevision()));
+          store, batch, before.descriptor().range(), IdempotencyKey.lastingHorizon(gcSafePoint));
       store.writeReplayable(batch);
     } catch (RocksDBException e) {
       throw SharedStore.failed("raising the GC safe point of region " + id, e);

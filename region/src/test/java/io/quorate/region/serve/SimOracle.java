@@ -114,5 +114,10 @@ final class SimOracle {
     public OracleState newestKnown() {
       return memory.newest();
     }
+
+    @Override
+    public long lastingRetriesFrom() {
+      return memory.lastingRetriesFrom();
+    }
   }
 }

@@ -78,7 +78,7 @@ final class IdempotentWritesProperties {
     }
 
     IdempotencyKey idempotencyKey() {
-      return new IdempotencyKey(5, sequence, after, repeated);
+      return new IdempotencyKey(5, sequence, after, repeated).proposed(0);
     }
   }
 
@@ -134,7 +134,8 @@ final class IdempotentWritesProperties {
           write.repeated = true;
         }
       }
-      revision += 1 + random.nextInt(2);
+      // Other regions may use any number of revisions between two attempts.
+      revision += 1 + (random.nextInt(40) == 0 ? IdempotencyKey.WINDOW : random.nextInt(2));
       long writeRevision = random.nextInt(25) == 0 ? revision - random.nextInt(4) : revision;
       boolean late = write.repeated && random.nextInt(3) == 0;
       IdempotencyKey idempotencyKey =
@@ -150,7 +151,9 @@ final class IdempotentWritesProperties {
       if (loggedCommand.revision() <= Math.max(model.lastRevision(), model.gcSafePoint() - 1)) {
         return new Outcome.RevisionTooLow(Math.max(model.lastRevision(), model.gcSafePoint() - 1));
       }
-      if (loggedCommand.idempotencyKey().after() < model.gcSafePoint() - 1
+      IdempotencyKey key = loggedCommand.idempotencyKey();
+      if (key.after() < model.gcSafePoint() - 1
+          || (!key.repeated() && key.after() < model.lastRevision() - IdempotencyKey.WINDOW)
           || loggedCommand.idempotencyKey().after() >= loggedCommand.revision()) {
         return new Outcome.Forgotten(model.lastRevision());
       }

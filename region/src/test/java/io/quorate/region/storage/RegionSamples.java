@@ -113,7 +113,14 @@ final class RegionSamples {
     all.keys();
     all.keyOperations();
     all.wholeRanges();
+    all.lastingRetry();
     return all.samples;
+  }
+
+  private void lastingRetry() {
+    LoggedCommand retry = new LoggedCommand(
+        5_100, 52, REQUEST.proposed(1), new Import(List.of(new Import.Entry(KEY, VALUE))));
+    entry("lasting-retry", LogCommands.of(EPOCH, List.of(retry)), LogCodec::encode);
   }
 
   private void wholeRanges() {

@@ -75,6 +75,11 @@ public final class LogCodec {
   private static final List<RangeQuery.Order> SORT_ORDERS =
       List.of(RangeQuery.Order.NONE, RangeQuery.Order.ASCEND, RangeQuery.Order.DESCEND);
 
+  /** The kind of attempt in an idempotency key; 0 is the first one. */
+  private static final int REPEATED = 1;
+
+  private static final int LASTING = 2;
+
   private LogCodec() {}
 
   public static byte[] encode(LogCommands entry) {
@@ -142,7 +147,8 @@ public final class LogCodec {
   }
 
   private static void write(ByteWriter out, IdempotencyKey idempotencyKey) {
-    out.putByte(idempotencyKey.repeated() ? 1 : 0)
+    int attempt = idempotencyKey.repeated() ? REPEATED : 0;
+    out.putByte(idempotencyKey.lasting() ? LASTING : attempt)
         .putLong(idempotencyKey.client())
         .putVarint(idempotencyKey.after());
   }
@@ -152,8 +158,9 @@ public final class LogCodec {
     if (sequence == 0) {
       return IdempotencyKey.NONE;
     }
-    boolean repeated = in.takeByte() != 0;
-    return new IdempotencyKey(in.takeLong(), sequence, in.takeVarint(), repeated);
+    int attempt = in.takeByte();
+    return new IdempotencyKey(
+        in.takeLong(), sequence, in.takeVarint(), attempt != 0, attempt == LASTING);
   }
 
   /** Skips the client id and sequence number, which the old rules did not use. */

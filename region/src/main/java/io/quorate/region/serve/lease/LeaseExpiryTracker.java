@@ -358,4 +358,9 @@ public final class LeaseExpiryTracker {
   public int size() {
     return leases.size();
   }
+
+  /** Returns the ids of all leases, in no order. */
+  long[] ids() {
+    return leases.keySet().stream().mapToLong(Long::longValue).toArray();
+  }
 }

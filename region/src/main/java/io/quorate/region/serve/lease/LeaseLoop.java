@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class LeaseLoop {
 
   private volatile boolean waits;
   private volatile long nextAt;
+  private volatile int count;
 
   public LeaseLoop(RegionContext context, SharedLeaseContext shared, InternalCommands commands) {
     this.context = context;
@@ -64,6 +66,18 @@ public final class LeaseLoop {
   /** Returns the leases whose keys are being deleted. Thread-safe. */
   public List<LeaseRecord> revoking() {
     return List.copyOf(revoking.values());
+  }
+
+  /** Returns the number of leases that the region owns; 0 unless this replica is the leader. Thread-safe. */
+  public int count() {
+    return count;
+  }
+
+  /** Returns the ids of these leases. Thread-safe; never completes if the replica has stopped. */
+  public CompletableFuture<long[]> ids() {
+    CompletableFuture<long[]> ids = new CompletableFuture<>();
+    context.post(() -> ids.complete(tracker == null ? new long[0] : tracker.ids()));
+    return ids;
   }
 
   /**
@@ -151,6 +165,7 @@ public final class LeaseLoop {
     LeaseExpiryTracker led = tracker;
     OptionalLong next = led == null ? OptionalLong.empty() : led.nextAt();
     nextAt = next.orElse(0);
+    count = led == null ? 0 : led.size();
     waits = next.isPresent() || !revokers.isEmpty();
   }
 

@@ -95,8 +95,8 @@ final class Batch {
     return drawn;
   }
 
-  /** Returns the log command of the call at the given position. */
-  LoggedCommand command(int place, long epochVersion) {
+  /** Returns the log command of the call at the given position; see {@link IdempotencyKey#proposed}. */
+  LoggedCommand command(int place, long epochVersion, long lastingFrom) {
     Call call = calls.get(place);
     Command command = call.command();
     if (!LoggedCommand.needsRevision(command)) {
@@ -107,7 +107,8 @@ final class Batch {
     // Reads below it are refused.
     Command checked =
         command instanceof Txn txn ? txn.refusingBelow(drawn.state().compacted()) : command;
-    return new LoggedCommand(drawn.first() + place, epochVersion, call.idempotencyKey(), checked);
+    return new LoggedCommand(
+        drawn.first() + place, epochVersion, call.idempotencyKey().proposed(lastingFrom), checked);
   }
 
   /** Returns the command of a fence, which changes nothing. */

@@ -244,7 +244,7 @@ public final class WriteLoop implements WriteQueue {
       Call call = batch.calls.get(i);
       if (!call.hasResponded()) {
         calls.add(call);
-        commands.add(batch.command(i, epochVersion));
+        commands.add(batch.command(i, epochVersion, oracle.lastingRetriesFrom()));
       }
     }
     if (batch.isFence()) {
