@@ -19,7 +19,7 @@ pd:
   nodeSelector: {}
   tolerations: []
 
-# Stores. To remove some, drain them first: 'quorate store drain ID'.
+# Stores. To remove some, drain them first: 'quorate store drain ID'. A retired store whose pod returns joins as a new one.
 store:
   replicas: 3
   storage: {size: 100Gi, className: ""}
@@ -39,11 +39,18 @@ splitKeys: []
 # Whether two pods of a kind may never share a node (required) or should not (preferred).
 antiAffinity: required
 
+# Spreads the replicas of each region over zones and nodes. Pods must have the label topology.kubernetes.io/zone, which Kubernetes
+# copies from their nodes with the feature gate PodTopologyLabelsAdmission. Without it, replicas are spread over nodes only.
+zones: false
+
 # A secret with the file "key", at least 32 random bytes: needed for users and roles (docs/security.md).
 clusterKeySecret: ""
 
 # A secret with ca.crt, tls.crt and tls.key for all connections (docs/security.md).
 tlsSecret: ""
+
+# With tlsSecret, whether clients need a certificate of its authority: none, required, or user (required, and its common name is the user).
+clientCertificates: none
 
 # Adds the annotations by which many Prometheus installations find pods.
 prometheusAnnotations: true

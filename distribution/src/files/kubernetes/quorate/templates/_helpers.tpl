@@ -29,6 +29,18 @@ app.kubernetes.io/component: {{ .component }}
 - --key-file=/etc/quorate/tls/tls.key
 - --peer-trusted-ca-file=/etc/quorate/tls/ca.crt
 {{- end }}
+{{- if not (has .Values.clientCertificates (list "none" "required" "user")) }}
+{{- fail "clientCertificates must be none, required or user" }}
+{{- end }}
+{{- if ne .Values.clientCertificates "none" }}
+{{- if not .Values.tlsSecret }}
+{{- fail "clientCertificates needs tlsSecret" }}
+{{- end }}
+- --trusted-ca-file=/etc/quorate/tls/ca.crt
+{{- end }}
+{{- if eq .Values.clientCertificates "user" }}
+- --client-cert-auth
+{{- end }}
 {{- end }}
 
 {{- define "quorate.pod" -}}
@@ -36,7 +48,13 @@ app.kubernetes.io/component: {{ .component }}
 imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 automountServiceAccountToken: false
-securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
 {{- with .values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -80,10 +98,18 @@ imagePullPolicy: {{ .root.Values.image.pullPolicy }}
 securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 env:
   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+  {{- if eq .component "pd" }}
+  # Not in the pod's template, whose change would restart all placement drivers.
+  - {name: BOOTSTRAP_STORES, valueFrom: {configMapKeyRef: {name: {{ include "quorate.name" .root }}-pd, key: bootstrap-stores}}}
+  {{- else if .root.Values.zones }}
+  - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+  - {name: ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+  {{- end }}
 resources: {{- toYaml .values.resources | nindent 2 }}
 # A start may take long: a store applies the rest of its log first.
 startupProbe: {httpGet: {path: /health, port: metrics}, periodSeconds: 5, failureThreshold: 360}
-readinessProbe: {httpGet: {path: /health, port: metrics}, periodSeconds: 5, timeoutSeconds: 3}
+# Ready: all replicas have caught up since the start, and the peers reach this pod.
+readinessProbe: {httpGet: {path: /ready, port: metrics}, periodSeconds: 2, timeoutSeconds: 3}
 # Only a process that does not listen any more is killed: one that waits for disk space reports itself unhealthy and continues later.
 livenessProbe: {tcpSocket: {port: metrics}, periodSeconds: 10, failureThreshold: 6}
 volumeMounts:

@@ -35,7 +35,10 @@ spec:
             - --advertise=$(POD_NAME).{{ $name }}-pd.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:2381
             - --metrics-listen=0.0.0.0:2382
             - --data-dir=/var/lib/quorate/pd
-            - --bootstrap-stores={{ .Values.store.replicas }}
+            - --bootstrap-stores=$(BOOTSTRAP_STORES)
+            {{- if .Values.zones }}
+            - --location-labels=zone,host
+            {{- end }}
             {{- with .Values.splitKeys }}
             - --split-keys={{ join "," . }}
             {{- end }}
@@ -48,6 +51,14 @@ spec:
             - {name: metrics, containerPort: 2382}
           {{- include "quorate.container" $context | nindent 10 }}
   volumeClaimTemplates: {{- include "quorate.claim" .Values.pd | nindent 4 }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-pd
+  labels: {{- include "quorate.labels" $context | nindent 4 }}
+data:
+  bootstrap-stores: {{ .Values.store.replicas | quote }}
 ---
 # Names of the pods. They find each other before they are ready.
 apiVersion: v1

@@ -39,6 +39,10 @@ spec:
             - --shutdown-timeout={{ .Values.store.shutdownTimeoutSeconds }}s
             # Placement drivers may start later.
             - --pd-timeout=10m
+            - --rejoin-if-retired
+            {{- if .Values.zones }}
+            - --labels=zone=$(ZONE),host=$(NODE_NAME)
+            {{- end }}
             {{- include "quorate.security" . | trim | nindent 12 }}
             {{- with .Values.store.extraArgs }}
             {{- toYaml . | nindent 12 }}

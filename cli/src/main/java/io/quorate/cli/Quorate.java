@@ -65,6 +65,7 @@ public final class Quorate implements Runnable {
       System.exit(System.out.checkError() ? ExitCode.OUTPUT_FAILED : ExitCode.OK);
     }
     Logging.configure(List.of(arguments));
+    NameCache.shorten();
     PrintWriter err = new PrintWriter(System.err, true, UTF_8);
     String[] typed;
     try {

@@ -14,6 +14,7 @@ import io.quorate.client.txn.LockResolver;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
+import io.quorate.model.PeerRole;
 import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.proto.PlacementError;
@@ -242,12 +243,26 @@ final class RegionClient {
   private Peer selectPeer(Route route, RegionCall<?> call) {
     int failures = call.failures();
     if (!call.operation().anyReplica() || failures % 2 == 1) {
-      return route.nextPeer(failures);
+      Peer next = route.nextPeer(failures);
+      return failures == 0 ? next : avoidingFailed(route, next, failures);
     }
     return route
         .voterOn(config.nearStore())
         .filter(near -> failures == 0 || ThreadLocalRandom.current().nextBoolean())
         .orElseGet(() -> route.anyPeer(ThreadLocalRandom.current()));
+  }
+
+  /** Replaces a peer whose store has just failed. Another voter holds the request until the new leader is known. */
+  private Peer avoidingFailed(Route route, Peer next, int failures) {
+    long now = System.nanoTime();
+    if (!connections.hasJustFailed(next.store(), now)) {
+      return next;
+    }
+    List<Peer> others = route.region().peers().stream()
+        .filter(
+            peer -> peer.role() == PeerRole.VOTER && !connections.hasJustFailed(peer.store(), now))
+        .toList();
+    return others.isEmpty() ? next : others.get(failures % others.size());
   }
 
   private long attemptDeadline(RegionCall<?> call) {

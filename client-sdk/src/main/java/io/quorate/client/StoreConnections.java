@@ -64,6 +64,12 @@ final class StoreConnections implements AutoCloseable {
     return fresh;
   }
 
+  /** See {@link StoreConnection#hasJustFailed}. */
+  boolean hasJustFailed(StoreId store, long nowNanos) {
+    StoreConnection known = connections.get(store);
+    return known != null && known.hasJustFailed(nowNanos);
+  }
+
   private StoreConnection open(StoreDescriptor store) {
     Envelope envelope = Wire.clientEnvelope(clusterId.getAsLong(), clientId, store.id()).toBuilder()
         .setToIncarnation(store.incarnation())

@@ -12,8 +12,10 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.BoundingBox;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
+import io.quorate.client.placement.Located;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.embedded.EmbeddedCluster;
@@ -31,6 +33,7 @@ import io.quorate.proto.etcd.auth.Permission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -121,6 +124,24 @@ class ConsolePageIT {
       assertThat(page.locator("main table").first().locator("tbody tr")).hasCount(3);
       page.keyboard().press("3");
       assertThat(page.locator("main h1")).hasText("Regions");
+    }
+  }
+
+  @Test
+  @Order(1)
+  void storePageShowsPercentilesAndErrors() {
+    Bytes key = Bytes.utf8("leased");
+    CompletableFuture<?> refused = client().put(key, key, PutOptions.DEFAULT.withLease(1));
+    assertThat(refused).failsWithin(Duration.ofMillis(TIMEOUT_MILLIS));
+    try (Page page = open("overview")) {
+      assertThat(page.locator(".requests")).containsText("1 LEASE_NOT_FOUND");
+      Located region =
+          client().placement().lookup(KeyRange.single(key), 1).join().regions().get(0);
+      String store = region.leader().orElseThrow().store().toString();
+      page.locator("a[href='#/stores/" + store + "']").first().click();
+      assertThat(page.locator("main h1")).hasText("Store " + store);
+      assertThat(page.locator(".requests")).containsText("Median");
+      assertThat(page.locator(".why")).containsText("leaderships");
     }
   }
 

@@ -43,7 +43,10 @@ class ChartTest {
     List<String> arguments = new ArrayList<>();
     workload
         .at("/spec/template/spec/containers/0/args")
-        .forEach(argument -> arguments.add(argument.asText().replace("$(POD_NAME)", "db-store-0")));
+        .forEach(argument -> arguments.add(argument
+            .asText()
+            .replace("$(POD_NAME)", "db-store-0")
+            .replace("$(BOOTSTRAP_STORES)", "3")));
     return arguments;
   }
 
@@ -69,6 +72,7 @@ class ChartTest {
     Map<String, JsonNode> objects = render(CHART.template());
     assertThat(objects)
         .containsOnlyKeys(
+            "ConfigMap db-pd",
             "PodDisruptionBudget db-pd",
             "PodDisruptionBudget db-store",
             "Service db",
@@ -104,6 +108,7 @@ class ChartTest {
         tlsSecret: tls
         splitKeys: [g, p]
         antiAffinity: preferred
+        clientCertificates: user
         store: {extraArgs: [--labels=zone=a]}
         """);
     Map<String, JsonNode> objects = render(CHART.template().withValuesFile(values));
@@ -112,10 +117,23 @@ class ChartTest {
     assertThat(pd).contains("--split-keys=g,p", "--cluster-key=/etc/quorate/cluster-key/key");
     assertAccepted(pd);
     List<String> store = arguments(objects.get("StatefulSet db-store"));
-    assertThat(store).contains("--labels=zone=a", "--cert-file=/etc/quorate/tls/tls.crt");
+    assertThat(store)
+        .contains("--labels=zone=a", "--cert-file=/etc/quorate/tls/tls.crt", "--client-cert-auth");
     assertAccepted(store);
     assertThat(objects.get("StatefulSet db-store").at("/spec/template/spec/volumes"))
         .hasSize(3);
+  }
+
+  @Test
+  void moreStoresRestartNoPod() throws Exception {
+    Map<String, JsonNode> three = render(CHART.template().set("zones", true));
+    Map<String, JsonNode> four =
+        render(CHART.template().set("zones", true).set("store.replicas", 4));
+    for (String workload : List.of("StatefulSet db-pd", "StatefulSet db-store")) {
+      assertThat(four.get(workload).at("/spec/template"))
+          .isEqualTo(three.get(workload).at("/spec/template"));
+    }
+    assertAccepted(arguments(four.get("StatefulSet db-store")));
   }
 
   @Test

@@ -124,4 +124,15 @@ class MonitoringIT {
     });
     assertThat(alerts).hasSize(rules.split("- alert: ", -1).length - 1).doesNotHaveDuplicates();
   }
+
+  @Test
+  void theGaugesAndHistogramsOfEtcdsAlertsAreExported() {
+    assertThat(exported)
+        .contains(
+            "etcd_server_has_leader",
+            "etcd_disk_wal_fsync_duration_seconds_bucket",
+            "etcd_mvcc_db_total_size_in_bytes",
+            "etcd_mvcc_db_total_size_in_use_in_bytes",
+            "etcd_server_quota_backend_bytes");
+  }
 }

@@ -90,7 +90,7 @@ final class ServedWatch implements WatchListener {
 
   void requestProgress() {
     if (subscription != null) {
-      subscription.watch().requestProgress();
+      subscription.watch().requestProgress(stream.progress().target());
     }
   }
 

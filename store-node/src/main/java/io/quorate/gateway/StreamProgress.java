@@ -80,6 +80,11 @@ final class StreamProgress<W> {
     return behind.contains(watch);
   }
 
+  /** Returns the revision of the next notification; 0 if there is none. */
+  long target() {
+    return target;
+  }
+
   /** Returns the last revision whose events may be sent now. */
   long limit() {
     return holding ? target : Long.MAX_VALUE;

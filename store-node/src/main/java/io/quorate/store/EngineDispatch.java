@@ -1,18 +1,19 @@
 package io.quorate.store;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import io.quorate.proto.StoreStats;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.call.StageTimes;
 import io.quorate.trace.RequestTracer;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -21,12 +22,23 @@ import java.util.function.Consumer;
  *
  * @param engine all regions of the store
  * @param slowLog sees each request and its response
+ * @param metrics the same
  * @param tracer makes spans of the requests that clients trace
  */
-record EngineDispatch(StoreEngine engine, SlowLog slowLog, RequestTracer tracer)
+record EngineDispatch(
+    StoreEngine engine, SlowLog slowLog, RequestMetrics metrics, RequestTracer tracer)
     implements RegionDispatch {
-  static EngineDispatch of(StoreEngine engine, RequestLogConfig config) {
-    return new EngineDispatch(engine, SlowLog.of(config), config.tracer());
+  static EngineDispatch of(StoreEngine engine, RequestLogConfig config, MeterRegistry registry) {
+    return new EngineDispatch(
+        engine,
+        SlowLog.of(config),
+        new RequestMetrics(registry, System.nanoTime()),
+        config.tracer());
+  }
+
+  /** Adds the summary of the recent requests. */
+  void addTo(StoreStats.Builder stats) {
+    stats.setRequests(metrics.recent(System.nanoTime()).toBuilder().addAllSlow(slowLog.newest()));
   }
 
   @Override
@@ -37,7 +49,7 @@ record EngineDispatch(StoreEngine engine, SlowLog slowLog, RequestTracer tracer)
     }
     RequestTracer.Span span = tracer.begin(
         RequestTracer.Side.SERVER,
-        "quorate store " + request.getBodyCase().name().toLowerCase(Locale.ROOT),
+        "quorate store " + RequestText.operation(request.getBodyCase()),
         request.getTrace());
     String trace = span.traceparent();
     // What other processes do for the request belongs to the store's span.
@@ -51,10 +63,12 @@ record EngineDispatch(StoreEngine engine, SlowLog slowLog, RequestTracer tracer)
   }
 
   private void dispatch(Envelope envelope, Request request, Consumer<Response> sink) {
+    Request.BodyCase kind = request.getBodyCase();
     RegionId id = new RegionId(request.getRegionId());
     Optional<RegionHost> region = engine.region(id);
     if (region.isPresent()) {
       StageTimes times = slowLog.begin();
+      long startedAt = System.nanoTime();
       region
           .get()
           .handle(
@@ -64,12 +78,13 @@ record EngineDispatch(StoreEngine engine, SlowLog slowLog, RequestTracer tracer)
                   envelope.getAuthRevision(),
                   envelope.getClientId(),
                   times),
-              times == null
-                  ? sink
-                  : response -> {
-                    slowLog.end(request, times, response);
-                    sink.accept(response);
-                  });
+              response -> {
+                metrics.record(kind, RequestText.result(response), System.nanoTime() - startedAt);
+                if (times != null) {
+                  slowLog.end(request, times, response);
+                }
+                sink.accept(response);
+              });
     } else {
       RegionError notHere = engine
           .partOf(id)
@@ -77,10 +92,12 @@ record EngineDispatch(StoreEngine engine, SlowLog slowLog, RequestTracer tracer)
               List.of(whole), "region " + id + " was merged into " + whole.id()))
           .orElseGet(
               () -> new RegionError.RegionNotFound(id, "region " + id + " is not on this store"));
-      sink.accept(Response.newBuilder()
+      Response response = Response.newBuilder()
           .setRequestId(request.getRequestId())
           .setRegionError(Wire.error(notHere))
-          .build());
+          .build();
+      metrics.record(kind, RequestText.result(response), 0);
+      sink.accept(response);
     }
   }
 }

@@ -183,7 +183,9 @@ public final class GatewayNode implements AutoCloseable {
             to.open(),
             gateway.services(),
             gateway.inside()));
-    forwarding.map(ForwardingHost::services).orElseGet(gateway::services).forEach(clients::serve);
+    forwarding.map(ForwardingHost::services).orElseGet(gateway::services).stream()
+        .map(new GrpcMetrics(metrics)::observe)
+        .forEach(clients::serve);
     clients.onStop(gateway::endStreams);
     http.serve(() -> forwarding.map(to -> gateway.http(to.inside())).orElseGet(gateway::http));
     LOG.info("gateway started: address={}", address);

@@ -55,7 +55,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final StoreSpace space;
   private final RecoveryOrders recovery;
   private final IdleProcessors processors;
-  private final CommitLatency latency;
+  private final Consumer<StoreStats.Builder> latencies;
   private final DiskUseLoop disk;
   private final Consumer<HeartbeatResponse> onResponse;
   private final Consumer<String> onAuthFailure;
@@ -96,6 +96,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private record Reported(RegionStats stats, long atNanos) {}
 
   /**
+   * @param latencies adds the latencies of proposals and requests
    * @param onResponse receives each response without error; must not block
    * @param onAuthFailure receives PD's message when it does not accept this store's authentication; must not block
    */
@@ -106,7 +107,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
       AddressBook addresses,
       StoreSpace space,
       RecoveryOrders recovery,
-      CommitLatency latency,
+      Consumer<StoreStats.Builder> latencies,
       IdleProcessors processors,
       Consumer<HeartbeatResponse> onResponse,
       Consumer<String> onAuthFailure) {
@@ -117,7 +118,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.space = space;
     this.recovery = recovery;
     this.processors = processors;
-    this.latency = latency;
+    this.latencies = latencies;
     this.disk = new DiskUseLoop(self.store(), engine);
     this.onResponse = onResponse;
     this.onAuthFailure = onAuthFailure;
@@ -151,6 +152,11 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   void sendFullHeartbeat() {
     full = true;
     wake();
+  }
+
+  /** Returns the last measured size of the store's data. Thread-safe. */
+  DiskUse diskUse() {
+    return disk.use();
   }
 
   /** Tells PD that the store is about to stop, so that it receives no more leaderships. Thread-safe. */
@@ -390,7 +396,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     processors
         .measure()
         .ifPresent(idle -> stats.setIdleProcessors(1 + (int) Math.round(1000 * idle)));
-    latency.addTo(stats);
+    latencies.accept(stats);
     DiskUse use = disk.use();
     return stats.setUsedBytes(use.files()).setLiveBytes(use.live()).build();
   }

@@ -2,11 +2,14 @@ package io.quorate.store;
 
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.model.GivenUp;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
 import io.quorate.proto.JoinStoreResponse;
 import io.quorate.proto.PlacementError;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,12 +64,32 @@ final class JoinClient {
     placement.identify(
         identity.joined() ? identity.clusterId() : cluster, self.id().value(), self.incarnation());
     long startedAt = System.nanoTime();
-    JoinStoreResponse response = repeat(
-        deadline, () -> placement.joinStore(self, Duration.ofNanos(System.nanoTime() - startedAt)));
+    JoinStoreResponse response;
+    try {
+      response = repeat(
+          deadline,
+          () -> placement.joinStore(self, Duration.ofNanos(System.nanoTime() - startedAt)));
+    } catch (StoreStartException e) {
+      throw isRetired(identity)
+          ? new StoreStartException(String.valueOf(e.getMessage()), self.id().value())
+          : e;
+    }
     StoreIdentity joined =
         identity.joined(response.getClusterId(), new StoreId(response.getStoreId()));
     placement.identify(joined.clusterId(), joined.store().value(), joined.incarnation());
     return joined;
+  }
+
+  /** Returns whether PD lists the store as retired by draining. A store that was given up may hold the only copy of some data. */
+  private boolean isRetired(StoreIdentity identity) {
+    placement.identify(identity.clusterId(), 0, 0);
+    return identity.joined()
+        && placement.listStores().exceptionally(failure -> List.of()).join().stream()
+            .map(status -> Wire.store(status.getStore()))
+            .anyMatch(store -> store.id().equals(identity.store())
+                && store.incarnation() == identity.incarnation()
+                && store.state() == StoreDescriptor.State.RETIRED
+                && !GivenUp.isGivenUp(store));
   }
 
   /**

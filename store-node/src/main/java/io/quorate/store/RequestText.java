@@ -23,8 +23,12 @@ final class RequestText {
 
   /** Operation, region and keys. */
   static String of(Request request) {
-    return "operation=" + request.getBodyCase().name().toLowerCase(Locale.ROOT) + " region="
-        + request.getRegionId() + " range=" + ranges(footprint(request));
+    return "operation=" + operation(request.getBodyCase()) + " region=" + request.getRegionId()
+        + " range=" + ranges(footprint(request));
+  }
+
+  static String operation(Request.BodyCase kind) {
+    return kind.name().toLowerCase(Locale.ROOT);
   }
 
   /** Whether it may change data. */

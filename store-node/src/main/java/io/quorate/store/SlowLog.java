@@ -3,9 +3,14 @@ package io.quorate.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import io.quorate.proto.SlowRequest;
 import io.quorate.region.serve.call.StageTimes;
 import io.quorate.region.serve.call.StageTimes.Stage;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,6 +24,13 @@ final class SlowLog {
   private static final Logger LOG = LoggerFactory.getLogger("io.quorate.slow");
   private static final int LINES_PER_SECOND = 10;
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+  private static final int KEPT = 10;
+
+  private record Kept(SlowRequest request, long endedNanos) {}
+
+  @GuardedBy("this")
+  private final ArrayDeque<Kept> newest = new ArrayDeque<>();
 
   private final long threshold;
   private final LongSupplier clock;
@@ -67,6 +79,7 @@ final class SlowLog {
     if (unseen < 0) {
       return;
     }
+    keep(request, times, response, now);
     StringBuilder line = new StringBuilder("slow request: ")
         .append(RequestText.of(request))
         .append(" result=")
@@ -86,6 +99,33 @@ final class SlowLog {
       line.append(" suppressed=").append(unseen);
     }
     log.accept(line.toString());
+  }
+
+  private synchronized void keep(Request request, StageTimes times, Response response, long now) {
+    Stage longest = Collections.max(List.of(Stage.values()), Comparator.comparing(times::nanos));
+    SlowRequest slow = SlowRequest.newBuilder()
+        .setOperation(RequestText.operation(request.getBodyCase()))
+        .setRegionId(request.getRegionId())
+        .setResult(RequestText.result(response))
+        .setTotalMs(millis(times.totalNanos(now)))
+        .setLongestStage(
+            times.nanos(longest) > times.lastNanos(now)
+                ? longest.name().toLowerCase(Locale.ROOT)
+                : "execution")
+        .build();
+    newest.addFirst(new Kept(slow, now));
+    if (newest.size() > KEPT) {
+      newest.removeLast();
+    }
+  }
+
+  /** Returns the last slow requests without their keys, the newest first. */
+  synchronized List<SlowRequest> newest() {
+    long now = clock.getAsLong();
+    return newest.stream()
+        .map(kept ->
+            kept.request().toBuilder().setAgeMs(millis(now - kept.endedNanos())).build())
+        .toList();
   }
 
   /** How many lines were left out since the last one; -1 if this one is, too. */

@@ -16,6 +16,8 @@ import java.util.function.Supplier;
 
 /** Registers the metrics that belong to no single component of the store. Owner: {@link StoreNode}. Thread-safe. */
 final class StoreMetrics {
+  private static final Duration PLACEMENT_LOST = Duration.ofSeconds(10);
+
   private StoreMetrics() {}
 
   static void bind(
@@ -82,12 +84,38 @@ final class StoreMetrics {
         .description("connections to stores and placement drivers closed without a response")
         .register(registry);
     Gauge.builder(
-            "quorate.store.placement.silence",
-            placementSilence,
-            silence -> silence.get().toMillis() / 1000.0)
+            "quorate.store.placement.silence", () -> placementSilence.get().toMillis() / 1000.0)
         .baseUnit("seconds")
         .description("time since the PD leader last responded to a heartbeat")
         .register(registry);
+  }
+
+  /** Registers those of etcd's gauges that have the same meaning here. */
+  static void bindEtcdNames(
+      MeterRegistry registry, StoreEngine engine, HeartbeatLoop heartbeats, StoreSpace space) {
+    Gauge.builder("etcd.server.has.leader", () -> hasLeaders(engine, heartbeats) ? 1 : 0)
+        .description("1 if PD's leader responds and every region of this store knows its leader")
+        .register(registry);
+    Gauge.builder("etcd.mvcc.db.total.size.in", () -> heartbeats.diskUse().files())
+        .baseUnit("bytes")
+        .description("size of this store's files")
+        .register(registry);
+    Gauge.builder(
+            "etcd.mvcc.db.total.size.in.use.in", () -> heartbeats.diskUse().live())
+        .baseUnit("bytes")
+        .description("size of this store's files without what waits for deletion")
+        .register(registry);
+    Gauge.builder(
+            "etcd.server.quota.backend",
+            () -> heartbeats.diskUse().files() + space.space().available() - space.reserve())
+        .baseUnit("bytes")
+        .description("size of this store's files at which it would refuse writes")
+        .register(registry);
+  }
+
+  private static boolean hasLeaders(StoreEngine engine, HeartbeatLoop heartbeats) {
+    return heartbeats.placementSilence().compareTo(PLACEMENT_LOST) < 0
+        && engine.regions().stream().allMatch(region -> region.leader().isPresent());
   }
 
   static void bind(MeterRegistry registry, EtcdGateway gateway) {

@@ -68,6 +68,7 @@ public final class StoreNode implements AutoCloseable {
   private final StoreIdentity identity;
   private final RequestMemory memory;
   private final StoreEngine engine;
+  private final EngineDispatch dispatch;
   private final AccessGuard guard;
   private final StoreService exchange;
   private final WatchService watches;
@@ -166,8 +167,9 @@ public final class StoreNode implements AutoCloseable {
     opened.push(space);
     space.bind(metrics);
     health = new StoreHealth(engine.database(), engine::failures);
+    dispatch = EngineDispatch.of(engine, config.requestLog(), metrics);
     guard = new AccessGuard(
-        EngineDispatch.of(engine, config.requestLog()),
+        dispatch,
         config.key().map(key -> new AuthView(placement, System::nanoTime)),
         DataAudit.of(config.requestLog()));
     exchange = new StoreService(
@@ -284,7 +286,7 @@ public final class StoreNode implements AutoCloseable {
         addresses,
         space,
         recovery,
-        new CommitLatency(metrics),
+        new CommitLatency(metrics).andThen(dispatch::addTo),
         processors,
         response -> {
           space.setFullStores(response.getFullStoresList());
@@ -313,6 +315,7 @@ public final class StoreNode implements AutoCloseable {
     clients.serve(watches);
     serveEtcd(metrics, opened);
     heartbeats.start(placement);
+    StoreMetrics.bindEtcdNames(metrics, engine, heartbeats, space);
     space.follow(engine, heartbeats::wake);
     splits.start();
     leases.start();
@@ -351,7 +354,7 @@ public final class StoreNode implements AutoCloseable {
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
     guard.findLeaseKeysBy(gateway.client().leases()::keysWithin);
-    gateway.services().forEach(clients::serve);
+    gateway.services().stream().map(new GrpcMetrics(metrics)::observe).forEach(clients::serve);
     clients.onStop(gateway::endStreams);
     http.serve(gateway::http);
   }

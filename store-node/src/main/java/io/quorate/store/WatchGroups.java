@@ -67,9 +67,9 @@ final class WatchGroups {
             watch -> Objects.requireNonNull(members.get(watch)).resolved < request.getRevision())
         .toList();
     // Only a watch can send the response, so one is asked in any case.
-    List<Long> asked = behind.isEmpty() ? created.stream().limit(1).toList() : behind;
-    group.pending.addAll(asked);
-    return asked;
+    List<Long> requested = behind.isEmpty() ? created.stream().limit(1).toList() : behind;
+    group.pending.addAll(requested);
+    return requested;
   }
 
   /** Returns what is sent instead of a watch's response. Must be called in the order of the stream. */
@@ -83,17 +83,17 @@ final class WatchGroups {
     boolean ended = response.getEndCase() != WatchResponse.EndCase.END_NOT_SET;
     member.created |= response.getCreated();
     member.resolved = Math.max(member.resolved, response.getResolved());
-    boolean answers = (ended || response.getResolved() != 0) && group.pending.remove(watch);
+    boolean responds = (ended || response.getResolved() != 0) && group.pending.remove(watch);
     List<WatchResponse> sent = new ArrayList<>(2);
     if (ended) {
       remove(watch, group);
       sent.add(response);
     } else if (response.getCreated()) {
       sent.add(response.toBuilder().setGrouped(true).build());
-    } else if (!answers || response.getEventsCount() > 0) {
+    } else if (!responds || response.getEventsCount() > 0) {
       sent.add(response);
     }
-    if (answers && group.pending.isEmpty()) {
+    if (responds && group.pending.isEmpty()) {
       sent.add(progress(group));
     }
     return sent;

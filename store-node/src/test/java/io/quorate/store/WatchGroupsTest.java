@@ -24,7 +24,7 @@ class WatchGroupsTest {
   }
 
   @Test
-  void theLowestResolvedRevisionIsSentOnceAndOnlyLaggingWatchesAreAskedAgain() {
+  void theLowestResolvedRevisionIsSentOnceAndOnlyLaggingWatchesAreRequestedAgain() {
     assertThat(groups.request(progress(10))).containsExactlyInAnyOrder(1L, 2L, 3L);
     assertThat(groups.filter(resolved(1, 12))).isEmpty();
     assertThat(groups.filter(resolved(2, 8))).isEmpty();

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the metrics of a process over HTTP: {@code /metrics} in the Prometheus format, {@code /health} like etcd.
+ * Serves the metrics of a process over HTTP: {@code /metrics} in the Prometheus format, {@code /health} like etcd,
+ * {@code /ready} for rolling restarts.
  * Owned by {@link Observed}. Has two threads and a queue. Requests beyond it are refused.
  */
 final class MetricsHost implements AutoCloseable {
@@ -39,6 +40,7 @@ final class MetricsHost implements AutoCloseable {
 
   private volatile Supplier<String> outage = () -> "";
 
+  private volatile Supplier<String> pendingStartup = () -> "";
   private volatile Supplier<String> remark = () -> "";
 
   private MetricsHost(HostPort listen) throws IOException {
@@ -54,7 +56,8 @@ final class MetricsHost implements AutoCloseable {
     server.createContext(
         "/metrics",
         exchange -> respond(exchange, 200, PROMETHEUS, meters.registry().scrape()));
-    server.createContext("/health", this::health);
+    server.createContext("/health", exchange -> health(exchange, () -> ""));
+    server.createContext("/ready", exchange -> health(exchange, pendingStartup));
     server.setExecutor(threads);
   }
 
@@ -108,8 +111,14 @@ final class MetricsHost implements AutoCloseable {
     outage = reason;
   }
 
-  private void health(HttpExchange exchange) throws IOException {
-    String reason = Objects.requireNonNullElseGet(problem, outage);
+  /** Sets the source of what a healthy process still waits for before it is ready. */
+  void unreadyWhile(Supplier<String> reason) {
+    pendingStartup = reason;
+  }
+
+  private void health(HttpExchange exchange, Supplier<String> pending) throws IOException {
+    String unhealthy = Objects.requireNonNullElseGet(problem, outage);
+    String reason = unhealthy.isEmpty() ? pending.get() : unhealthy;
     if (reason.isEmpty()) {
       respond(exchange, 200, JSON, health(true, remark.get()));
     } else {

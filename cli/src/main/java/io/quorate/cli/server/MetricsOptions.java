@@ -26,24 +26,27 @@ public final class MetricsOptions {
       Function<MeterRegistry, T> start,
       Function<T, CompletableFuture<String>> failure,
       Function<T, String> detail) {
-    return start(start, failure, detail, node -> "");
+    return start(start, failure, detail, node -> "", node -> "");
   }
 
   /**
    * Same, for a process that can be out of service for a while.
    *
    * @param outage describes why the process does not serve now; empty if it does
+   * @param pendingStartup describes why the process is not ready yet; empty if it is
    */
   <T extends AutoCloseable> Observed<T> start(
       Function<MeterRegistry, T> start,
       Function<T, CompletableFuture<String>> failure,
       Function<T, String> detail,
-      Function<T, String> outage) {
+      Function<T, String> outage,
+      Function<T, String> pendingStartup) {
     return Observed.start(
         listen == null ? null : HostPort.parse("--metrics-listen", listen),
         start,
         failure,
         detail,
-        outage);
+        outage,
+        pendingStartup);
   }
 }

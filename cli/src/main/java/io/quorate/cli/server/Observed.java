@@ -20,7 +20,8 @@ public record Observed<T extends AutoCloseable>(T node, Optional<MetricsHost> me
       Function<MeterRegistry, T> start,
       Function<T, CompletableFuture<String>> failure,
       Function<T, String> detail,
-      Function<T, String> outage) {
+      Function<T, String> outage,
+      Function<T, String> pendingStartup) {
     if (listen == null) {
       return new Observed<>(start.apply(new SimpleMeterRegistry()), Optional.empty());
     }
@@ -28,6 +29,7 @@ public record Observed<T extends AutoCloseable>(T node, Optional<MetricsHost> me
     try {
       T node = start.apply(metrics.registry());
       metrics.unhealthyWhile(() -> outage.apply(node));
+      metrics.unreadyWhile(() -> pendingStartup.apply(node));
       metrics.healthy(() -> detail.apply(node));
       var unused = failure.apply(node).thenAccept(metrics::unhealthy);
       return new Observed<>(node, Optional.of(metrics));

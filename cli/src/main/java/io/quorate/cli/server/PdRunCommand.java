@@ -146,7 +146,8 @@ public final class PdRunCommand implements Callable<Integer> {
                             .withTokenTtl(authTokenTtl)),
                     PlacementNode::failure,
                     PlacementNode::trouble,
-                    PlacementNode::diskStall),
+                    PlacementNode::diskStall,
+                    PlacementNode::pendingStartup),
             pd ->
                 "placement driver " + id + " listens on " + pd.node().address() + pd.metricsText(),
             pd -> pd.node().failure());

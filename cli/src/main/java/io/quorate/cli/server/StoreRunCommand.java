@@ -1,5 +1,6 @@
 package io.quorate.cli.server;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.cli.common.Quantities;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.memory.MemoryBudget;
@@ -13,6 +14,10 @@ import io.quorate.store.StoreConfig.RaftTimings;
 import io.quorate.store.StoreLimits;
 import io.quorate.store.StoreNode;
 import io.quorate.store.StoreSecurity;
+import io.quorate.store.StoreStartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +80,12 @@ public final class StoreRunCommand implements Callable<Integer> {
       description =
           "Maximum time to wait for a placement driver at startup. Default: ${DEFAULT-VALUE}.")
   private Duration pdTimeout = Duration.ZERO;
+
+  @Option(
+      names = "--rejoin-if-retired",
+      description =
+          "If this store was drained and is retired when it starts, rename its data directory to DIR.retired-ID and join as a new store. Default: false.")
+  private boolean rejoinIfRetired;
 
   @Option(
       names = "--shutdown-timeout",
@@ -206,14 +217,38 @@ public final class StoreRunCommand implements Callable<Integer> {
             () -> server
                 .metrics()
                 .start(
-                    registry -> StoreNode.start(parsed, registry),
+                    registry -> start(parsed, registry),
                     StoreNode::failure,
                     StoreNode::trouble,
-                    StoreNode::diskStall),
+                    StoreNode::diskStall,
+                    store -> store.engine().raft().pendingStartup()),
             store -> "store " + store.node().identity().store() + " serves clients on "
                 + store.node().clientAddress() + ", stores on " + store.node().peerAddress()
                 + store.metricsText(),
             store -> store.node().failure());
+  }
+
+  private StoreNode start(StoreConfig config, MeterRegistry registry) {
+    try {
+      return StoreNode.start(config, registry);
+    } catch (StoreStartException e) {
+      if (!rejoinIfRetired || e.retiredStore().isEmpty()) {
+        throw e;
+      }
+      Path directory = config.dataDir().toAbsolutePath().normalize();
+      Path retired = directory.resolveSibling(
+          directory.getFileName() + ".retired-" + e.retiredStore().getAsLong());
+      try {
+        Files.move(directory, retired);
+      } catch (IOException failure) {
+        throw new StoreStartException(
+            "the store is retired, and " + directory + " cannot be renamed: " + failure);
+      }
+      spec.commandLine()
+          .getErr()
+          .println("quorate: the store is retired; its files are now in " + retired);
+      return StoreNode.start(config, registry);
+    }
   }
 
   /** Returns the configuration from the command line and the file. */

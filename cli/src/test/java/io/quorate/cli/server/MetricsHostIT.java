@@ -90,4 +90,17 @@ class MetricsHostIT {
     assertThat(head.statusCode()).isEqualTo(200);
     assertThat(head.body()).isEmpty();
   }
+
+  @Test
+  void aHealthyProcessIsReadyOnlyAfterItsStartup() throws Exception {
+    assertThat(get("/ready").statusCode()).isEqualTo(503);
+    AtomicReference<String> pending = new AtomicReference<>("2 replicas are behind");
+    host.unreadyWhile(() -> String.valueOf(pending.get()));
+    host.healthy(() -> "");
+    assertThat(get("/health").statusCode()).isEqualTo(200);
+    assertThat(get("/ready").statusCode()).isEqualTo(503);
+    assertThat(get("/ready").body()).contains("2 replicas are behind");
+    pending.set("");
+    assertThat(get("/ready").statusCode()).isEqualTo(200);
+  }
 }

@@ -43,6 +43,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreConnection.class);
+
+  /** About the time in which the other replicas elect new leaders. */
+  private static final long AVOID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private static final int MESSAGES_REQUESTED = 1024;
 
   private final StoreDescriptor store;
@@ -70,6 +74,7 @@ public final class StoreConnection implements AutoCloseable {
   private @Nullable ClientCall<RequestBatch, ResponseBatch> stream;
   private int generation;
   private boolean connected;
+  private volatile long avoidedUntilNanos = System.nanoTime() - AVOID_NANOS;
   private boolean closed;
   private @Nullable String refusal;
   private long refusedUntilNanos;
@@ -222,6 +227,11 @@ public final class StoreConnection implements AutoCloseable {
     }
   }
 
+  /** Returns whether the connection has failed a moment ago, so that another replica is a better choice. Thread-safe. */
+  public boolean hasJustFailed(long nowNanos) {
+    return nowNanos - avoidedUntilNanos < 0;
+  }
+
   private void open() {
     String known = refusal;
     if (known != null && refusedUntilNanos - System.nanoTime() > 0) {
@@ -337,6 +347,7 @@ public final class StoreConnection implements AutoCloseable {
     refusal = message;
     refusedUntilNanos = System.nanoTime() + limits.reconnectPause().toNanos();
     endStream(reason);
+    avoidedUntilNanos = System.nanoTime() + AVOID_NANOS;
     takeArrivals();
     failAll(
         new Failure.Broken(/* sent= */ true, message),

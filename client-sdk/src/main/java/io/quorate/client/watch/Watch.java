@@ -20,6 +20,14 @@ public interface Watch extends AutoCloseable {
   /** Requests an update without events. It is delivered after all events up to now. */
   void requestProgress();
 
+  /**
+   * Requests an update without events after all events up to a revision. It saves a request to the placement driver if this client
+   * has received the revision from it; otherwise it is the same as {@link #requestProgress()}.
+   */
+  default void requestProgress(long revision) {
+    requestProgress();
+  }
+
   /** Returns a future that completes when the watch is closed, or fails with the reason if it ended otherwise. */
   CompletableFuture<Void> done();
 

@@ -254,4 +254,9 @@ public final class WatchClient implements AutoCloseable {
       streams.clear();
     });
   }
+
+  /** Returns whether PD has reported this revision or a later one to this client. */
+  boolean isAssigned(long revision) {
+    return revision <= context.placement().oracle().newestKnown().revision();
+  }
 }

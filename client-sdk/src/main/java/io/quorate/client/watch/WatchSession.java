@@ -115,6 +115,18 @@ final class WatchSession implements Watch {
   }
 
   @Override
+  public void requestProgress(long revision) {
+    client.onLoop(() -> {
+      if (revision > 0 && client.isAssigned(revision) && !awaitsOracle && !progress.isPending()) {
+        progress.request(revision);
+      } else {
+        progressWanted = true;
+      }
+      client.touch(this);
+    });
+  }
+
+  @Override
   public CompletableFuture<Void> done() {
     return done.copy();
   }

@@ -70,6 +70,7 @@ public final class ConsoleApi implements ApiHandler {
         open("POST", "/login", sessions::logIn),
         route("GET", "/overview", (request, client) -> overview.show(client)),
         route("GET", "/stores", overview::stores),
+        route("GET", "/stores/{store}", overview::store),
         route("GET", "/revisions", overview::ages),
         route("GET", "/load", new LoadService()::show),
         route("GET", "/operators", overview::operators),

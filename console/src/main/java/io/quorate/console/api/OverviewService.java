@@ -8,7 +8,9 @@ import io.quorate.console.cluster.ClusterHealth;
 import io.quorate.console.cluster.Problem;
 import io.quorate.console.http.ApiRequest;
 import io.quorate.console.json.OperatorJson;
+import io.quorate.console.json.RequestsJson;
 import io.quorate.console.json.StoreJson;
+import io.quorate.model.StoreId;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.StoreStatus;
@@ -63,6 +65,21 @@ final class OverviewService {
     Map<String, Object> json = StoreJson.of(store);
     json.put("read_keys_per_second", reads);
     json.put("written_keys_per_second", writes);
+    json.put("uptime_ms", store.getStats().getUptimeMs());
+    json.put("requests", RequestsJson.of(store.getStats().getRequests()));
+    return json;
+  }
+
+  /** One store with its recent requests and what PD plans for it. What the user may not see is left out. */
+  Object store(ApiRequest request, QuorateClient client) {
+    long id = request.number("store");
+    PlacementClient placement = client.placement();
+    StoreStatus store = placement.listStores().join().stream()
+        .filter(status -> status.getStore().getStoreId() == id)
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("store " + id + " is unknown"));
+    Map<String, Object> json = withLoad(store, placement.listRegions().join());
+    Permitted.put(json, "why", placement.admin().why(new StoreId(id)));
     return json;
   }
 

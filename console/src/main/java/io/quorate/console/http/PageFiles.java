@@ -36,6 +36,8 @@ public final class PageFiles {
       "overview.js",
       "region.js",
       "regions.js",
+      "requests.js",
+      "store.js",
       "table.js",
       "value.js");
 

@@ -8,6 +8,7 @@ import * as overview from './overview.js';
 import * as heat from './heat.js';
 import * as regions from './regions.js';
 import * as region from './region.js';
+import * as store from './store.js';
 import * as keys from './keys.js';
 import * as leases from './leases.js';
 
@@ -18,6 +19,7 @@ const PAGES = [
   { path: 'keys', title: 'Keys', page: keys },
   { path: 'leases', title: 'Leases and locks', page: leases },
 ];
+const DETAILS = new Map([['regions', region], ['stores', store]]);
 const THEME = 'quorate.theme';
 const THEMES = ['light dark', 'light', 'dark'];
 
@@ -60,7 +62,7 @@ function show() {
   open?.close();
   main.className = found.path;
   main.replaceChildren();
-  const page = found.page === regions && at.id ? region : found.page;
+  const page = (at.id && DETAILS.get(at.name)) || found.page;
   open = page.open(main, at, { identity, drawHealth, failed, recovered });
 }
 

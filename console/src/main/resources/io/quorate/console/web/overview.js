@@ -1,10 +1,11 @@
-// Health, traffic, stores and operators.
+// Health, traffic, stores, requests and operators.
 
 import { get, poll } from './api.js';
 import { LineChart } from './chart.js';
 import { commandLine } from './dialog.js';
 import { el, fill } from './dom.js';
 import { amount, axisStart, count, duration, size, state } from './format.js';
+import { operations, slowRequests, storeLink } from './requests.js';
 import { table } from './table.js';
 
 const CHARTS = [
@@ -26,16 +27,17 @@ function space(store) {
   return [bar, size(store.used_bytes), el('span.dim', {}, ` · ${size(store.available_bytes)} free`)];
 }
 
+export const storeState = store => [
+  state(store.state),
+  store.out_of_space && el('span.state.bad', {}, 'disk full'),
+  store.disk_stalled && el('span.state.bad', {}, 'disk stalled'),
+];
+
+export const labels = store => Object.entries(store.labels).map(([name, value]) => `${name}=${value}`).join(' ');
+
 const STORES = [
-  { title: 'Store', align: 'right', cell: store => String(store.store) },
-  {
-    title: 'State',
-    cell: store => [
-      state(store.state),
-      store.out_of_space && el('span.state.bad', {}, 'disk full'),
-      store.disk_stalled && el('span.state.bad', {}, 'disk stalled'),
-    ],
-  },
+  { title: 'Store', align: 'right', cell: store => storeLink(store.store) },
+  { title: 'State', cell: storeState },
   { title: 'Address', cell: store => el('span.key', {}, store.clients) },
   { title: 'Leaders', align: 'right', cell: store => count(store.leaders) },
   { title: 'Replicas', align: 'right', cell: store => count(store.regions) },
@@ -43,7 +45,7 @@ const STORES = [
   { title: 'Writes/s', align: 'right', cell: store => amount(store.written_keys_per_second) },
   { title: 'Data', cell: space },
   { title: 'Last heartbeat', align: 'right', cell: store => store.silence_ms < 5000 ? 'now' : `${duration(store.silence_ms)} ago` },
-  { title: 'Labels', cell: store => Object.entries(store.labels).map(([name, value]) => `${name}=${value}`).join(' ') },
+  { title: 'Labels', cell: labels },
 ];
 
 export const OPERATORS = [
@@ -78,9 +80,13 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const charts = CHARTS.map(chart => new LineChart(chart));
   const strip = el('section.strip', { 'aria-label': 'Traffic in the last hour' }, charts.map(chart => chart.element));
   const stores = el('div.wide');
+  const requests = el('div.wide.requests');
+  const slow = el('div.wide');
   const moves = el('div.wide');
   main.append(summary, facts, warnings, strip,
     el('section', {}, el('h2', {}, 'Stores'), stores),
+    el('section', {}, el('h2', {}, 'Requests in the last minute', el('span.dim', {}, ' · percentiles of the slowest store')), requests),
+    el('section', {}, el('h2', {}, 'Slow requests'), slow),
     el('section', {}, el('h2', {}, 'Operators'), moves));
   const state = poll(async signal => {
     const answer = await get('/overview', {}, signal);
@@ -94,6 +100,8 @@ export function open(main, at, { drawHealth, failed, recovered }) {
       ` · ${answer.pds.length === 1 ? 'placement driver' : `${answer.pds.length} placement drivers, leader`} at `,
       leader ? leader.address : 'unknown', ` · cluster ${answer.cluster}`);
     fill(stores, table(STORES, answer.stores, 'No store has joined yet.'));
+    fill(requests, operations(answer.stores));
+    fill(slow, slowRequests(answer.stores));
     await operators(moves, { ended: 15 }, signal);
     recovered();
   }, 3000, failed);

@@ -51,67 +51,36 @@ record Identity(
   }
 
   Identity withSeeded() {
-    return new Identity(
-        member,
-        incarnation,
-        groupName,
-        members,
-        true,
-        cluster,
-        rebuild,
-        joining,
-        knownVoters,
-        addresses);
+    return with(/* seeded= */ true, cluster, joining, knownVoters, addresses);
   }
 
   Identity withCluster(long id) {
-    return new Identity(
-        member,
-        incarnation,
-        groupName,
-        members,
-        seeded,
-        Optional.of(id),
-        rebuild,
-        joining,
-        knownVoters,
-        addresses);
+    return with(seeded, Optional.of(id), joining, knownVoters, addresses);
   }
 
   Identity withJoined() {
-    return new Identity(
-        member,
-        incarnation,
-        groupName,
-        members,
-        seeded,
-        cluster,
-        rebuild,
-        false,
-        knownVoters,
-        addresses);
+    return with(seeded, cluster, /* joining= */ false, knownVoters, addresses);
   }
 
   Identity withVoter(long id) {
     SortedSet<Long> voters = new TreeSet<>(knownVoters);
     voters.add(id);
-    return new Identity(
-        member,
-        incarnation,
-        groupName,
-        members,
-        seeded,
-        cluster,
-        rebuild,
-        joining,
-        voters,
-        addresses);
+    return with(seeded, cluster, joining, voters, addresses);
   }
 
   /** Keeps the addresses of other members: the applied membership goes back after a restart. */
   Identity withAddresses(Map<Long, String> current) {
     SortedMap<Long, String> all = new TreeMap<>(addresses);
     all.putAll(current);
+    return with(seeded, cluster, joining, knownVoters, all);
+  }
+
+  private Identity with(
+      boolean seeded,
+      Optional<Long> cluster,
+      boolean joining,
+      SortedSet<Long> knownVoters,
+      SortedMap<Long, String> addresses) {
     return new Identity(
         member,
         incarnation,
@@ -122,7 +91,7 @@ record Identity(
         rebuild,
         joining,
         knownVoters,
-        all);
+        addresses);
   }
 
   Properties toProperties() {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -32,6 +32,7 @@ final class MemberJoinLoop implements AutoCloseable {
       "Start it with an empty --data-dir and --rejoin while the other members run. If the majority has lost its data, use --rebuild";
 
   private static final long PERIOD_MILLIS = 100;
+  private static final long SETTLED_PERIOD_MILLIS = 1_000;
   private static final long STOP_SECONDS = 10;
 
   private final PlacementConfig config;
@@ -40,7 +41,7 @@ final class MemberJoinLoop implements AutoCloseable {
   private final ReplicatedLog<?> log;
   private final MemberClient client;
   private final MemberAddresses addresses;
-  private final ScheduledExecutorService thread;
+  private final ScheduledThreadPoolExecutor thread;
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("joining the PD group failed", LOG::error);
 
@@ -61,8 +62,11 @@ final class MemberJoinLoop implements AutoCloseable {
     this.log = log;
     this.client = client;
     this.addresses = addresses;
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("pd-" + config.memberId() + "-join"));
+    this.thread = new ScheduledThreadPoolExecutor(
+        1,
+        DaemonThreads.named("pd-" + config.memberId() + "-join"),
+        new ThreadPoolExecutor.DiscardPolicy());
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   /**
@@ -74,8 +78,18 @@ final class MemberJoinLoop implements AutoCloseable {
    */
   void start(MemberDiskLoop disks, Consumer<String> onRefusal) {
     join(disks);
-    var unused = thread.scheduleWithFixedDelay(
-        () -> tick(disks, onRefusal), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    schedule(disks, onRefusal);
+  }
+
+  private void schedule(MemberDiskLoop disks, Consumer<String> onRefusal) {
+    Identity known = identity.identity();
+    boolean settled = !known.joining()
+        && voters().stream()
+            .allMatch(id -> id == config.memberId() || known.knownVoters().contains(id));
+    var unused = thread.schedule(
+        () -> tick(disks, onRefusal),
+        settled ? SETTLED_PERIOD_MILLIS : PERIOD_MILLIS,
+        TimeUnit.MILLISECONDS);
   }
 
   private void tick(MemberDiskLoop disks, Consumer<String> onRefusal) {
@@ -89,6 +103,7 @@ final class MemberJoinLoop implements AutoCloseable {
       // Catch all exceptions: one failed attempt must not stop the loop.
       failures.failed(e);
     }
+    schedule(disks, onRefusal);
   }
 
   private void join(MemberDiskLoop disks) {

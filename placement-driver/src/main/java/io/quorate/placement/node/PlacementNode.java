@@ -79,6 +79,11 @@ public final class PlacementNode implements AutoCloseable {
     return storage.host().diskStall();
   }
 
+  /** Describes in one line why the member has not caught up with its group since its start; empty if it has. */
+  public String pendingStartup() {
+    return storage.host().pendingStartup();
+  }
+
   RaftDatabase database() {
     return storage.database();
   }

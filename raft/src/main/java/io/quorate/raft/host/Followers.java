@@ -97,11 +97,16 @@ final class Followers {
     long matched =
         JraftFields.hasSucceeded(replicator) ? Replicator.getNextIndex(replicator) - 1 : -1;
     long now = GroupSleep.now();
-    long silent = now - Replicator.getLastRpcSendTimestamp(replicator);
-    return new ReplicaProgress(
-        other,
-        matched,
-        group.sleep().state().silentMillis(other.store(), Math.max(0, silent), now));
+    long silent = group
+        .sleep()
+        .state()
+        .silentMillis(
+            other.store(), Math.max(0, now - Replicator.getLastRpcSendTimestamp(replicator)), now);
+    if (host.liveness().isRefusing(other.store())) {
+      // The replica is not worth waiting for, for example as the target of a transfer.
+      silent = Math.max(silent, host.config().electionTimeout().toMillis());
+    }
+    return new ReplicaProgress(other, matched, silent);
   }
 
   /** Sends an extra heartbeat to the replicas on that store. Takes the replicator's lock. */
@@ -110,7 +115,6 @@ final class Followers {
       others()
           .filter(other -> other.store() == store)
           .forEach(other -> to.sendHeartbeat(host.peers().toPeer(other), new IgnoredResponse()));
-      host.transport().link(store).flush();
     });
   }
 

@@ -49,6 +49,9 @@ final class GroupRequests {
   private final HostParts host;
   private final Mailbox<Append> appends;
   private final RepeatedFailureLog failures;
+  /** The commit index in the first heartbeat since the start. */
+  private volatile long firstCommitted = Long.MAX_VALUE;
+
   private final Map<Long, String> leaders = new ConcurrentHashMap<>();
 
   GroupRequests(Group group, NodeImpl node, SharedMetaStorage meta, HostParts host) {
@@ -202,11 +205,19 @@ final class GroupRequests {
         new RpcRequestClosure(
             IgnoredResponseContext.INSTANCE, AppendEntriesResponse.getDefaultInstance()));
     RaftHeartbeatResponse reply = heartbeatResponse(raftHeartbeat.getCallId(), response);
+    if (firstCommitted == Long.MAX_VALUE && reply.hasLastIndex()) {
+      firstCommitted = raftHeartbeat.getCommittedIndex();
+    }
     boolean asleep = raftHeartbeat.getSleep()
         && reply.getSuccess()
         && reply.getLastIndex() == raftHeartbeat.getPreviousIndex()
         && sleep.accept(fromStore, epoch, raftHeartbeat.getTerm(), GroupSleep.now());
     return asleep ? reply.toBuilder().setAsleep(true).build() : reply;
+  }
+
+  /** Returns whether a leader has reached this replica, and what it had committed then is applied here. */
+  boolean hasCaughtUp() {
+    return group.appliedIndex() >= firstCommitted;
   }
 
   static RaftHeartbeatResponse refused(long callId, String reason) {

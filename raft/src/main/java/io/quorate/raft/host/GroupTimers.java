@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of one jraft node, on the host's timer wheel. They can be paused while the replica sleeps. Thread-safe. */
+/** The timers of one jraft node, on the host's timer thread. They can be paused while the replica sleeps. Thread-safe. */
 final class GroupTimers {
   /** jraft requests timers without a reference to the node, so they are stored here while it starts on this thread. */
   private static final ThreadLocal<@Nullable GroupTimers> STARTING = new ThreadLocal<>();
@@ -127,7 +127,7 @@ final class GroupTimers {
       return timeout;
     }
 
-    /** Has no effect: the wheel is shared. */
+    /** Has no effect: the thread is shared. */
     @Override
     public Set<Timeout> stop() {
       return Set.of();
@@ -203,7 +203,7 @@ final class GroupTimers {
 
     @Override
     public void shutdown() {
-      // The wheel is shared by all groups of the host.
+      // The thread is shared by all groups of the host.
     }
   }
 }

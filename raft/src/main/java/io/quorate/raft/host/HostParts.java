@@ -129,6 +129,11 @@ final class HostParts {
     }
   }
 
+  /** Returns whether any group has a read or a log entry in progress. */
+  boolean isBusy() {
+    return !rounds.isEmpty() || entries.used() > 0;
+  }
+
   /** Fails ReadIndex rounds that were not confirmed in time. */
   void expireRounds() {
     long now = System.nanoTime();

@@ -1,72 +1,79 @@
 package io.quorate.raft.host;
 
-import com.alipay.sofa.jraft.util.timer.HashedWheelTimer;
-import com.alipay.sofa.jraft.util.timer.Timeout;
-import com.alipay.sofa.jraft.util.timer.TimerTask;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.raft.jraft.JraftThreads;
+import io.quorate.raft.mailbox.BatchEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All timers of one host's groups. They use one timer wheel and one thread, which only finds due tasks. Thread-safe.
+ * All timers of one host's groups. They use one thread, which only finds due tasks, and sleeps while none is due. Thread-safe.
  *
  * <p>Due tasks run on shared threads. All tasks that are due together run as one task, so heartbeats of many groups
  * cost one wake-up and are sent in one frame. For the same reason, their delays are rounded to a common interval.
  */
 final class HostTimers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostTimers.class);
-  /** Each tick costs a wake-up. The shortest relevant delay is {@link #HEARTBEAT_NANOS}. */
-  private static final int TICK_MILLIS = 25;
+  /** Timers end at multiples of this time, so that they share wake-ups. */
+  private static final long GRID_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-  private static final int WHEEL = 256;
+  private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final RepeatedFailureLog timerFailures =
       new RepeatedFailureLog("jraft timer failed", LOG::error);
-  private final HashedWheelTimer wheel;
+  private final ScheduledThreadPoolExecutor thread;
   private final Due heartbeats;
-  private volatile boolean closed;
   private final Due elections;
 
   HostTimers(long store, Executor heartbeatExecutor, Executor electionExecutor) {
-    this.wheel = new HashedWheelTimer(
-        DaemonThreads.named("raft-timer-s" + store), TICK_MILLIS, TimeUnit.MILLISECONDS, WHEEL);
-    this.heartbeats = new Due(heartbeatExecutor, 64);
+    this.thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("raft-timer-s" + store));
+    thread.setRemoveOnCancelPolicy(true);
+    // Streams that end late may still set timers after the host has closed.
+    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    this.heartbeats = new Due(task -> heartbeatExecutor.execute(() -> BatchEnd.after(task)), 64);
     // Elections may block on disk I/O one after the other, so fewer of them run as one task.
     this.elections = new Due(electionExecutor, 4);
   }
 
-  /**
-   * Runs a task periodically on the timer's thread until the host closes. The task must not block.
-   */
+  /** Runs a task periodically on the timer's thread until the host closes. The task must not block. */
   void every(long millis, Runnable task) {
+    every(() -> millis, task);
+  }
+
+  /** Same, with an interval that is determined after each run. */
+  void every(LongSupplier millis, Runnable task) {
     every(millis, task, new RepeatedFailureLog("periodic task failed", LOG::error));
   }
 
-  private void every(long millis, Runnable task, RepeatedFailureLog failures) {
-    arm(
-        timeout -> {
-          try {
-            task.run();
-          } catch (RuntimeException e) {
-            failures.failed(e);
-          }
-          every(millis, task, failures);
-        },
-        millis);
+  private void every(LongSupplier millis, Runnable task, RepeatedFailureLog failures) {
+    long period = TimeUnit.MILLISECONDS.toNanos(millis.getAsLong());
+    // Tasks with the same period, or a multiple of it, run in one wake-up.
+    long now = System.nanoTime() + 2 * SLACK_NANOS;
+    var unused = after(2 * SLACK_NANOS + period - Math.floorMod(now, period), () -> {
+      try {
+        task.run();
+      } catch (RuntimeException e) {
+        failures.failed(e);
+      }
+      every(millis, task, failures);
+    });
   }
 
   /** Runs a task once on the election threads. */
   void later(long millis, Runnable task) {
-    arm(timeout -> elections.add(task), millis);
+    var unused = after(TimeUnit.MILLISECONDS.toNanos(millis), () -> elections.add(task));
   }
 
   /** Runs a task on the election threads now. */
@@ -79,13 +86,12 @@ final class HostTimers implements AutoCloseable {
     heartbeats.add(task);
   }
 
-  /**
-   * Calls {@code due} on the timer's thread after the delay.
-   *
-   * @throws IllegalStateException if the host has closed
-   */
-  Timeout after(long nanos, Runnable due) {
-    return wheel.newTimeout(timeout -> due.run(), nanos, TimeUnit.NANOSECONDS);
+  /** Calls {@code due} on the timer's thread after the delay. Has no effect after the host has closed. */
+  Future<?> after(long nanos, Runnable due) {
+    // The caller may have read the clock a moment earlier to hit the grid.
+    long earliest = System.nanoTime() + nanos - SLACK_NANOS;
+    long atGrid = earliest + Math.floorMod(-earliest, GRID_NANOS);
+    return thread.schedule(due, atGrid - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
   /** Shortens a delay so that it ends together with those of other heartbeats. */
@@ -95,27 +101,9 @@ final class HostTimers implements AutoCloseable {
         : nanos;
   }
 
-  /**
-   * Sets a timer. Has no effect after the host has closed: streams that end late may still schedule
-   * elections.
-   */
-  private void arm(TimerTask task, long millis) {
-    if (closed) {
-      return;
-    }
-    try {
-      wheel.newTimeout(task, millis, TimeUnit.MILLISECONDS);
-    } catch (IllegalStateException stopped) {
-      if (!closed) {
-        throw stopped;
-      }
-    }
-  }
-
   @Override
   public void close() {
-    closed = true;
-    wheel.stop();
+    thread.shutdownNow();
   }
 
   /** Tasks that came due; run in portions on an executor. */

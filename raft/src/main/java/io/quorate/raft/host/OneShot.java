@@ -1,7 +1,7 @@
 package io.quorate.raft.host;
 
-import com.alipay.sofa.jraft.util.timer.Timeout;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,13 +18,13 @@ final class OneShot implements ScheduledFuture<Object>, Runnable {
 
   private final Runnable task;
   private final AtomicInteger state = new AtomicInteger(WAITING);
-  private volatile @Nullable Timeout timeout;
+  private volatile @Nullable Future<?> timeout;
 
   OneShot(Runnable task) {
     this.task = task;
   }
 
-  void arm(Timeout set) {
+  void arm(Future<?> set) {
     timeout = set;
   }
 
@@ -40,9 +40,9 @@ final class OneShot implements ScheduledFuture<Object>, Runnable {
     if (!state.compareAndSet(WAITING, CANCELLED)) {
       return false;
     }
-    Timeout set = timeout;
+    Future<?> set = timeout;
     if (set != null) {
-      set.cancel();
+      set.cancel(false);
     }
     return true;
   }

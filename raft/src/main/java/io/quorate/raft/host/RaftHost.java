@@ -17,7 +17,6 @@ import io.quorate.raft.jraft.JraftThreads;
 import io.quorate.raft.mailbox.MailboxConfig;
 import io.quorate.raft.mailbox.MailboxThreads;
 import io.quorate.raft.sleep.StoreLiveness;
-import io.quorate.raft.storage.DatabaseMetrics;
 import io.quorate.raft.storage.DiskWatchdogLoop;
 import io.quorate.raft.storage.GroupSeeds;
 import io.quorate.raft.storage.PeerIds;
@@ -52,7 +51,8 @@ public final class RaftHost implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
   private static final AtomicInteger HOSTS = new AtomicInteger();
   private static final long TRUNCATE_EVERY_MILLIS = 1000;
-  private static final long EXPIRE_EVERY_MILLIS = 50;
+  private static final long BUSY_TICK_MILLIS = 50;
+  private static final long IDLE_TICK_MILLIS = 200;
   private static final int STOPPED_AT_ONCE = 8;
 
   private final RaftConfig config;
@@ -65,6 +65,7 @@ public final class RaftHost implements AutoCloseable {
   private final RangeSnapshotTransfer ranges;
   private final HostInbound inbound;
   private final SleepScanner scanner;
+  private final StartupCheck startup;
   private final Participation participation = new Participation();
   private final DiskWatchdogLoop watchdog;
   /**
@@ -116,10 +117,6 @@ public final class RaftHost implements AutoCloseable {
         channels,
         inbound);
     created.set(transport);
-    DatabaseMetrics.bind(metrics, database);
-    RaftMetrics meters = new RaftMetrics(metrics, groups);
-    RaftMetrics.bindLeaderChecks(metrics, transport);
-    ranges.bind(metrics);
     this.parts = new HostParts(
         config,
         database,
@@ -130,8 +127,9 @@ public final class RaftHost implements AutoCloseable {
         transport,
         participation,
         liveness,
-        meters);
-    RaftMetrics.bindLoops(metrics, parts.loops());
+        new RaftMetrics(metrics, groups));
+    this.startup = new StartupCheck(groups, parts, scanner);
+    RaftMetrics.bind(metrics, parts);
     transport.sendWhile(participation::isFull);
     this.watchdog = DiskWatchdogLoop.start(database, metrics, participation::setStalled);
   }
@@ -161,12 +159,17 @@ public final class RaftHost implements AutoCloseable {
 
   private void begin() {
     ranges.begin();
-    timers.every(config.transport().tick().toMillis(), transport::tick);
-    timers.every(EXPIRE_EVERY_MILLIS, parts::expireRounds);
-    timers.every(EXPIRE_EVERY_MILLIS, inbound::expireVotes);
-    timers.every(EXPIRE_EVERY_MILLIS, parts.loops()::tick);
+    long busyMillis = Math.max(BUSY_TICK_MILLIS, config.transport().tick().toMillis());
+    timers.every(() -> parts.isBusy() ? busyMillis : IDLE_TICK_MILLIS, this::tick);
     timers.every(config.heartbeat().toMillis(), () -> scanner.tick(transport));
     timers.every(TRUNCATE_EVERY_MILLIS, () -> JraftThreads.callbacks().execute(this::truncateLogs));
+  }
+
+  private void tick() {
+    transport.tick();
+    parts.expireRounds();
+    inbound.expireVotes();
+    parts.loops().tick();
   }
 
   /**
@@ -363,6 +366,14 @@ public final class RaftHost implements AutoCloseable {
    */
   public String diskStall() {
     return watchdog.describe();
+  }
+
+  /**
+   * Describes in one line what the host still waits for after its start. Empty once all replicas have caught up with a leader and
+   * the other stores reach this one, and from then on.
+   */
+  public String pendingStartup() {
+    return startup.pending();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quorate.concurrent.BatchCounter;
+import io.quorate.raft.storage.DatabaseMetrics;
 import io.quorate.raft.transport.RaftTransport;
 import java.time.Duration;
 import java.util.Map;
@@ -59,7 +60,15 @@ final class RaftMetrics {
         .count();
   }
 
-  static void bindLeaderChecks(MeterRegistry registry, RaftTransport transport) {
+  /** Registers the metrics of the parts that the groups share. */
+  static void bind(MeterRegistry registry, HostParts host) {
+    DatabaseMetrics.bind(registry, host.database());
+    bindLeaderChecks(registry, host.transport());
+    bindLoops(registry, host.loops());
+    host.ranges().bind(registry);
+  }
+
+  private static void bindLeaderChecks(MeterRegistry registry, RaftTransport transport) {
     bind(
         registry,
         "quorate.raft.leader.checks",
@@ -67,7 +76,7 @@ final class RaftMetrics {
         transport.leaderChecks());
   }
 
-  static void bindLoops(MeterRegistry registry, HostLoops loops) {
+  private static void bindLoops(MeterRegistry registry, HostLoops loops) {
     bind(
         registry,
         "quorate.raft.append.rounds",

@@ -40,6 +40,10 @@ final class SleepScanner {
     scanSoon();
   }
 
+  Set<Long> partners() {
+    return partners;
+  }
+
   void scanSoon() {
     JraftThreads.callbacks().execute(() -> {
       if (scanning.tryLock()) {

@@ -4,9 +4,12 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.BaseUnits;
 import io.quorate.api.Internal;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Registers the metrics of the database and its log writer. The values are read only when they are collected.
@@ -80,6 +83,14 @@ public final class DatabaseMetrics {
             TimeUnit.NANOSECONDS)
         .description("group commits: one write and one sync each")
         .register(registry);
+    // etcd's name and buckets, for its alerts and dashboards.
+    Timer syncs = Timer.builder("etcd.disk.wal.fsync.duration")
+        .description("write and sync of one group commit of the Raft log")
+        .serviceLevelObjectives(IntStream.range(0, 14)
+            .mapToObj(i -> Duration.ofMillis(1L << i))
+            .toArray(Duration[]::new))
+        .register(registry);
+    database.operations().setSyncListener(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
     Gauge.builder("quorate.raft.log.queued", database, RaftDatabase::queuedLogBytes)
         .baseUnit(BaseUnits.BYTES)
         .description("size of the records queued for the writer")

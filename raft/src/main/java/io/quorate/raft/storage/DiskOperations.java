@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 
 /**
  * The disk operations of a database that are in progress. Their time is added by a watchdog, so an operation reads no
@@ -9,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class DiskOperations {
   private final Set<Operation> running = ConcurrentHashMap.newKeySet();
+  private volatile LongConsumer syncListener = nanos -> {};
 
   /** An operation in progress. Closing it reports its end. */
   final class Operation implements AutoCloseable {
@@ -51,5 +53,14 @@ final class DiskOperations {
       longest = Math.max(longest, operation.waitedNanos / operation.slack);
     }
     return longest;
+  }
+
+  /** Sets the receiver of the durations of group commits. */
+  void setSyncListener(LongConsumer listener) {
+    syncListener = listener;
+  }
+
+  void onSynced(long nanos) {
+    syncListener.accept(nanos);
   }
 }

@@ -27,11 +27,13 @@ import org.slf4j.LoggerFactory;
 public final class DiskWatchdogLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatchdogLoop.class);
 
-  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int CHECKS_PER_TIMEOUT = 10;
+  private static final long MAX_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final RaftDatabase database;
   private final Duration timeout;
+  private final long checkNanos;
   private final Consumer<Boolean> listener;
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(2, DaemonThreads.named("disk-watchdog"));
@@ -44,6 +46,7 @@ public final class DiskWatchdogLoop implements AutoCloseable {
   private DiskWatchdogLoop(RaftDatabase database, Consumer<Boolean> listener) {
     this.database = database;
     this.timeout = database.config().diskStallTimeout();
+    this.checkNanos = Math.min(MAX_CHECK_NANOS, timeout.toNanos() / CHECKS_PER_TIMEOUT);
     this.listener = listener;
   }
 
@@ -63,7 +66,7 @@ public final class DiskWatchdogLoop implements AutoCloseable {
         .register(metrics);
     // Each check counts as one period, however late it runs: a pause of the process is no stall.
     var unusedChecks = loop.threads.scheduleWithFixedDelay(
-        loop::check, CHECK_NANOS, CHECK_NANOS, TimeUnit.NANOSECONDS);
+        loop::check, loop.checkNanos, loop.checkNanos, TimeUnit.NANOSECONDS);
     var unusedProbes = loop.threads.scheduleWithFixedDelay(
         loop::probe, PROBE_NANOS, PROBE_NANOS, TimeUnit.NANOSECONDS);
     return loop;
@@ -71,7 +74,7 @@ public final class DiskWatchdogLoop implements AutoCloseable {
 
   private void check() {
     long finished = probesFinished.get();
-    boolean overdue = database.operations().advance(CHECK_NANOS) > timeout.toNanos();
+    boolean overdue = database.operations().advance(checkNanos) > timeout.toNanos();
     DiskStall before = stall;
     stall = before.next(overdue, probesBegun.get(), finished);
     if (stall.isStalled() == before.isStalled()) {

@@ -288,7 +288,9 @@ final class GroupCommitLoop<T> {
     try (watched) {
       sink.write(batch);
     }
-    totals = totals.plus(new Totals(batch.size(), 1, bytes, System.nanoTime() - startedAt));
+    long nanos = System.nanoTime() - startedAt;
+    totals = totals.plus(new Totals(batch.size(), 1, bytes, nanos));
+    operations.onSynced(nanos);
   }
 
   private void release(List<Ticket<T>> round, Outcome outcome) {

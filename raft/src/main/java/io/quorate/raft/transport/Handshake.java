@@ -21,6 +21,7 @@ final class Handshake {
             .setFromIncarnation(self.incarnation())
             .setToStore(store)
             .setToIncarnation(incarnation))
+        .setStoreHeartbeat(true)
         .build();
   }
 

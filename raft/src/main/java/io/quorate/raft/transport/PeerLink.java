@@ -129,7 +129,7 @@ public final class PeerLink {
     }
   }
 
-  /** Sends a heartbeat with the next frame or tick. */
+  /** Sends a heartbeat at the end of the batch that this thread handles. */
   void sendHeartbeat(
       RaftHeartbeat.Builder heartbeat, HeartbeatCallback callback, long timeoutMillis) {
     if (!stream.ensure()) {
@@ -142,6 +142,8 @@ public final class PeerLink {
         || !outboundBuffer.offerHeartbeat(heartbeat.setCallId(number).build())) {
       calls.remove(number);
       fail(callback, "send queue is full for store " + store);
+    } else {
+      flush();
     }
   }
 
@@ -172,6 +174,10 @@ public final class PeerLink {
     }
   }
 
+  boolean expectsHeartbeats() {
+    return stream.expectsHeartbeats();
+  }
+
   void sendStoreHeartbeat() {
     if (stream.ensure()) {
       outboundBuffer.offerStoreHeartbeat();
@@ -189,7 +195,7 @@ public final class PeerLink {
     BatchEnd.run(flush);
   }
 
-  /** Sends heartbeats that were not included in another frame. */
+  /** Sends truncation bounds that were not included in another frame. */
   void flushIdle() {
     outboundBuffer.flushIdle();
   }

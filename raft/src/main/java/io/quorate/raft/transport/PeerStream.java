@@ -49,6 +49,8 @@ final class PeerStream {
   /** Whether {@link #current} is connected. Read without the lock, because every call checks it. */
   private volatile boolean usable;
 
+  private volatile boolean sendsHeartbeats;
+
   PeerStream(
       long store,
       StoreIdentity self,
@@ -95,6 +97,11 @@ final class PeerStream {
     // would be cancelled with the request: the other store would appear to be down.
     Context.ROOT.run(opened::start);
     return true;
+  }
+
+  /** Returns whether the stream is open, and the other store's build sends store heartbeats. */
+  boolean expectsHeartbeats() {
+    return sendsHeartbeats;
   }
 
   /** Ends the delay before the next connection attempt. */
@@ -196,6 +203,7 @@ final class PeerStream {
           return;
         }
         failures = 0;
+        sendsHeartbeats = frame.getStoreHeartbeat();
         outboundBuffer.attach(this, Loops.ofThisThread());
       } finally {
         lock.unlock();
@@ -239,6 +247,7 @@ final class PeerStream {
         }
         current = null;
         usable = false;
+        sendsHeartbeats = false;
         // Under the lock: otherwise the end of this connection could detach the queue of the next
         // one.
         outboundBuffer.detach();

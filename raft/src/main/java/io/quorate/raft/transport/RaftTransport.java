@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -25,8 +24,6 @@ import java.util.function.Consumer;
  */
 @Internal
 public final class RaftTransport implements AutoCloseable {
-  private static final long EXPIRE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
   private final StoreIdentity self;
   private final TransportConfig config;
   private final PeerAddresses addresses;
@@ -39,7 +36,6 @@ public final class RaftTransport implements AutoCloseable {
   private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
   private volatile BooleanSupplier sending = () -> true;
   private volatile boolean closed;
-  private long expiredAtNanos = System.nanoTime();
 
   public RaftTransport(
       StoreIdentity self,
@@ -81,6 +77,12 @@ public final class RaftTransport implements AutoCloseable {
     if (!closed && isSending()) {
       link(store).sendStoreHeartbeat();
     }
+  }
+
+  /** Returns whether this store reaches the other one, whose store heartbeats should therefore arrive. */
+  public boolean expectsHeartbeats(long store) {
+    PeerLink link = links.get(store);
+    return link != null && link.expectsHeartbeats();
   }
 
   /** Wakes a replica on another store. The message is lost only together with the stream. */
@@ -148,21 +150,12 @@ public final class RaftTransport implements AutoCloseable {
     fetching.run(channels.open(address), wanted, timeoutMillis, sink);
   }
 
-  /**
-   * Sends remaining heartbeats and fails expired calls. Must be called every {@link
-   * TransportConfig#tick}.
-   */
+  /** Sends remaining messages and fails expired calls. Must be called several times a second. */
   public void tick() {
     long now = System.nanoTime();
-    boolean expire = now - expiredAtNanos >= EXPIRE_EVERY_NANOS;
-    if (expire) {
-      expiredAtNanos = now;
-    }
     for (PeerLink link : links.values()) {
       link.flushIdle();
-      if (expire) {
-        link.expire(now);
-      }
+      link.expire(now);
     }
   }
 

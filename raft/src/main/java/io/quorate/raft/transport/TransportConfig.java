@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param queuedBytes messages waiting for one stream, beyond which calls fail at once
  * @param queuedMessages likewise, counted
  * @param callsPerStore requests without answer to one store, beyond which calls fail at once
- * @param tick how often timeouts are looked at and heartbeats sent that no other message took along; 1 to 100 ms
+ * @param tick interval at which a busy host checks timeouts; 1 to 100 ms, of which at least 50 ms are used
  * @param firstReconnect pause after the second failed connect; the first retry is immediate
  * @param lastReconnect the pause doubles up to this
  * @param silence a stream that owes answers and brought nothing for so long is closed; 1 s to 10 min

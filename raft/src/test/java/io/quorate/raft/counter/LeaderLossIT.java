@@ -44,6 +44,21 @@ class LeaderLossIT {
     }
   }
 
+  @Test
+  void aRestartedStoreIsReadyWhenItsLeadersHaveReachedIt() {
+    try (CounterCluster cluster = start()) {
+      leadAllOnFirst(cluster);
+      cluster.stop(3);
+      GROUPS.forEach(group -> cluster.add(group, "n", 1));
+      cluster.partition().isolate(3);
+      CounterStore restarted = cluster.restart(3, GROUPS);
+      assertThat(restarted.host().pendingStartup()).contains("20 of 20 replicas");
+      cluster.partition().heal();
+      await().atMost(ELECTION).until(() -> restarted.host().pendingStartup().isEmpty());
+      GROUPS.forEach(group -> assertThat(restarted.counters(group).value("n")).isEqualTo(2));
+    }
+  }
+
   private CounterCluster start() {
     return new CounterCluster(
         directory,

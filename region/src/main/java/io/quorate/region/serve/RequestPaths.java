@@ -94,18 +94,12 @@ final class RequestPaths {
         inFlight,
         new ReadLoop.LeaderQueries(leases::answer, txns::answer),
         services.readRounds());
+    ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
     this.admission = new AdmissionController(
         context,
         services,
         new AdmissionController.Paths(
-            writes,
-            reads,
-            reader,
-            resolver,
-            leases,
-            registrar,
-            txns.turns(),
-            new ElectionWait(context, raft, config.maxWaitingReads())),
+            writes, reads, reader, resolver, leases, registrar, txns.turns(), waiting),
         load,
         raft.self().replica());
   }

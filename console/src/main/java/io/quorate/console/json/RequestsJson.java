@@ -1,0 +1,43 @@
+package io.quorate.console.json;
+
+import io.quorate.proto.OperationStats;
+import io.quorate.proto.RecentRequests;
+import io.quorate.proto.SlowRequest;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** A store's recent requests as JSON. Stateless. */
+public final class RequestsJson {
+  private RequestsJson() {}
+
+  public static Map<String, Object> of(RecentRequests recent) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("window_ms", recent.getWindowMs());
+    json.put(
+        "operations", recent.getOperationsList().stream().map(RequestsJson::of).toList());
+    json.put("slow", recent.getSlowList().stream().map(RequestsJson::of).toList());
+    return json;
+  }
+
+  private static Map<String, Object> of(OperationStats stats) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("operation", stats.getOperation());
+    json.put("count", stats.getCount());
+    json.put("failures", stats.getFailuresMap());
+    json.put("p50_ms", stats.getP50Micros() / 1000.0);
+    json.put("p99_ms", stats.getP99Micros() / 1000.0);
+    json.put("max_ms", stats.getMaxMicros() / 1000.0);
+    return json;
+  }
+
+  private static Map<String, Object> of(SlowRequest slow) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("operation", slow.getOperation());
+    json.put("region", slow.getRegionId());
+    json.put("result", slow.getResult());
+    json.put("total_ms", slow.getTotalMs());
+    json.put("longest_stage", slow.getLongestStage());
+    json.put("age_ms", slow.getAgeMs());
+    return json;
+  }
+}
