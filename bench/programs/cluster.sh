@@ -5,15 +5,22 @@ source "$home/../common.sh"
 base_port=${QUORATE_BASE_PORT:-26379}
 work=
 
-# begin NAME KEY,…: creates a temporary directory and a cluster of three stores with these split keys. Deletes both at the end.
-begin() {
-  name=$1
+endpoints=127.0.0.1:$base_port,127.0.0.1:$((base_port + 10)),127.0.0.1:$((base_port + 20))
+
+# Creates a temporary directory, which is deleted at the end.
+make_work() {
   work=$(mktemp -d "${TMPDIR:-/tmp}/quorate-$name.XXXXXX")
   chmod 755 "$work"
   trap finish EXIT
-  "$quorate" cluster start --dir "$work/cluster" --stores 3 --base-port "$base_port" --split-keys "$2" >&2
-  endpoints=127.0.0.1:$base_port,127.0.0.1:$((base_port + 10)),127.0.0.1:$((base_port + 20))
+}
+
+# begin NAME KEY,… [OPTION…]: creates a temporary directory and a cluster of three stores with these split keys. Deletes both at the end.
+begin() {
+  name=$1
+  make_work
+  "$quorate" cluster start --dir "$work/cluster" --base-port "$base_port" ${2:+--split-keys "$2"} "${@:3}" >&2
   export QUORATE_PD=127.0.0.1:$((base_port + 2))
+  [ ! -e "$work/cluster/pd-3.pid" ] || QUORATE_PD+=,127.0.0.1:$((base_port + 12)),127.0.0.1:$((base_port + 22))
 }
 
 # Stops the program. Scripts redefine it if necessary.

@@ -3,6 +3,7 @@ package io.quorate.bench;
 import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
 import io.quorate.bench.elastic.GapsCommand;
+import io.quorate.bench.elastic.PlacementLoadCommand;
 import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.load.RehearsalCommand;
 import io.quorate.bench.load.SummaryCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
       BalanceCommand.class,
       DisturbCommand.class,
       GapsCommand.class,
+      PlacementLoadCommand.class,
       GroupCostCommand.class,
       MicroCommand.class,
       RehearsalCommand.class
