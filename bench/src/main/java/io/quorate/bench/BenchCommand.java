@@ -1,4 +1,5 @@
 package io.quorate.bench;
+import io.quorate.bench.load.RegionWritersCommand;
 
 import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
       BalanceCommand.class,
       DisturbCommand.class,
       GapsCommand.class,
+      RegionWritersCommand.class,
       PlacementLoadCommand.class,
       GroupCostCommand.class,
       MicroCommand.class,

@@ -310,7 +310,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
 
   private RegionHeartbeat regionHeartbeat(RegionHost region, long term, long now) {
     RegionStats stats = region.stats();
-    Reported before = reported.put(region.descriptor().id(), new Reported(stats, now));
+    Reported before = reported.putIfAbsent(region.descriptor().id(), new Reported(stats, now));
     RegionHeartbeat.Builder heartbeat = RegionHeartbeat.newBuilder()
         .setRegion(Wire.region(region.descriptor()))
         .setTerm(term)
@@ -339,7 +339,9 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
           .setCount(check.sum().count())
           .setAtMs(check.atMillis()));
     });
-    if (before != null) {
+    // The rate in a short interval would be mostly chance.
+    if (before != null && now - before.atNanos >= config.regionBeat().toNanos() / 2) {
+      reported.put(region.descriptor().id(), new Reported(stats, now));
       heartbeat
           .setWrittenBytes(stats.writtenBytes() - before.stats.writtenBytes())
           .setWrittenKeys(stats.writtenKeys() - before.stats.writtenKeys())

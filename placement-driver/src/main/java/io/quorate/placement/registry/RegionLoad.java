@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writtenBytes by clients
  * @param readBytes to clients
- * @param samples beats it was taken from, one after another from the same leader
+ * @param samples number of heartbeats that it was taken from
  * @param writtenKeys by clients
  * @param readKeys by clients
  * @param trial last split of the region that was made to spread load; null if there was none
@@ -45,9 +45,10 @@ public record RegionLoad(
                 new RegionId(heartbeat.getBorn(0).getRegionId()), known.requests(), nowNanos)
             : known.trial;
     if (heartbeat.getIntervalMs() == 0) {
-      // The first heartbeat of a new leader has no interval. The load of the previous leader is
-      // obsolete.
-      return new RegionLoad(0, 0, 0, 0, 0, trial);
+      // A report of a change has no sample. The clients of a new leader are the same, and a load
+      // that fell to zero with each transfer would attract further moves.
+      return new RegionLoad(
+          known.writtenBytes, known.readBytes, known.samples, known.writtenKeys, known.readKeys, trial);
     }
     double seconds = heartbeat.getIntervalMs() / 1_000.0;
     RegionLoad now = new RegionLoad(

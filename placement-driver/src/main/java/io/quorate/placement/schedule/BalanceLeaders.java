@@ -66,7 +66,7 @@ public final class BalanceLeaders implements Scheduler {
       }
     }
     if (best == null
-        || !(transfer(schedulingPlan, tolerance, best)
+        || !(transfer(schedulingPlan, scheduleConfig, tolerance, best)
             instanceof SchedulingDecision.Planned planned)) {
       return false;
     }
@@ -86,7 +86,7 @@ public final class BalanceLeaders implements Scheduler {
         || HotRegions.isHot(region, scheduleConfig)) {
       return 0;
     }
-    int follower = OperatorBuilder.follower(schedulingPlan, region, schedulingPlan::takesLeaders);
+    int follower = follower(schedulingPlan, scheduleConfig, region, leader);
     return follower < 0
         ? 0
         : schedulingPlan.store(leader).tally().leaders()
@@ -103,17 +103,17 @@ public final class BalanceLeaders implements Scheduler {
     }
     return HotRegions.isHot(region, scheduleConfig)
         ? SchedulingDecision.nothing("it is hot: only the hot region scheduler moves its leader")
-        : transfer(schedulingPlan, tolerance(schedulingPlan), region);
+        : transfer(schedulingPlan, scheduleConfig, tolerance(schedulingPlan), region);
   }
 
   private static SchedulingDecision transfer(
-      SchedulingPlan schedulingPlan, double tolerance, RegionInfo region) {
+      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, double tolerance, RegionInfo region) {
     int leader = schedulingPlan.leader(region);
     Peer from = region.leader().orElse(null);
     if (leader < 0 || from == null) {
       return SchedulingDecision.nothing("no heartbeat was received from a leader on a live store");
     }
-    int follower = OperatorBuilder.follower(schedulingPlan, region, schedulingPlan::takesLeaders);
+    int follower = follower(schedulingPlan, scheduleConfig, region, leader);
     if (follower < 0) {
       return SchedulingDecision.nothing("none of its other replicas can become leader");
     }
@@ -133,6 +133,19 @@ public final class BalanceLeaders implements Scheduler {
             new Step.TransferLeader(from.store(), schedulingPlan.store(follower).id())),
         "store " + from.store() + " leads " + here + " regions, store "
             + schedulingPlan.store(follower).id() + " leads " + there));
+  }
+
+  private static int follower(
+      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, RegionInfo region, int leader) {
+    return OperatorBuilder.follower(
+        schedulingPlan,
+        region,
+        store -> schedulingPlan.takesLeaders(store)
+            && !HotRegions.worsensLoad(
+                region.load().bytes(),
+                schedulingPlan.store(leader).tally().leaderLoad(),
+                schedulingPlan.store(store).tally().leaderLoad(),
+                scheduleConfig));
   }
 
   private static double tolerance(SchedulingPlan schedulingPlan) {

@@ -166,7 +166,8 @@ public final class BalanceRegions implements Scheduler {
       }
       if (OperatorBuilder.refusal(schedulingPlan, scheduleConfig, isolation, others, region, target)
               == null
-          && isolation.score(target, others) >= apart) {
+          && isolation.score(target, others) >= apart
+          && !worsensLoad(schedulingPlan.store(source), schedulingPlan.store(target), region, scheduleConfig)) {
         return new SchedulingDecision.Planned(new Operator(
             NAME,
             Operator.Kind.REGION,
@@ -180,6 +181,14 @@ public final class BalanceRegions implements Scheduler {
     }
     return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "
         + OperatorBuilder.whyNoTarget(schedulingPlan, scheduleConfig, isolation, others, region));
+  }
+
+  /** A disk that fills up matters more than the load. */
+  private static boolean worsensLoad(
+      StoreView source, StoreView target, RegionInfo region, ScheduleConfig scheduleConfig) {
+    return weight(source, scheduleConfig) == 1
+        && HotRegions.worsensLoad(
+            region.load().writtenBytes(), source.tally().writeLoad(), target.tally().writeLoad(), scheduleConfig);
   }
 
   private static SchedulingDecision tooSmall(

@@ -24,6 +24,15 @@ public final class HotRegions implements Scheduler {
   /** Minimum ratio of a store's load to the average. */
   private static final double ABOVE = 1.05;
 
+  /** Minimum difference of two stores, in loads of the region. A smaller one could be noise, and a move writes the whole region. */
+  private static final double REPLICA_GAIN = 2;
+
+  /** Share of its load by which equally used stores can differ, for example while one of them compacts. */
+  private static final double NOISE = 0.25;
+
+  /** Regions with less than this share of min-hot-byte-rate count as without load. */
+  private static final double WARM = 0.125;
+
   @Override
   public String name() {
     return NAME;
@@ -32,6 +41,14 @@ public final class HotRegions implements Scheduler {
   static boolean isHot(RegionInfo region, ScheduleConfig scheduleConfig) {
     return region.load().samples() >= SAMPLES_MIN
         && region.load().bytes() >= scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE);
+  }
+
+  /**
+   * Returns whether moving a load from one store to another leaves them further apart than they are. The schedulers that balance
+   * sizes and numbers avoid this: this scheduler would move a hot region the other way, and they would answer that again.
+   */
+  static boolean worsensLoad(double load, double source, double target, ScheduleConfig scheduleConfig) {
+    return load >= WARM * scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE) && target + load > source;
   }
 
   @Override
@@ -129,7 +146,7 @@ public final class HotRegions implements Scheduler {
         best = store;
       }
     }
-    if (best < 0 || here - schedulingPlan.store(best).tally().leaderLoad() <= load * ABOVE) {
+    if (best < 0 || here - schedulingPlan.store(best).tally().leaderLoad() <= Math.max(load * ABOVE, here * NOISE)) {
       return SchedulingDecision.nothing(
           "it is hot, but a leader transfer would not improve the balance");
     }
@@ -169,7 +186,7 @@ public final class HotRegions implements Scheduler {
     double apart = isolation.score(from, others);
     int best = -1;
     for (int store = 0; store < schedulingPlan.storeCount(); store++) {
-      if (here - schedulingPlan.store(store).tally().writeLoad() > load * ABOVE
+      if (here - schedulingPlan.store(store).tally().writeLoad() >= Math.max(load * REPLICA_GAIN, here * NOISE)
           && load > 0
           && OperatorBuilder.refusal(
                   schedulingPlan, scheduleConfig, isolation, others, region, store)

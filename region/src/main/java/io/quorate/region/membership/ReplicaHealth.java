@@ -39,6 +39,7 @@ public record ReplicaHealth(List<Long> down, List<Long> pending) {
   }
 
   static boolean isCaughtUp(ReplicaProgress replica, long applied, MoveLimits limits) {
-    return replica.matched() >= 0 && applied - replica.matched() <= limits.promoteLag();
+    // An empty replica matches at index 0 while it waits for its snapshot.
+    return replica.matched() > 0 && applied - replica.matched() <= limits.promoteLag();
   }
 }

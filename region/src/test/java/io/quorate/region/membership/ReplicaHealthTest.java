@@ -33,6 +33,14 @@ class ReplicaHealthTest {
   }
 
   @Test
+  void emptyReplicaIsPendingHoweverShortTheLog() {
+    assertThat(ReplicaHealth.evaluate(
+                List.of(new ReplicaProgress(new ReplicaId(2, 5), 0, 0)), 5, LIMITS)
+            .pending())
+        .containsExactly(5L);
+  }
+
+  @Test
   void silentReplicaIsDown() {
     ReplicaHealth health = evaluate(new ReplicaProgress(new ReplicaId(2, 5), 100, 1000));
     assertThat(health.down()).containsExactly(5L);
