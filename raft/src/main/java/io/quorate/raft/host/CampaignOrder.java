@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
-/** Decides when each replica starts a pre-vote after the leader's store has failed. Stateless. */
+/** Decides when each replica starts a pre-vote after the leader's store has failed, and how long it waits for an election. Stateless. */
 final class CampaignOrder {
   /** Time for one replica to ask the others for their pre-votes. */
   static final long TURN_MILLIS = 100;
@@ -18,6 +18,8 @@ final class CampaignOrder {
 
   /** After this time, only the election timeouts start further elections. */
   static final long LAST_TURN_MILLIS = 3_000;
+
+  private static final int MAX_DOUBLINGS = 4;
 
   /** What a replica does at its turn. */
   enum Step {
@@ -63,6 +65,16 @@ final class CampaignOrder {
   static boolean overtakes(OptionalLong preVoteMillis, OptionalLong electingMillis) {
     return preVoteMillis.orElse(TURN_MILLIS) >= TURN_MILLIS
         && electingMillis.orElse(ELECTION_MILLIS) >= ELECTION_MILLIS;
+  }
+
+  /**
+   * Returns the factor for a replica's election timeouts. An election needs several syncs in a row. If they take longer than the
+   * timeout, each election would be interrupted by the next one.
+   *
+   * @param terms that have begun since the replica last knew a leader. Failed pre-votes begin none
+   */
+  static long backoff(long terms) {
+    return 1L << Math.max(0, Math.min(terms - 1, MAX_DOUBLINGS));
   }
 
   /**

@@ -68,6 +68,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private volatile Membership membership = Membership.ofVoters(List.of());
   private volatile @Nullable String ended;
   private volatile boolean ready;
+  /** The term of the last known leader, or the term at the start. */
+  private volatile long lastLeaderTerm = Long.MAX_VALUE;
   /** Written only by the apply stage. */
   private long membershipsReported;
 
@@ -104,7 +106,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         host.pendingProposals(),
         host.metrics());
     this.followers = new Followers(this, host);
-    this.timers = new GroupTimers(host.timers());
+    this.timers = new GroupTimers(
+        host.timers(), () -> CampaignOrder.backoff(meta.promisedTerm() - lastLeaderTerm));
     this.sleep = new GroupSleep(this, meta, timers, host);
     this.campaignTrigger = new CampaignTrigger(this, meta, timers, host);
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
@@ -123,6 +126,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     stages.started(started);
     followers.begin(started.replicators());
     snapshots.serve(new Offers());
+    lastLeaderTerm = meta.promisedTerm();
     ready = true;
   }
 
@@ -377,6 +381,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   @Override
   public void onLeaderKnown() {
+    lastLeaderTerm = meta.promisedTerm();
     campaignTrigger.onLeaderKnown();
   }
 

@@ -104,10 +104,9 @@ final class GroupRequests {
       append.responder().refuse(append.callId(), "the memory for log entries is in use");
       return;
     }
-    // The node saves terms and votes under its lock. The stream's thread must not wait for that.
-    boolean queued = meta.isSettledIn(append.request().getTerm())
-        ? appends.offer(append)
-        : appends.offerBlocking(append);
+    boolean queued = mayWaitForDisk(append.request().getTerm())
+        ? appends.offerBlocking(append)
+        : appends.offer(append);
     if (!queued) {
       group.unapplied().refused(append.bytes());
       append.responder().refuse(append.callId(), "group=" + group.id() + " is busy");
@@ -213,6 +212,15 @@ final class GroupRequests {
         && reply.getLastIndex() == raftHeartbeat.getPreviousIndex()
         && sleep.accept(fromStore, epoch, raftHeartbeat.getTerm(), GroupSleep.now());
     return asleep ? reply.toBuilder().setAsleep(true).build() : reply;
+  }
+
+  /** Returns whether a message of this term may wait for the disk: the node saves terms and votes under its lock. */
+  boolean mayWaitForDisk(long term) {
+    return !meta.isSettledIn(term);
+  }
+
+  void runBlocking(Runnable task) {
+    host.elections().execute(task);
   }
 
   /** Returns whether a leader has reached this replica, and what it had committed then is applied here. */

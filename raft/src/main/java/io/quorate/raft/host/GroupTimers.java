@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The timers of one jraft node, on the host's timer thread. They can be paused while the replica sleeps. Thread-safe. */
@@ -19,6 +20,7 @@ final class GroupTimers {
   private static final ThreadLocal<@Nullable GroupTimers> STARTING = new ThreadLocal<>();
 
   private final HostTimers host;
+  private final LongSupplier backoff;
   private final List<NodeTimer> timers = new CopyOnWriteArrayList<>();
 
   /** Tasks that came due during the pause: one for each timer and two for each replicator. */
@@ -34,8 +36,13 @@ final class GroupTimers {
   @GuardedBy("this")
   private long timeoutsFromNanos = System.nanoTime();
 
-  /** Creates timers that are paused. */
-  GroupTimers(HostTimers host) {
+  /**
+   * Creates timers that are paused.
+   *
+   * @param backoff returns the factor for the timeouts of elections
+   */
+  GroupTimers(HostTimers host, LongSupplier backoff) {
+    this.backoff = backoff;
     this.host = host;
   }
 
@@ -123,7 +130,8 @@ final class GroupTimers {
     public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
       NodeTimeout timeout = new NodeTimeout(this, task);
       latest = timeout.shot;
-      timeout.shot.arm(host.after(unit.toNanos(delay), () -> onTimeout(timeout.shot)));
+      timeout.shot.arm(
+          host.after(unit.toNanos(delay) * backoff.getAsLong(), () -> onTimeout(timeout.shot)));
       return timeout;
     }
 

@@ -154,7 +154,18 @@ final class HostInbound implements Inbound {
       long fromStore, long epoch, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
     List<RaftHeartbeatResponse> all = new ArrayList<>(raftHeartbeats.size());
     for (RaftHeartbeat raftHeartbeat : raftHeartbeats) {
-      all.add(respond(fromStore, epoch, raftHeartbeat));
+      Group group = groups.get(raftHeartbeat.getGroupId());
+      if (group != null
+          && group.ready()
+          && group.requests().mayWaitForDisk(raftHeartbeat.getTerm())) {
+        // The heartbeats of the other groups must not wait with it: their leaders would step down.
+        group
+            .requests()
+            .runBlocking(
+                () -> responder.heartbeats(List.of(respond(fromStore, epoch, raftHeartbeat))));
+      } else {
+        all.add(respond(fromStore, epoch, raftHeartbeat));
+      }
     }
     responder.heartbeats(all);
   }

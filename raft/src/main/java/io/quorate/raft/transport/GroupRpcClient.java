@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class GroupRpcClient implements RpcClient {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRpcClient.class);
 
+  /** jraft would drop a vote after one election timeout, but repeated elections wait longer. */
+  private static final int VOTE_TIMEOUT_FACTOR = 16;
+
   private final Map<Endpoint, PeerLink> links = new ConcurrentHashMap<>();
   private final Map<String, Long> replicas = new ConcurrentHashMap<>();
   private @Nullable GroupRpc options;
@@ -110,7 +113,9 @@ final class GroupRpcClient implements RpcClient {
     InvokeCallback responseCallback = request instanceof RequestVoteRequest
         ? (result, failure) -> elect(rpc, () -> callback.complete(result, failure))
         : callback;
-    link.call(rpc.group(), replica(addressee(message)), message, responseCallback, timeoutMs);
+    long timeout =
+        request instanceof RequestVoteRequest ? timeoutMs * VOTE_TIMEOUT_FACTOR : timeoutMs;
+    link.call(rpc.group(), replica(addressee(message)), message, responseCallback, timeout);
   }
 
   /** Counts a vote. A vote that arrives while the host is closing is ignored. */

@@ -55,7 +55,7 @@ class SlowVoteIT {
   }
 
   /** Returns a lock that the sync of a term needs, and the sync of a segment does not. */
-  private static Lock syncLock(RaftDatabase database) throws ReflectiveOperationException {
+  static Lock syncLock(RaftDatabase database) throws ReflectiveOperationException {
     return (Lock) field(field(database, "syncMarker"), "lock");
   }
 
