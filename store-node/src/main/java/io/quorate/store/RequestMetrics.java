@@ -123,7 +123,7 @@ final class RequestMetrics {
 
   private static OperationStats endSlice(Operation operation) {
     Map<String, Long> failures = new HashMap<>();
-    for (String result : operation.failures.keySet()) {
+    for (String result : List.copyOf(operation.failures.keySet())) {
       failures.put(result, Objects.requireNonNull(operation.failures.remove(result)));
     }
     operation.slices.addLast(new Slice(operation.micros.getIntervalHistogram(), failures));

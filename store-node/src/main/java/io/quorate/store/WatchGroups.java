@@ -63,8 +63,8 @@ final class WatchGroups {
         .map(Map.Entry::getKey)
         .toList();
     List<Long> behind = created.stream()
-        .filter(
-            watch -> Objects.requireNonNull(members.get(watch)).resolved < request.getRevision())
+        .filter(watch ->
+            Objects.requireNonNull(group.members.get(watch)).resolved < request.getRevision())
         .toList();
     // Only a watch can send the response, so one is asked in any case.
     List<Long> requested = behind.isEmpty() ? created.stream().limit(1).toList() : behind;

@@ -20,7 +20,7 @@ record RevisionReserve(long size, long counter, long nanos) {
   /** Returns the reserve of an extension that is proposed now. */
   RevisionReserve next(long minSize, long counterNow, long nowNanos) {
     double perSecond = (counterNow - counter) * 1e9 / Math.max(1, nowNanos - nanos);
-    long wanted = (long) Math.min(perSecond * SECONDS, Math.min(MAX_SIZE, MAX_GROWTH * size));
+    long wanted = Math.min((long) (perSecond * SECONDS), Math.min(MAX_SIZE, MAX_GROWTH * size));
     return new RevisionReserve(Math.max(minSize, wanted), counterNow, nowNanos);
   }
 }

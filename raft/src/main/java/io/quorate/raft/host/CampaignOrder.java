@@ -43,7 +43,7 @@ final class CampaignOrder {
       return Step.END;
     }
     return electingMillis.isPresent()
-            && electingMillis.getAsLong() < ELECTION_MILLIS + 2 * place * TURN_MILLIS
+            && electingMillis.getAsLong() < ELECTION_MILLIS + 2 * TURN_MILLIS * place
         ? Step.WAIT
         : Step.PRE_VOTE;
   }

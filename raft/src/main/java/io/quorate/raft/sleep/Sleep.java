@@ -31,12 +31,12 @@ public final class Sleep {
     /** Sends heartbeats now, and waits for the responses before it checks its majority. */
     void resumeAsLeader();
 
-    /** @param leaderSilentMillis time since the last heartbeat of the leader's store */
+    /** Waits for the leader, whose store sent its last heartbeat this long ago. */
     void resumeAsFollower(long leaderSilentMillis);
 
     void resumeAfterStart();
 
-    /** @param endedTerm term in which this replica was the leader and is no longer, or 0 */
+    /** Wakes the replica on that store. The term is one in which this replica was the leader and is no longer, or 0. */
     void sendWakeUp(long store, long endedTerm);
 
     /** Returns the leader's view of the other members. */
@@ -44,6 +44,8 @@ public final class Sleep {
   }
 
   /**
+   * The times of the decisions.
+   *
    * @param electionMillis time after which a silent member counts as down
    * @param idleMillis time without entries after which a leader offers sleep
    * @param refreshMillis longest sleep of a leader; a follower wakes after twice this time
