@@ -167,7 +167,7 @@ public final class BalanceRegions implements Scheduler {
       if (OperatorBuilder.refusal(schedulingPlan, scheduleConfig, isolation, others, region, target)
               == null
           && isolation.score(target, others) >= apart
-          && !worsensLoad(schedulingPlan.store(source), schedulingPlan.store(target), region, scheduleConfig)) {
+          && !worsensLoad(schedulingPlan, scheduleConfig, region, source, target)) {
         return new SchedulingDecision.Planned(new Operator(
             NAME,
             Operator.Kind.REGION,
@@ -185,10 +185,19 @@ public final class BalanceRegions implements Scheduler {
 
   /** A disk that fills up matters more than the load. */
   private static boolean worsensLoad(
-      StoreView source, StoreView target, RegionInfo region, ScheduleConfig scheduleConfig) {
+      SchedulingPlan schedulingPlan,
+      ScheduleConfig scheduleConfig,
+      RegionInfo region,
+      int from,
+      int to) {
+    StoreView source = schedulingPlan.store(from);
+    StoreView target = schedulingPlan.store(to);
     return weight(source, scheduleConfig) == 1
         && HotRegions.worsensLoad(
-            region.load().writtenBytes(), source.tally().writeLoad(), target.tally().writeLoad(), scheduleConfig);
+            region.load().writtenBytes(),
+            source.tally().writeLoad(),
+            target.tally().writeLoad(),
+            scheduleConfig);
   }
 
   private static SchedulingDecision tooSmall(
