@@ -126,7 +126,8 @@ def start_nodes(api, count):
         ready = {'type': 'Ready', 'status': 'True', 'lastHeartbeatTime': now(), 'lastTransitionTime': now()}
         api.try_call('POST', NODE_PATH, {
             'metadata': {'name': name, 'labels': labels}, 'status': {'capacity': size, 'allocatable': size, 'conditions': [ready]}})
-        api.try_call('POST', leases, {'metadata': {'name': name}, 'spec': {'holderIdentity': name, 'leaseDurationSeconds': 40}})
+        api.try_call('POST', leases, {
+            'metadata': {'name': name}, 'spec': {'holderIdentity': name, 'leaseDurationSeconds': 40, 'renewTime': now('microseconds')}})
 
     def renew():
         while True:

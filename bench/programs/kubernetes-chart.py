@@ -3,6 +3,7 @@
 import base64
 import json
 import pathlib
+import signal
 import subprocess
 import sys
 
@@ -98,6 +99,7 @@ def check():
 prepare()
 kubelet = Kubelet(api, 'quorate', work)
 kubeapi.before_exit.append(kubelet.close)
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 try:
     check()
 finally:

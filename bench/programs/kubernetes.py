@@ -183,6 +183,7 @@ def work(count, cluster, endpoints):
     report(f'{count} pods replaced after {time.monotonic() - began:.0f} s')
     compared = counts['lists']
     until(180, 'a last list is compared', lambda: counts['lists'] > compared + 1)
+    assert not any(node['spec'].get('taints') for node in api.get('/api/v1/nodes')['items']), 'a controller has missed the leases of nodes'
     for name in ('kube-controller-manager', 'kube-scheduler'):
         lease = api.get(f'/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/{name}')
         assert not lease['spec'].get('leaseTransitions'), f'{name} lost its leadership'

@@ -31,12 +31,16 @@ final class Logging {
   private static final Logger CALLS =
       Logger.getLogger("io.grpc.internal.SerializeReentrantCallsDirectExecutor");
 
+  /** Logs a stack trace for each name that does not resolve. The failed connection is reported anyway. */
+  private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
   private Logging() {}
 
   /** Configures the loggers. Must be called before the first one is created. */
   static void configure(List<String> arguments) {
     PROTOBUF.setLevel(Level.SEVERE);
     CONNECTIONS.setLevel(Level.WARNING);
+    CHANNELS.setFilter(record -> !String.valueOf(record.getMessage()).contains("Failed to resolve name"));
     CALLS.setFilter(record -> !(record.getThrown() instanceof StatusRuntimeException));
     String wanted = System.getenv("QUORATE_LOG");
     if (wanted != null && !wanted.isBlank()) {

@@ -1,4 +1,5 @@
 package io.quorate.placement.schedule;
+import io.quorate.model.StoreId;
 
 import io.quorate.model.Peer;
 import io.quorate.placement.registry.RegionInfo;
@@ -168,15 +169,14 @@ public final class BalanceRegions implements Scheduler {
               == null
           && isolation.score(target, others) >= apart
           && !worsensLoad(schedulingPlan, scheduleConfig, region, source, target)) {
+        StoreId to = schedulingPlan.store(target).id();
         return new SchedulingDecision.Planned(new Operator(
             NAME,
             Operator.Kind.REGION,
             region,
-            OperatorBuilder.replace(
-                schedulingPlan, region, peer, schedulingPlan.store(target).id()),
+            OperatorBuilder.replace(schedulingPlan, region, peer, to),
             String.format(
-                "store %s is %.1f MiB fuller than store %s",
-                peer.store(), mib(difference), schedulingPlan.store(target).id())));
+                "store %s is %.1f MiB fuller than store %s", peer.store(), mib(difference), to)));
       }
     }
     return SchedulingDecision.nothing(() -> "store " + peer.store() + " has no target store: "

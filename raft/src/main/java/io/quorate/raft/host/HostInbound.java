@@ -217,6 +217,16 @@ final class HostInbound implements Inbound {
   }
 
   @Override
+  public void streamOpened(long fromStore) {
+    liveness.onStreamOpened(fromStore);
+  }
+
+  @Override
+  public void reached(long store) {
+    liveness.onReached(store);
+  }
+
+  @Override
   public void streamEnded(long fromStore) {
     liveness.onStreamEnded(fromStore);
   }

@@ -15,11 +15,18 @@ public final class StoreLiveness {
   /** The epoch of a store that is silent or disconnected. */
   public static final long DOWN = 0;
 
-  /**
-   * @param epoch {@link #DOWN} after the stream has ended
-   * @param refused whether a connection attempt has failed since the last heartbeat
-   */
-  private record Contact(long epoch, long heartbeatMillis, boolean refused) {}
+  /** What the connections to and from a store have shown since its last heartbeat. */
+  private enum Connection {
+    OPEN,
+    CLOSED,
+    REFUSED
+  }
+
+  private record Contact(long epoch, long heartbeatMillis, Connection connection) {
+    Contact down(Connection now) {
+      return new Contact(DOWN, heartbeatMillis, now);
+    }
+  }
 
   private final long timeoutMillis;
   private final Map<Long, Contact> contacts = new ConcurrentHashMap<>();
@@ -33,24 +40,34 @@ public final class StoreLiveness {
   public void onHeartbeat(long store, long now) {
     contacts.compute(store, (id, last) -> {
       long epoch = epoch(last, now);
-      return new Contact(epoch == DOWN ? epochs.incrementAndGet() : epoch, now, false);
+      return new Contact(epoch == DOWN ? epochs.incrementAndGet() : epoch, now, Connection.OPEN);
     });
   }
 
-  /** Called when the stream from the store has ended or was replaced. */
+  /** Called when the store has opened a stream. Messages on its previous one may be lost. */
+  public void onStreamOpened(long store) {
+    contacts.computeIfPresent(store, (id, last) -> last.down(Connection.OPEN));
+  }
+
+  /** Called when the stream from the store has ended. */
   public void onStreamEnded(long store) {
-    contacts.computeIfPresent(
-        store, (id, last) -> new Contact(DOWN, last.heartbeatMillis(), last.refused()));
+    contacts.computeIfPresent(store, (id, last) -> last.down(Connection.CLOSED));
   }
 
   /** Called when a connection attempt has failed. Has no effect while the store's heartbeats arrive. */
   public void onRefused(long store, long now) {
     contacts.compute(store, (id, last) -> {
       if (last == null) {
-        return new Contact(DOWN, now - timeoutMillis, true);
+        return new Contact(DOWN, now - timeoutMillis, Connection.REFUSED);
       }
-      return epoch(last, now) == DOWN ? new Contact(DOWN, last.heartbeatMillis(), true) : last;
+      return epoch(last, now) == DOWN ? last.down(Connection.REFUSED) : last;
     });
+  }
+
+  /** Called when a connection attempt has succeeded. A store of an older build shows its return by nothing else. */
+  public void onReached(long store) {
+    contacts.computeIfPresent(
+        store, (id, last) -> last.connection() == Connection.OPEN ? last : last.down(Connection.OPEN));
   }
 
   /** Returns the store's current epoch, or {@link #DOWN}. */
@@ -62,16 +79,16 @@ public final class StoreLiveness {
     return last == null || now - last.heartbeatMillis() >= timeoutMillis ? DOWN : last.epoch();
   }
 
-  /** Returns whether the store's stream has ended, and no new one has carried a heartbeat. */
+  /** Returns whether the last connection to or from the store has ended or failed. */
   public boolean isDisconnected(long store) {
     Contact last = contacts.get(store);
-    return last != null && last.epoch() == DOWN;
+    return last != null && last.connection() != Connection.OPEN;
   }
 
   /** Returns whether the store is down and refuses connections. */
   public boolean isRefusing(long store) {
     Contact last = contacts.get(store);
-    return last != null && last.refused();
+    return last != null && last.connection() == Connection.REFUSED;
   }
 
   /** Returns the time since the store's last heartbeat; the timeout if it has sent none. */

@@ -48,7 +48,13 @@ public interface Inbound {
 
   default void wakeUp(long fromStore, WakeUp message) {}
 
-  /** The stream from the store has ended or was replaced, so messages may be lost. */
+  /** The store has opened a stream, which may replace an earlier one. */
+  default void streamOpened(long fromStore) {}
+
+  /** A connection attempt to the store has just succeeded. */
+  default void reached(long store) {}
+
+  /** The stream from the store has ended. */
   default void streamEnded(long fromStore) {}
 
   /** A connection attempt to the store has just failed. */

@@ -336,6 +336,11 @@ public final class PeerLink {
     }
 
     @Override
+    public void connected() {
+      inbound.reached(store);
+    }
+
+    @Override
     public void unreachable() {
       inbound.unreachable(store);
     }

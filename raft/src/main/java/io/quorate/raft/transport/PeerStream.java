@@ -25,6 +25,8 @@ final class PeerStream {
     /** The stream ended or could not be opened. All pending calls are lost. */
     void lost(String reason);
 
+    void connected();
+
     /** A connection attempt failed. */
     void unreachable();
   }
@@ -208,6 +210,7 @@ final class PeerStream {
       } finally {
         lock.unlock();
       }
+      listener.connected();
       LOG.info(
           "connected to store: store={} to_store={} address={}", self.storeId(), store, address);
     }

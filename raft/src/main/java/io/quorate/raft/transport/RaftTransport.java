@@ -57,7 +57,7 @@ public final class RaftTransport implements AutoCloseable {
   private final class StreamEvents implements RaftTransportService.Listener {
     @Override
     public void opened(long store) {
-      inbound.streamEnded(store);
+      inbound.streamOpened(store);
       PeerLink link = links.get(store);
       if (link != null) {
         link.onStoreConnected();
