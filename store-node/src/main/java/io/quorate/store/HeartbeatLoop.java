@@ -232,15 +232,7 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     }
     HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder();
     Map<RegionId, Long> held = engine.held();
-    if (full) {
-      full = false;
-      plan.forget();
-      versions.clear();
-      heartbeat.setFull(true);
-      removedReplicaTracker.markAllReported(held.keySet());
-      held.forEach(
-          (region, replica) -> heartbeat.addHeldRegions(region.value()).addHeldReplicas(replica));
-    }
+    addHeld(heartbeat, held);
     List<RegionId> changes = new ArrayList<>();
     for (RegionId id; (id = changed.poll()) != null; ) {
       changes.add(id);
@@ -282,6 +274,21 @@ final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
         .forEach(region ->
             removedReplicaTracker.markReported(new RegionId(region.getRegion().getRegionId())));
     to.send(heartbeat);
+  }
+
+  /** Adds all replicas to a full heartbeat, and the new ones to any other. */
+  private void addHeld(HeartbeatRequest.Builder heartbeat, Map<RegionId, Long> held) {
+    if (full) {
+      full = false;
+      plan.forget();
+      versions.clear();
+      heartbeat.setFull(true);
+      removedReplicaTracker.markAllReported(held.keySet());
+    }
+    removedReplicaTracker
+        .added(held, heartbeat.getFull() ? Integer.MAX_VALUE : REGIONS_PER_HEARTBEAT)
+        .forEach(
+            (region, replica) -> heartbeat.addHeldRegions(region.value()).addHeldReplicas(replica));
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.RegionId;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -48,5 +49,15 @@ class RemovedReplicaTrackerTest {
     removedReplicaTracker.markAllReported(regions(1, 5));
     removedReplicaTracker.markAllReported(regions(4, 5));
     assertThat(removedReplicaTracker.next(Set.of(), 10)).isEqualTo(regions(4, 5));
+  }
+
+  @Test
+  void aNewReplicaIsReportedOnceAlsoIfItNeverLeads() {
+    RegionId region = new RegionId(1);
+    removedReplicaTracker.markAllReported(List.of());
+    assertThat(removedReplicaTracker.added(Map.of(region, 13L), 4)).isEqualTo(Map.of(region, 13L));
+    assertThat(removedReplicaTracker.added(Map.of(region, 13L), 4)).isEmpty();
+    assertThat(removedReplicaTracker.added(Map.of(region, 20L), 4)).isEqualTo(Map.of(region, 20L));
+    assertThat(removedReplicaTracker.next(Set.of(), 4)).containsExactly(region);
   }
 }

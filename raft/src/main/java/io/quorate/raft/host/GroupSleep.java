@@ -58,7 +58,7 @@ final class GroupSleep implements Sleep.Replica, GroupRpc.Activity {
         settled(),
         group.leadership().leader().isPresent(),
         meta.votedFor(group.self()),
-        group.membership().voters());
+        List.copyOf(group.quorum().voters()));
   }
 
   private Optional<Sleep.Position> settled() {

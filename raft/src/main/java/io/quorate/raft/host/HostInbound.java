@@ -72,7 +72,7 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public void storeMessage(long fromStore, ByteString message) {
+  public void word(long fromStore, ByteString message) {
     storeMessageListener.onMessage(fromStore, message.toByteArray());
   }
 
@@ -141,7 +141,7 @@ final class HostInbound implements Inbound {
   }
 
   @Override
-  public void heartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
+  public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder) {
     long epoch = liveness.epoch(fromStore, GroupSleep.now());
     for (int from = 0; from < raftHeartbeats.size(); from += PORTION) {
       List<RaftHeartbeat> portion =
@@ -161,13 +161,12 @@ final class HostInbound implements Inbound {
         // The heartbeats of the other groups must not wait with it: their leaders would step down.
         group
             .requests()
-            .runBlocking(
-                () -> responder.heartbeats(List.of(respond(fromStore, epoch, raftHeartbeat))));
+            .runBlocking(() -> responder.pulses(List.of(respond(fromStore, epoch, raftHeartbeat))));
       } else {
         all.add(respond(fromStore, epoch, raftHeartbeat));
       }
     }
-    responder.heartbeats(all);
+    responder.pulses(all);
   }
 
   private RaftHeartbeatResponse respond(long fromStore, long epoch, RaftHeartbeat raftHeartbeat) {

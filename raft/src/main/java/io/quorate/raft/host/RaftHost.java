@@ -212,7 +212,7 @@ public final class RaftHost implements AutoCloseable {
   /** Sends an application message to another store. It may be lost, and arrives at most once. */
   public void sendStoreMessage(long store, byte[] message) {
     if (!closed) {
-      transport.link(store).sendStoreMessage(ByteString.copyFrom(message));
+      transport.link(store).word(ByteString.copyFrom(message));
     }
   }
 

@@ -13,17 +13,24 @@ import java.util.concurrent.Executor;
 public interface GroupRpc {
   /** Tells the replica what it sends, so that it can sleep and wake. Must not block. */
   interface Activity {
+    /** For a replica that never sleeps. */
+    Activity NONE = new Activity() {};
+
     /** Called before entries, a snapshot or a message of an election are sent. */
-    void wake();
+    default void wake() {}
 
     /** Returns whether the heartbeat for a follower with the log up to the index offers sleep. */
-    boolean offersSleep(long store, long term, long index);
+    default boolean offersSleep(long store, long term, long index) {
+      return false;
+    }
 
     /** Called when the follower has accepted the offer. */
-    void onAsleep(long store, long term, long index);
+    default void onAsleep(long store, long term, long index) {}
   }
 
-  Activity activity();
+  default Activity activity() {
+    return Activity.NONE;
+  }
 
   RaftTransport transport();
 

@@ -24,7 +24,7 @@ public interface Inbound {
   void request(long fromStore, RaftMessage request, Answers responder);
 
   /** Handles the heartbeats of one or more groups. */
-  void heartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
+  void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers responder);
 
   /**
    * Returns whether this store cannot confirm the leader of that term: the replica knows a later term, or does not
@@ -36,7 +36,7 @@ public interface Inbound {
   void truncationBounds(long fromStore, List<TruncationBound> bounds);
 
   /** Receives an application message from the other store. It belongs to no group. */
-  default void storeMessage(long fromStore, ByteString message) {}
+  default void word(long fromStore, ByteString message) {}
 
   /** Sends a snapshot to another store. The implementation must do this on a thread that may block. */
   default void snapshot(SnapshotFetch request, SnapshotOutput out) {
@@ -66,6 +66,6 @@ public interface Inbound {
 
     void refuse(long callId, String reason);
 
-    void heartbeats(List<RaftHeartbeatResponse> responses);
+    void pulses(List<RaftHeartbeatResponse> responses);
   }
 }

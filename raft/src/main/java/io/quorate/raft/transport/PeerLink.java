@@ -168,7 +168,7 @@ public final class PeerLink {
   }
 
   /** Sends an application message to the other store. It may be lost. */
-  public void sendStoreMessage(ByteString message) {
+  public void word(ByteString message) {
     if (stream.ensure()) {
       outboundBuffer.offerStoreMessage(message);
     }

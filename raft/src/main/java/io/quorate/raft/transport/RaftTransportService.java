@@ -128,7 +128,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         });
       }
       if (frame.getHeartbeatsCount() > 0) {
-        inbound.heartbeats(from, frame.getHeartbeatsList(), this);
+        inbound.pulses(from, frame.getHeartbeatsList(), this);
       }
       if (frame.hasCheckLeader()) {
         confirm(frame.getCheckLeader());
@@ -137,7 +137,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
         inbound.truncationBounds(from, frame.getTruncationBoundsList());
       }
       for (ByteString message : frame.getStoreMessagesList()) {
-        inbound.storeMessage(from, message);
+        inbound.word(from, message);
       }
     }
 
@@ -239,7 +239,7 @@ final class RaftTransportService extends RaftTransportGrpc.RaftTransportImplBase
     }
 
     @Override
-    public void heartbeats(List<RaftHeartbeatResponse> responses) {
+    public void pulses(List<RaftHeartbeatResponse> responses) {
       outboundBuffer.offerHeartbeatResponses(responses);
     }
 

@@ -32,7 +32,7 @@ class PendingVotesTest {
     }
 
     @Override
-    public void heartbeats(List<RaftHeartbeatResponse> responses) {
+    public void pulses(List<RaftHeartbeatResponse> responses) {
       throw new AssertionError("nobody pulses");
     }
   };

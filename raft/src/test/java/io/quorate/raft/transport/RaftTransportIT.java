@@ -217,7 +217,7 @@ class RaftTransportIT {
     }
 
     @Override
-    public void heartbeats(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers to) {}
+    public void pulses(long fromStore, List<RaftHeartbeat> raftHeartbeats, Answers to) {}
 
     @Override
     public boolean refuses(GroupTerm request) {
