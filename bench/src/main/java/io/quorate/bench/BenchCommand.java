@@ -1,11 +1,11 @@
 package io.quorate.bench;
-import io.quorate.bench.load.RegionWritersCommand;
 
 import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
 import io.quorate.bench.elastic.GapsCommand;
 import io.quorate.bench.elastic.PlacementLoadCommand;
 import io.quorate.bench.load.LoadCommand;
+import io.quorate.bench.load.RegionWritersCommand;
 import io.quorate.bench.load.RehearsalCommand;
 import io.quorate.bench.load.SummaryCommand;
 import io.quorate.bench.load.TxnLoadCommand;

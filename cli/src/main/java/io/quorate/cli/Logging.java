@@ -40,7 +40,8 @@ final class Logging {
   static void configure(List<String> arguments) {
     PROTOBUF.setLevel(Level.SEVERE);
     CONNECTIONS.setLevel(Level.WARNING);
-    CHANNELS.setFilter(record -> !String.valueOf(record.getMessage()).contains("Failed to resolve name"));
+    CHANNELS.setFilter(
+        record -> !String.valueOf(record.getMessage()).contains("Failed to resolve name"));
     CALLS.setFilter(record -> !(record.getThrown() instanceof StatusRuntimeException));
     String wanted = System.getenv("QUORATE_LOG");
     if (wanted != null && !wanted.isBlank()) {

@@ -1,20 +1,22 @@
 package io.quorate.bench.load;
-import java.util.List;
-import picocli.CommandLine.Command;
-import io.quorate.model.Bytes;
+
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
-import picocli.CommandLine.Mixin;
-import java.util.stream.IntStream;
-import java.util.concurrent.CountDownLatch;
-import picocli.CommandLine.Option;
 import io.quorate.client.placement.Located;
+import io.quorate.model.Bytes;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code quorate bench writers}: a load in which a slow store holds up only the clients of its own regions. */
 @Command(
     name = "writers",
-    description = "Puts random values until it is stopped, with closed-loop clients that each stay in one region.",
+    description =
+        "Puts random values until it is stopped, with closed-loop clients that each stay in one region.",
     mixinStandardHelpOptions = true)
 public final class RegionWritersCommand implements Callable<Integer> {
   @Mixin
@@ -34,7 +36,8 @@ public final class RegionWritersCommand implements Callable<Integer> {
     try (QuorateClient client = target.open()) {
       List<Bytes> keys = IntStream.range(0, data.keys()).mapToObj(data::key).toList();
       for (Located region : client.placement().listRegions().join()) {
-        List<Bytes> own = keys.stream().filter(region.region().range()::contains).toList();
+        List<Bytes> own =
+            keys.stream().filter(region.region().range()::contains).toList();
         if (!own.isEmpty()) {
           new ClosedLoop(
                   random -> client.put(own.get(random.nextInt(own.size())), data.value(random)),

@@ -48,7 +48,12 @@ public record RegionLoad(
       // A report of a change has no sample. The clients of a new leader are the same, and a load
       // that fell to zero with each transfer would attract further moves.
       return new RegionLoad(
-          known.writtenBytes, known.readBytes, known.samples, known.writtenKeys, known.readKeys, trial);
+          known.writtenBytes,
+          known.readBytes,
+          known.samples,
+          known.writtenKeys,
+          known.readKeys,
+          trial);
     }
     double seconds = heartbeat.getIntervalMs() / 1_000.0;
     RegionLoad now = new RegionLoad(

@@ -107,7 +107,10 @@ public final class BalanceLeaders implements Scheduler {
   }
 
   private static SchedulingDecision transfer(
-      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig, double tolerance, RegionInfo region) {
+      SchedulingPlan schedulingPlan,
+      ScheduleConfig scheduleConfig,
+      double tolerance,
+      RegionInfo region) {
     int leader = schedulingPlan.leader(region);
     Peer from = region.leader().orElse(null);
     if (leader < 0 || from == null) {

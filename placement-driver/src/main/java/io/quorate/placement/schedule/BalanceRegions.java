@@ -1,7 +1,7 @@
 package io.quorate.placement.schedule;
-import io.quorate.model.StoreId;
 
 import io.quorate.model.Peer;
+import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.Arrays;
 import java.util.Comparator;

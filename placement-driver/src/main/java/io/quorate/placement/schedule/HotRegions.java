@@ -47,7 +47,8 @@ public final class HotRegions implements Scheduler {
    * Returns whether moving a load from one store to another leaves them further apart than they are. The schedulers that balance
    * sizes and numbers avoid this: this scheduler would move a hot region the other way, and they would answer that again.
    */
-  static boolean worsensLoad(double load, double source, double target, ScheduleConfig scheduleConfig) {
+  static boolean worsensLoad(
+      double load, double source, double target, ScheduleConfig scheduleConfig) {
     return load >= WARM * scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE) && target + load > source;
   }
 
@@ -146,7 +147,9 @@ public final class HotRegions implements Scheduler {
         best = store;
       }
     }
-    if (best < 0 || here - schedulingPlan.store(best).tally().leaderLoad() <= Math.max(load * ABOVE, here * NOISE)) {
+    if (best < 0
+        || here - schedulingPlan.store(best).tally().leaderLoad()
+            <= Math.max(load * ABOVE, here * NOISE)) {
       return SchedulingDecision.nothing(
           "it is hot, but a leader transfer would not improve the balance");
     }
@@ -186,7 +189,8 @@ public final class HotRegions implements Scheduler {
     double apart = isolation.score(from, others);
     int best = -1;
     for (int store = 0; store < schedulingPlan.storeCount(); store++) {
-      if (here - schedulingPlan.store(store).tally().writeLoad() >= Math.max(load * REPLICA_GAIN, here * NOISE)
+      if (here - schedulingPlan.store(store).tally().writeLoad()
+              >= Math.max(load * REPLICA_GAIN, here * NOISE)
           && load > 0
           && OperatorBuilder.refusal(
                   schedulingPlan, scheduleConfig, isolation, others, region, store)

@@ -67,7 +67,8 @@ public final class StoreLiveness {
   /** Called when a connection attempt has succeeded. A store of an older build shows its return by nothing else. */
   public void onReached(long store) {
     contacts.computeIfPresent(
-        store, (id, last) -> last.connection() == Connection.OPEN ? last : last.down(Connection.OPEN));
+        store,
+        (id, last) -> last.connection() == Connection.OPEN ? last : last.down(Connection.OPEN));
   }
 
   /** Returns the store's current epoch, or {@link #DOWN}. */

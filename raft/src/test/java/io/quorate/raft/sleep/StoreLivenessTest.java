@@ -1,8 +1,10 @@
 package io.quorate.raft.sleep;
-import org.junit.jupiter.api.Test;
-import java.util.function.LongConsumer;
-import java.util.List;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
 
 class StoreLivenessTest {
   private static final long STORE = 2;
@@ -36,7 +38,8 @@ class StoreLivenessTest {
 
   @Test
   void aStoreOfAnOlderBuildReturnsWithoutHeartbeats() {
-    for (LongConsumer connect : List.<LongConsumer>of(liveness::onReached, liveness::onStreamOpened)) {
+    for (LongConsumer connect :
+        List.<LongConsumer>of(liveness::onReached, liveness::onStreamOpened)) {
       liveness.onRefused(STORE, 0);
       connect.accept(STORE);
       assertThat(liveness.isRefusing(STORE)).isFalse();
