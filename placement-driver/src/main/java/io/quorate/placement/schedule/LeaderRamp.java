@@ -1,9 +1,9 @@
 package io.quorate.placement.schedule;
 
 import io.quorate.model.StoreId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the leaders that balancing gives to a store that has just started, or that was too slow for a transfer. Its share of the
@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class LeaderRamp {
   /** A transfer normally takes milliseconds, and the region accepts no writes meanwhile. */
-  static final long TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(3);
+  static final long TRANSFER_NANOS = Duration.ofSeconds(3).toNanos();
 
-  static final long RAMP_NANOS = TimeUnit.SECONDS.toNanos(20);
-  static final long FIRST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(5);
+  static final long RAMP_NANOS = Duration.ofSeconds(20).toNanos();
+  static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
 
   private record Pause(long nanos, long until) {}
 
