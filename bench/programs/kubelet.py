@@ -100,7 +100,7 @@ class Kubelet:
         self.publish(name, address)
         process, ready = self.start(pod, address), None
         while not deleted.wait(1):
-            if process.poll() is not None:
+            if process.poll() is not None and not self.closed:
                 print(f"{pod['metadata']['name']} ended with {process.returncode}, and starts again", flush=True)
                 time.sleep(5)
                 process = self.start(pod, address)
