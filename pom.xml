@@ -16,6 +16,7 @@
     <module>region</module>
     <module>placement-driver</module>
     <module>client-sdk</module>
+    <module>gateway</module>
     <module>store-node</module>
     <module>embedded</module>
     <module>soak</module>
@@ -114,6 +115,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-placement-driver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-store-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-soak</artifactId><version>${project.version}</version></dependency>

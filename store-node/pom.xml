@@ -21,11 +21,10 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-region</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-gateway</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
@@ -34,10 +33,18 @@
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-
   <build>
     <plugins>
-      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <!-- The released artifact contains the gateway. Its users receive those classes through the dependency. -->
+          <newVersions>
+            <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
+            <newVersion><file><path>${project.basedir}/../gateway/target/quorate-gateway-${project.version}.jar</path></file></newVersion>
+          </newVersions>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

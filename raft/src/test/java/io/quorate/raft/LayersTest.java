@@ -1,5 +1,7 @@
 package io.quorate.raft;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -8,14 +10,22 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.raft.host.SnapshotConfig;
+import io.quorate.raft.host.Snapshots;
 import java.lang.reflect.Field;
 
 /** Checks the dependency rules of this module. */
 @AnalyzeClasses(packages = "io.quorate.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayersTest {
+  /** The named types are released. They stay in the package that assembles the packages that use them. */
   @ArchTest
-  static final ArchRule packagesAreFreeOfCycles =
-      slices().matching("io.quorate.(**)").should().beFreeOfCycles();
+  static final ArchRule packagesAreFreeOfCycles = slices()
+      .matching("io.quorate.(**)")
+      .should()
+      .beFreeOfCycles()
+      .ignoreDependency(
+          alwaysTrue(), belongToAnyOf(RangeSnapshots.class, SnapshotConfig.class, Snapshots.class));
 
   @ArchTest
   static final ArchRule layers = layeredArchitecture()
@@ -35,7 +45,7 @@ class LayersTest {
       .layer("sleep")
       .definedBy("io.quorate.raft.sleep")
       .layer("host")
-      .definedBy("io.quorate.raft.host")
+      .definedBy("io.quorate.raft.host..")
       .whereLayer("host")
       .mayNotBeAccessedByAnyLayer()
       .whereLayer("jraft")
@@ -62,7 +72,7 @@ class LayersTest {
   @ArchTest
   static final ArchRule onlyStorageAndHostKnowRocksDb = noClasses()
       .that()
-      .resideOutsideOfPackages("io.quorate.raft.storage", "io.quorate.raft.host")
+      .resideOutsideOfPackages("io.quorate.raft.storage", "io.quorate.raft.host..")
       .should()
       .dependOnClassesThat()
       .resideInAPackage("org.rocksdb..");
@@ -70,7 +80,7 @@ class LayersTest {
   @ArchTest
   static final ArchRule onlyTransportKnowsGrpc = noClasses()
       .that()
-      .resideOutsideOfPackages("io.quorate.raft.transport", "io.quorate.raft.host")
+      .resideOutsideOfPackages("io.quorate.raft.transport", "io.quorate.raft.host..")
       .should()
       .dependOnClassesThat()
       .resideInAPackage("io.grpc..");

@@ -1,5 +1,9 @@
 package io.quorate.region;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -7,6 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.concurrent.ExecutorService;
 
 /**
  * Checks the layers of the module: packages have no cyclic dependencies, and rules use no storage, threads, clocks or
@@ -66,4 +71,11 @@ final class PurityTest {
       .should()
       .dependOnClassesThat()
       .resideInAPackage("org.rocksdb..");
+
+  /** A task that outlives its owner may use the closed database. */
+  @ArchTest
+  static final ArchRule executorsAreStoppedByTermination = noClasses()
+      .should()
+      .callMethodWhere(target(nameMatching("shutdown(Now)?"))
+          .and(target(owner(assignableTo(ExecutorService.class)))));
 }

@@ -293,10 +293,12 @@ public final class SoakLoop {
     park(fault.stallsDisk() ? STALL : pace.down());
     parts.host.heal(fault, struck);
     long healedAt = System.nanoTime();
+    parts.reads.setHurried(true);
     if (!await(() -> parts.inTouch(processes, struck, healedAt), pace.recoveryMax())) {
       violations.add(fault + " of " + struck + ": not all of them found a leader again within "
           + pace.recoveryMax());
     }
+    parts.reads.setHurried(false);
     long startedAt = System.nanoTime();
     if (!await(() -> parts.load.everyRegionServedSince(healedAt), pace.recoveryMax())) {
       violations.add(fault + " of " + struck + ": not every region accepts puts again within "

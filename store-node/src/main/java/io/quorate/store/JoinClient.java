@@ -8,6 +8,7 @@ import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.JoinStoreResponse;
 import io.quorate.proto.PlacementError;
+import io.quorate.store.serve.EnvelopeCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

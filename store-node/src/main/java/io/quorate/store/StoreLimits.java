@@ -119,7 +119,7 @@ public record StoreLimits(
   }
 
   /** Creates the memory pools for these limits. Called once per process. */
-  RequestMemory memory(Spool spool) {
+  public RequestMemory memory(Spool spool) {
     return new RequestMemory(
         memoryBytes == 0 ? RequestMemory.defaultBytes() : memoryBytes, memoryWait, spool);
   }

@@ -11,6 +11,10 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.lease.SharedLeaseContext;
+import io.quorate.store.placement.HeartbeatLoop;
+import io.quorate.store.placement.StoreSpace;
+import io.quorate.store.serve.StoreService;
+import io.quorate.store.serve.WatchService;
 import java.time.Duration;
 import java.util.function.Supplier;
 

@@ -1,4 +1,5 @@
 package io.quorate.store;
+import io.quorate.store.placement.RegionReporter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,6 +32,32 @@ import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
+import io.quorate.store.background.LeaseReaperLoop;
+import io.quorate.store.background.LockReaperLoop;
+import io.quorate.store.background.SplitLoop;
+import io.quorate.store.health.IsolationLoop;
+import io.quorate.store.health.LeadershipHandoverLoop;
+import io.quorate.store.health.PeerStatusService;
+import io.quorate.store.health.StoreHealth;
+import io.quorate.store.listen.AuthInterceptors;
+import io.quorate.store.listen.GrpcMetrics;
+import io.quorate.store.listen.ListenerHost;
+import io.quorate.store.listen.NetworkBytes;
+import io.quorate.store.placement.AddressBook;
+import io.quorate.store.placement.CommitLatency;
+import io.quorate.store.placement.HeartbeatLoop;
+import io.quorate.store.placement.IdleProcessors;
+import io.quorate.store.placement.PlacementCommandLoop;
+import io.quorate.store.placement.PlacementOracle;
+import io.quorate.store.placement.RecoveryOrders;
+import io.quorate.store.placement.StoreSpace;
+import io.quorate.store.serve.AccessGuard;
+import io.quorate.store.serve.DataAudit;
+import io.quorate.store.serve.EngineDispatch;
+import io.quorate.store.serve.EnvelopeCheck;
+import io.quorate.store.serve.InProcessStoreServer;
+import io.quorate.store.serve.StoreService;
+import io.quorate.store.serve.WatchService;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -79,29 +106,6 @@ public final class StoreNode implements AutoCloseable {
 
   @GuardedBy("this")
   private boolean closed;
-
-  /** Passes region changes to the heartbeats. Regions start before the heartbeats exist. */
-  private static final class Announcer implements RegionListener {
-    private volatile @Nullable HeartbeatLoop heartbeats;
-
-    @Override
-    public void onChanged(RegionHost region) {
-      HeartbeatLoop to = heartbeats;
-      if (to != null) {
-        to.changed(region.descriptor().id());
-      }
-    }
-
-    @Override
-    public void onFailed(RegionHost region, String reason) {
-      LOG.error(
-          "replica stopped on this store: region={} epoch={} cause={}",
-          region.descriptor().id(),
-          region.descriptor().epoch(),
-          reason);
-      onChanged(region);
-    }
-  }
 
   /**
    * Starts a store: opens its data directory, binds its ports, joins the cluster and serves its regions. An empty
@@ -157,8 +161,8 @@ public final class StoreNode implements AutoCloseable {
     identity = new JoinClient(placement, config).join(known, descriptor(known));
 
     AddressBook addresses = new AddressBook();
-    Announcer announcer = new Announcer();
-    engine = openEngine(directory, placement, channels, addresses, announcer, metrics);
+    RegionReporter reporter = new RegionReporter();
+    engine = openEngine(directory, placement, channels, addresses, reporter, metrics);
     opened.push(engine);
     if (!identity.equals(known)) {
       // After the database was created, and before its first vote: from now on it must exist.
@@ -178,7 +182,7 @@ public final class StoreNode implements AutoCloseable {
     own = new InProcessStoreServer(config.key(), List.of(exchange, watches));
     opened.push(own);
     StoreMetrics.bind(metrics, engine, exchange, watches);
-    heartbeatLoop = startServing(placement, addresses, announcer, metrics, opened);
+    heartbeatLoop = startServing(placement, addresses, reporter, metrics, opened);
     StoreMetrics.bind(metrics, channels, heartbeatLoop::placementSilence);
     peers.serve(new PeerStatusService(heartbeatLoop::placementSilence));
     opened.push(IsolationLoop.start(
@@ -269,7 +273,7 @@ public final class StoreNode implements AutoCloseable {
   private HeartbeatLoop startServing(
       PlacementClient placement,
       AddressBook addresses,
-      Announcer announcer,
+      RegionReporter reporter,
       MeterRegistry metrics,
       Deque<AutoCloseable> opened) {
     peers.serve(engine.raft().transportService());
@@ -309,7 +313,7 @@ public final class StoreNode implements AutoCloseable {
     LockReaperLoop locks = new LockReaperLoop(engine, leases::client);
     opened.push(locks);
     opened.push(orders[0]);
-    announcer.heartbeats = heartbeats;
+    reporter.reportTo(heartbeats);
     engine.start();
     clients.serve(exchange);
     clients.serve(watches);

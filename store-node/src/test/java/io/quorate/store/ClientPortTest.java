@@ -42,6 +42,8 @@ import io.quorate.model.KeepAlive;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
+import io.quorate.store.listen.ListenerHost;
+import io.quorate.store.listen.NetworkBytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -9,8 +9,10 @@ import io.quorate.cli.common.CommandFailedException;
 import io.quorate.cli.common.ExitCode;
 import io.quorate.cli.common.Failure;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.HostPort;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -148,12 +150,7 @@ final class MetricsHost implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
-    threads.shutdownNow();
-    try {
-      threads.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Termination.interrupt(threads, Duration.ofSeconds(CLOSE_SECONDS_MAX));
     meters.close();
   }
 }

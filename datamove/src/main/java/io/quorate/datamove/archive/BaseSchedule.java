@@ -3,6 +3,7 @@ package io.quorate.datamove.archive;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.Termination;
 import io.quorate.datamove.archive.ArchiveStore.Base;
 import io.quorate.datamove.backup.BackupLoop;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
@@ -15,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -149,12 +149,7 @@ final class BaseSchedule implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
-    try {
-      // The next owner of the archive's lock deletes an incomplete base backup.
-      var unused = thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    // The next owner of the archive's lock deletes an incomplete base backup.
+    Termination.interrupt(thread, Duration.ofSeconds(STOP_SECONDS));
   }
 }

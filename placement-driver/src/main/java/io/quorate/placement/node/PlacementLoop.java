@@ -2,6 +2,7 @@ package io.quorate.placement.node;
 
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.Bootstrap;
@@ -11,7 +12,15 @@ import io.quorate.placement.cluster.InitCluster;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.UpdateRegions;
+import io.quorate.placement.node.admin.HistoryHost;
+import io.quorate.placement.node.admin.LoadHost;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.member.FeatureLevelHost;
+import io.quorate.placement.node.member.Identity;
+import io.quorate.placement.node.member.MemberIdentityStore;
+import io.quorate.placement.node.recovery.RecoveryHost;
 import io.quorate.proto.PlacementError;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -181,13 +190,8 @@ final class PlacementLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(STOP_MILLIS, TimeUnit.MILLISECONDS)) {
-        thread.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Termination.drain(thread, Duration.ofMillis(STOP_MILLIS))) {
+      thread.shutdownNow();
     }
   }
 }

@@ -9,6 +9,31 @@ import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.HostPort;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.metrics.PlacementMetrics;
+import io.quorate.placement.node.admin.AdminService;
+import io.quorate.placement.node.admin.HistoryHost;
+import io.quorate.placement.node.admin.HistoryService;
+import io.quorate.placement.node.admin.LoadHost;
+import io.quorate.placement.node.admin.LoadService;
+import io.quorate.placement.node.admin.ScheduleHost;
+import io.quorate.placement.node.admin.ScheduleLoop;
+import io.quorate.placement.node.group.PlacementErrors;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.group.RebuildHost;
+import io.quorate.placement.node.member.FeatureLevelHost;
+import io.quorate.placement.node.member.Identity;
+import io.quorate.placement.node.member.MemberAddresses;
+import io.quorate.placement.node.member.MemberClient;
+import io.quorate.placement.node.member.MemberDiskLoop;
+import io.quorate.placement.node.member.MemberIdentityStore;
+import io.quorate.placement.node.member.MemberJoinLoop;
+import io.quorate.placement.node.member.MemberService;
+import io.quorate.placement.node.recovery.RecoveryHost;
+import io.quorate.placement.node.recovery.RecoveryService;
+import io.quorate.placement.node.security.AuditInterceptor;
+import io.quorate.placement.node.security.AuthService;
+import io.quorate.placement.node.security.PasswordHost;
+import io.quorate.placement.node.security.PlacementAuthInterceptor;
+import io.quorate.placement.node.serve.PlacementService;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.proto.PlacementServiceGrpc;
@@ -54,8 +79,6 @@ final class PlacementNodeAssembly {
   private static final Logger AUDIT = LoggerFactory.getLogger("io.quorate.audit");
 
   private static final GroupId GROUP = new GroupId(1);
-  static final long SEED_INDEX = 1;
-  static final long SEED_TERM = 1;
   private static final int CALL_THREADS = 2;
   /**
    * Half of a client's shortest probe interval, since probes may arrive closer together than they
@@ -263,7 +286,13 @@ final class PlacementNodeAssembly {
       List<ReplicaId> voters =
           known.members().stream().map(id -> new ReplicaId(id, id)).toList();
       try (WriteBatch batch = new WriteBatch()) {
-        host.seed(batch, new GroupSeed(GROUP, SEED_INDEX, SEED_TERM, Membership.ofVoters(voters)));
+        host.seed(
+            batch,
+            new GroupSeed(
+                GROUP,
+                PlacementGroup.SEED_INDEX,
+                PlacementGroup.SEED_TERM,
+                Membership.ofVoters(voters)));
         db.write(batch);
         db.sync();
       }

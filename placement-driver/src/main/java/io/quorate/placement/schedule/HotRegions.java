@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * Balances the load of clients. The leadership of a hot region moves to the follower whose store has the least load. If
@@ -185,13 +186,12 @@ public final class HotRegions implements Scheduler {
     }
     double load = region.load().writtenBytes();
     double here = schedulingPlan.store(from).tally().writeLoad();
+    double mean = mean(schedulingPlan, store -> store.tally().writeLoad());
     int[] others = schedulingPlan.storesOf(region, peer);
     double apart = isolation.score(from, others);
     int best = -1;
     for (int store = 0; store < schedulingPlan.storeCount(); store++) {
-      if (here - schedulingPlan.store(store).tally().writeLoad()
-              >= Math.max(load * REPLICA_GAIN, here * NOISE)
-          && load > 0
+      if (isWorthAMove(load, here, schedulingPlan.store(store).tally().writeLoad(), mean)
           && OperatorBuilder.refusal(
                   schedulingPlan, scheduleConfig, isolation, others, region, store)
               == null
@@ -217,25 +217,37 @@ public final class HotRegions implements Scheduler {
             load, peer.store())));
   }
 
-  /** Returns the store with the highest load if it is clearly above the average; -1 if there is none. */
+  /**
+   * Returns whether a replica with this load should move between stores with these loads. Among many stores the two extremes of
+   * the noise are far apart, so one of the stores must also be far from the mean.
+   */
+  private static boolean isWorthAMove(double load, double source, double target, double mean) {
+    return load > 0
+        && source - target >= Math.max(load * REPLICA_GAIN, source * NOISE)
+        && (source >= mean * (1 + NOISE) || target <= mean * (1 - 2 * NOISE));
+  }
+
+  /** Returns the store with the highest load if it is clearly above the mean; -1 if there is none. */
   private static int busiest(SchedulingPlan schedulingPlan, ToDoubleFunction<StoreView> load) {
     int busiest = -1;
-    double sum = 0;
-    int count = 0;
+    double highest = mean(schedulingPlan, load) * ABOVE;
     for (int i = 0; i < schedulingPlan.storeCount(); i++) {
-      if (schedulingPlan.store(i).isUp()) {
-        double own = load.applyAsDouble(schedulingPlan.store(i));
-        sum += own;
-        count++;
-        if (busiest < 0 || own > load.applyAsDouble(schedulingPlan.store(busiest))) {
-          busiest = i;
-        }
+      StoreView store = schedulingPlan.store(i);
+      if (store.isUp() && load.applyAsDouble(store) > highest) {
+        busiest = i;
+        highest = load.applyAsDouble(store);
       }
     }
-    return busiest >= 0
-            && load.applyAsDouble(schedulingPlan.store(busiest)) > sum / Math.max(1, count) * ABOVE
-        ? busiest
-        : -1;
+    return busiest;
+  }
+
+  private static double mean(SchedulingPlan schedulingPlan, ToDoubleFunction<StoreView> load) {
+    return IntStream.range(0, schedulingPlan.storeCount())
+        .mapToObj(schedulingPlan::store)
+        .filter(StoreView::isUp)
+        .mapToDouble(load)
+        .average()
+        .orElse(0);
   }
 
   private static List<RegionInfo> hottest(

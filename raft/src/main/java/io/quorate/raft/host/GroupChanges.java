@@ -10,6 +10,7 @@ import io.quorate.raft.LogException.Kind;
 import io.quorate.raft.Membership;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.host.timer.HostTimers;
 import io.quorate.raft.jraft.JraftFields;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

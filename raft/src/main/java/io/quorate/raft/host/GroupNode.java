@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.alipay.sofa.jraft.util.concurrent.SingleThreadExecutor;
+import io.quorate.raft.host.snapshot.GroupSnapshots;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.jraft.JraftThreads;
 import io.quorate.raft.storage.SharedLogStorage;

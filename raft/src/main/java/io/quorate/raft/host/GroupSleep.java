@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.util.Utils;
 import io.quorate.proto.WakeUp;
 import io.quorate.raft.ReplicaProgress;
+import io.quorate.raft.host.timer.GroupTimers;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.jraft.JraftThreads;
 import io.quorate.raft.sleep.Sleep;

@@ -1,6 +1,11 @@
 package io.quorate.raft.host;
 
 import io.quorate.memory.MemoryPool;
+import io.quorate.raft.host.election.Participation;
+import io.quorate.raft.host.read.LeadershipChecks;
+import io.quorate.raft.host.snapshot.RangeSnapshotTransfer;
+import io.quorate.raft.host.snapshot.StateSnapshotTransfer;
+import io.quorate.raft.host.timer.HostTimers;
 import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.RaftDatabase;

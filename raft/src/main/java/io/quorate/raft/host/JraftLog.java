@@ -13,6 +13,7 @@ import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.host.election.Participation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

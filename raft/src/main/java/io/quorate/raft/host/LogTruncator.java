@@ -1,5 +1,6 @@
 package io.quorate.raft.host;
 
+import io.quorate.raft.host.snapshot.GroupSnapshots;
 import io.quorate.raft.storage.SharedLogStorage;
 import io.quorate.raft.storage.SnapshotMetadata;
 import java.time.Duration;

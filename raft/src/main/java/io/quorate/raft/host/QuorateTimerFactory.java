@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import io.quorate.api.Internal;
+import io.quorate.raft.host.timer.GroupTimers;
 
 /**
  * Makes each node use its host's timers. jraft would create four timer wheels with ticks of one millisecond for each

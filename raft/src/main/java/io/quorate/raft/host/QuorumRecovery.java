@@ -7,6 +7,7 @@ import io.quorate.api.Internal;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.host.timer.HostTimers;
 import io.quorate.raft.jraft.JraftFields;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -18,8 +18,6 @@ final class DatabaseProperties {
       TABLES,
       LIVE_TABLES,
       "rocksdb.estimate-pending-compaction-bytes",
-      "rocksdb.num-running-compactions",
-      "rocksdb.num-running-flushes",
       "rocksdb.estimate-num-keys",
       "rocksdb.background-errors");
 
@@ -27,6 +25,8 @@ final class DatabaseProperties {
       "rocksdb.block-cache-capacity",
       "rocksdb.block-cache-usage",
       "rocksdb.block-cache-pinned-usage",
+      "rocksdb.num-running-compactions",
+      "rocksdb.num-running-flushes",
       "rocksdb.actual-delayed-write-rate",
       "rocksdb.is-write-stopped");
 

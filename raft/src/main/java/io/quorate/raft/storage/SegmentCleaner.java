@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.segment.GroupEntries;
 import io.quorate.raft.segment.SegmentedLog;
@@ -174,13 +175,8 @@ final class SegmentCleaner implements AutoCloseable {
   public void close() {
     closed = true;
     execute(this::run);
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("the cleaner of the Raft log is still running: data={}", database.directory());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("the cleaner of the Raft log is still running: data={}", database.directory());
     }
   }
 }

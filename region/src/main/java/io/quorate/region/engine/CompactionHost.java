@@ -1,10 +1,12 @@
 package io.quorate.region.engine;
 
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.history.GcLoop;
 import io.quorate.region.storage.RangeCompactor;
 import io.quorate.region.storage.SharedStore;
+import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -73,14 +75,9 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   /** Cancels a running compaction. The database is not used any more when the method returns. */
   @Override
   public void close() {
-    thread.shutdown();
     compactor.stop();
-    try {
-      if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("file compaction did not stop in time");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      throw new IllegalStateException("file compaction did not stop in time");
     }
   }
 }

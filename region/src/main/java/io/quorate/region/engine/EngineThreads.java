@@ -3,6 +3,7 @@ package io.quorate.region.engine;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
 import io.quorate.raft.mailbox.MailboxPool;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -143,11 +144,6 @@ final class EngineThreads {
   }
 
   private static void stop(ExecutorService pool) {
-    pool.shutdown();
-    try {
-      ended(pool.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS), pool);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    ended(Termination.drain(pool, Duration.ofSeconds(CLOSE_WAIT_SECONDS)), pool);
   }
 }

@@ -2,9 +2,11 @@ package io.quorate.region.history;
 
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.region.storage.GcPass;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -268,13 +270,8 @@ public final class GcLoop implements AutoCloseable {
   @Override
   public void close() {
     closing = true;
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("garbage collection did not stop in time");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      throw new IllegalStateException("garbage collection did not stop in time");
     }
   }
 }

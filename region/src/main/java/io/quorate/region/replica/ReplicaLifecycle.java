@@ -1,6 +1,7 @@
 package io.quorate.region.replica;
 
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
@@ -18,6 +19,7 @@ import io.quorate.region.storage.ReplicaRecord;
 import io.quorate.region.storage.SharedStore;
 import io.quorate.region.storage.SnapshotInstaller;
 import io.quorate.region.storage.Tombstone;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +29,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
@@ -376,13 +377,8 @@ public final class ReplicaLifecycle
   /** Must be called before the Raft host is closed, without the engine's lock. */
   @Override
   public void close() {
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("replica task is still running: store={}", self);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("replica task is still running: store={}", self);
     }
   }
 }

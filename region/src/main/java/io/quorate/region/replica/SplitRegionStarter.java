@@ -1,6 +1,7 @@
 package io.quorate.region.replica;
 
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.raft.GroupId;
@@ -10,6 +11,7 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.split.SplitListener;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SplitGroupSeeder;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SplitRegionStarter implements SplitListener, SplitGroupSeeder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SplitRegionStarter.class);
+  private static final int CLOSE_SECONDS = 10;
   private static final int IDLE_SECONDS = 10;
 
   /** Starts a region. May block. */
@@ -103,6 +106,8 @@ public final class SplitRegionStarter implements SplitListener, SplitGroupSeeder
 
   @Override
   public void close() {
-    thread.shutdown();
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("start of a split region is still running: elapsed_s={}", CLOSE_SECONDS);
+    }
   }
 }

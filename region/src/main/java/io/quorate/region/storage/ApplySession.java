@@ -29,6 +29,15 @@ import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.cache.NewestCache;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.LockColumnFamilies;
+import io.quorate.region.storage.column.StoredLeases;
+import io.quorate.region.storage.dedupe.DedupeCache;
+import io.quorate.region.storage.dedupe.PendingDedupeEntries;
+import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
 import io.quorate.region.transaction.PendingLocks;
@@ -82,14 +91,15 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.store = store;
     this.region = region;
     this.stored = new StoredVersions(store.cache(), stored);
-    this.recordsReplaced = store.heads() != null;
+    this.recordsReplaced = store.database().heads() != null;
     this.before = before;
     this.pending = new PendingVersions(this.stored);
-    this.leases = new PendingLeases(new StoredLeases(store, before.descriptor().id()));
+    this.leases =
+        new PendingLeases(new StoredLeases(store.database(), before.descriptor().id()));
     DedupeCache recent = region.dedupeCache();
     recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
-    this.dedupeEntries =
-        new PendingDedupeEntries(store, before.descriptor().range(), recent, pending);
+    this.dedupeEntries = new PendingDedupeEntries(
+        store.database(), store.idempotencyKeys(), before.descriptor().range(), recent, pending);
     this.locks = new PendingLocks(before.locks());
     this.index = before.position().index();
     this.term = before.position().term();
@@ -159,7 +169,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
    */
   public void raiseEpoch(long entryIndex, long entryTerm, RaiseEpoch raise) {
     committed = true;
-    region.whileAlive(() -> EpochWrite.write(store, region, entryIndex, entryTerm, raise));
+    region.whileAlive(
+        () -> EpochWrite.write(store.database(), region, entryIndex, entryTerm, raise));
   }
 
   /** Returns all mutations of the session so far, in order. */
@@ -215,10 +226,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
     Ingestion ingestion = store.ingestion();
     List<Mutation> file = ingestion == null ? List.of() : sortedForIngestion();
     if (ingestion == null || file.isEmpty()) {
-      seal(/* ingested= */ false).writeAlone(store, () -> {});
+      seal(/* ingested= */ false).writeAlone(store.database(), () -> {});
     } else {
       seal(/* ingested= */ true)
-          .writeAlone(store, () -> ingestion.ingest(before.descriptor().id(), file));
+          .writeAlone(
+              store.database(), () -> ingestion.ingest(before.descriptor().id(), file));
     }
     finishCommit(shown);
   }
@@ -272,7 +284,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** Runs under the lock of the replica's ownership, so that an indexer either sees this write or can rely on its heads. */
   private void addHeads(WriteBatchEncoder batch) {
-    HeadIndex heads = store.heads();
+    HeadIndex heads = store.database().heads();
     if (heads != null) {
       for (int i = 0; i < mutations.size(); i++) {
         Bytes key = mutations.get(i).key();
@@ -319,14 +331,14 @@ public final class ApplySession implements RegionView, AutoCloseable {
       Version version = mutation.version();
       if (!ingested) {
         batch.put(
-            store.dataId(),
+            store.database().dataId(),
             VersionKey.encode(Keyspace.USER, mutation.key(), version),
             VersionRecord.encode(
                 version, mutation.name().client(), mutation.name().sequence()));
       }
 
       batch.put(
-          store.changesId(),
+          store.database().changesId(),
           ChangeRecord.key(id, version.modRevision(), version.sub()),
           recordsReplaced && version.isLive()
               ? ChangeRecord.encode(mutation, replaced.get(i))
@@ -336,14 +348,16 @@ public final class ApplySession implements RegionView, AutoCloseable {
       write(batch, change);
     }
     if (ingested) {
-      batch.delete(store.metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
+      batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
     }
     dedupeEntries.write(batch);
     for (LockChange change : locks.changes()) {
-      LockColumnFamilies.write(store, batch, id, change);
+      LockColumnFamilies.write(store.database(), batch, id, change);
     }
     batch.put(
-        store.metaId(), RegionMeta.key(RegionMeta.APPLIED, id), RegionMeta.position(position));
+        store.database().metaId(),
+        RegionMeta.key(RegionMeta.APPLIED, id),
+        RegionMeta.position(position));
     return batch;
   }
 
@@ -351,29 +365,29 @@ public final class ApplySession implements RegionView, AutoCloseable {
     long lease = change.lease();
     if (change instanceof LeaseChange.Registered registered) {
       batch.put(
-          store.leaseId(),
+          store.database().leaseId(),
           LeaseColumnFamily.registration(before.descriptor().id(), lease),
           registered.now().encode());
     } else if (change instanceof LeaseChange.Home ownerChange) {
       LeaseRecord now = ownerChange.now();
       if (now == null) {
-        batch.delete(store.leaseId(), LeaseColumnFamily.ownedLease(lease));
+        batch.delete(store.database().leaseId(), LeaseColumnFamily.ownedLease(lease));
       } else {
-        batch.put(store.leaseId(), LeaseColumnFamily.ownedLease(lease), now.encode());
+        batch.put(store.database().leaseId(), LeaseColumnFamily.ownedLease(lease), now.encode());
       }
     } else if (change instanceof LeaseChange.Expiry expiry) {
       KeyExpiry now = expiry.now();
       if (now == null) {
-        batch.delete(store.leaseId(), LeaseColumnFamily.expiry(expiry.key()));
+        batch.delete(store.database().leaseId(), LeaseColumnFamily.expiry(expiry.key()));
       } else {
-        batch.put(store.leaseId(), LeaseColumnFamily.expiry(expiry.key()), now.encode());
+        batch.put(store.database().leaseId(), LeaseColumnFamily.expiry(expiry.key()), now.encode());
       }
     } else if (change instanceof LeaseChange.Key key) {
       byte[] place = LeaseColumnFamily.key(lease, key.key());
       if (key.attached()) {
-        batch.put(store.leaseId(), place, new byte[0]);
+        batch.put(store.database().leaseId(), place, new byte[0]);
       } else {
-        batch.delete(store.leaseId(), place);
+        batch.delete(store.database().leaseId(), place);
       }
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.raft.storage.SharedWrite;
 import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.function.Consumer;
 import org.rocksdb.WriteBatch;
 
@@ -32,14 +33,14 @@ final class ApplyWrite implements SharedWrite {
    *
    * @param first runs before it, under the same lock
    */
-  void writeAlone(SharedStore store, Runnable first) {
+  void writeAlone(StoreDatabase database, Runnable first) {
     if (!begin(region.ownership().acquire())) {
       return;
     }
     boolean written = false;
     try (WriteBatch batch = new WriteBatch(records.toBatch())) {
       first.run();
-      store.writeReplayable(batch);
+      database.writeReplayable(batch);
       written = true;
     } finally {
       end(written);

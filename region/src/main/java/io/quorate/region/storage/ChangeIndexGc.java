@@ -5,6 +5,7 @@ import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.mvcc.BigEndian;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,7 +21,7 @@ import org.rocksdb.Slice;
  * {@link GcPass}.
  */
 final class ChangeIndexGc implements GcPass.Work {
-  private final SharedStore store;
+  private final StoreDatabase database;
   private final RegionDescriptor region;
   private final long goal;
   private final Supplier<Removals> newRemovals;
@@ -36,13 +37,13 @@ final class ChangeIndexGc implements GcPass.Work {
   private record Span(ChangeRecord.Change first, Bytes newest) {}
 
   ChangeIndexGc(
-      SharedStore store,
+      StoreDatabase database,
       RegionDescriptor region,
       long collected,
       long goal,
       Supplier<Removals> newRemovals) {
     this.newRemovals = newRemovals;
-    this.store = store;
+    this.database = database;
     this.region = region;
     this.goal = goal;
     this.upTo = collected;
@@ -58,7 +59,8 @@ final class ChangeIndexGc implements GcPass.Work {
             .setTotalOrderSeek(true)
             .setFillCache(false)
             .setIterateUpperBound(upper);
-        RocksIterator change = store.db().newIterator(store.family(SharedStore.CHANGES), options)) {
+        RocksIterator change =
+            database.db().newIterator(database.family(StoreDatabase.CHANGES), options)) {
       int seen = 0;
       long revision = upTo;
       for (change.seek(ChangeRecord.key(region.id(), upTo + 1, 0));
@@ -104,7 +106,8 @@ final class ChangeIndexGc implements GcPass.Work {
    * removed last.
    */
   private void removeBelow(Map<Bytes, Span> spans, Removals removals) throws RocksDBException {
-    try (RocksIterator version = store.db().newIterator(store.data(), store.pointOptions())) {
+    try (RocksIterator version =
+        database.db().newIterator(database.data(), database.pointOptions())) {
       for (Span span : spans.values()) {
         byte[] kept = span.newest().unsafeArray();
         Optional<ChangeRevision> replaced = span.first().replaced();

@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
+import io.quorate.region.storage.format.Lineage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.RegionId;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,10 @@ public final class ChangeScan implements AutoCloseable {
       this.store = store;
       this.upper = new Slice(ChangeRecord.key(region, upTo + 1, 0));
       this.options = new ReadOptions().setIterateUpperBound(upper);
-      this.entries = store.db().newIterator(store.family(SharedStore.CHANGES), options);
+      this.entries = store
+          .database()
+          .db()
+          .newIterator(store.database().family(StoreDatabase.CHANGES), options);
       entries.seek(
           after.isEnd()
               ? ChangeRecord.key(region, after.revision() + 1, 0)
@@ -46,7 +50,7 @@ public final class ChangeScan implements AutoCloseable {
       try {
         entries.status();
       } catch (RocksDBException e) {
-        throw store.readFailed("reading changes", e);
+        throw store.database().readFailed("reading changes", e);
       }
     }
 

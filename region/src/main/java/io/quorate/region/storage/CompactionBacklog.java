@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
@@ -18,22 +19,26 @@ public final class CompactionBacklog {
 
   /** Returns 0 if compactions keep up, and 1 at RocksDB's own limit. Reads only memory. */
   public static double of(SharedStore store) {
-    List<String> families = new ArrayList<>(List.of(SharedStore.DATA, SharedStore.CHANGES));
-    if (store.heads() != null) {
-      families.add(SharedStore.HEADS);
+    List<String> families = new ArrayList<>(List.of(StoreDatabase.DATA, StoreDatabase.CHANGES));
+    if (store.database().heads() != null) {
+      families.add(StoreDatabase.HEADS);
     }
     double backlog = 0;
     try {
       for (String name : families) {
-        ColumnFamilyHandle family = store.family(name);
+        ColumnFamilyHandle family = store.database().family(name);
         backlog = Math.max(
             backlog,
             of(
-                Long.parseLong(store.db().getProperty(family, "rocksdb.num-files-at-level0")),
-                store.db().getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes")));
+                Long.parseLong(
+                    store.database().db().getProperty(family, "rocksdb.num-files-at-level0")),
+                store
+                    .database()
+                    .db()
+                    .getLongProperty(family, "rocksdb.estimate-pending-compaction-bytes")));
       }
     } catch (RocksDBException e) {
-      throw SharedStore.failed("measuring the backlog of compactions", e);
+      throw StoreDatabase.failed("measuring the backlog of compactions", e);
     }
     return backlog;
   }

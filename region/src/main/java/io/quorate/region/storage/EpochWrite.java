@@ -2,6 +2,8 @@ package io.quorate.region.storage;
 
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.RaiseEpoch;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
 import org.rocksdb.WriteBatch;
 
 /** Writes the raised epoch of a region and its applied position in one write. Apply thread only. */
@@ -9,7 +11,7 @@ final class EpochWrite {
   private EpochWrite() {}
 
   static void write(
-      SharedStore store, RegionStore region, long index, long term, RaiseEpoch raise) {
+      StoreDatabase database, RegionStore region, long index, long term, RaiseEpoch raise) {
     RegionStore.State before = region.state();
     if (index <= before.position().index()) {
       return;
@@ -18,9 +20,9 @@ final class EpochWrite {
     RegionMeta.Position position =
         new RegionMeta.Position(index, term, before.position().lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
-      store.putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
-      store.write(batch);
+      database.putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
+      database.putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
+      database.write(batch);
     }
     region.moveTo(new RegionStore.State(
         next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));

@@ -2,6 +2,8 @@ package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +17,7 @@ import org.rocksdb.Slice;
  * Owned by a {@link GcPass}.
  */
 final class FullScanGc implements GcPass.Work {
-  private final SharedStore store;
+  private final StoreDatabase database;
   private final KeyRange range;
   private final long goal;
   private final Supplier<Removals> newRemovals;
@@ -29,9 +31,9 @@ final class FullScanGc implements GcPass.Work {
   private long removed;
   private long visited;
 
-  FullScanGc(SharedStore store, KeyRange range, long goal, Supplier<Removals> newRemovals) {
+  FullScanGc(StoreDatabase database, KeyRange range, long goal, Supplier<Removals> newRemovals) {
     this.newRemovals = newRemovals;
-    this.store = store;
+    this.database = database;
     this.range = range;
     this.goal = goal;
   }
@@ -46,7 +48,7 @@ final class FullScanGc implements GcPass.Work {
             .setFillCache(false)
             .setIterateLowerBound(lower)
             .setIterateUpperBound(upper);
-        RocksIterator version = store.db().newIterator(store.data(), options)) {
+        RocksIterator version = database.db().newIterator(database.data(), options)) {
       seek(version);
       int seen = 0;
       while (version.isValid() && seen < records) {

@@ -1,6 +1,8 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.RegionId;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,8 +80,8 @@ public final class GcPass {
     this.goal = goal;
     Supplier<Removals> removals = () -> new Removals(store, region.index(), mark);
     this.work = recorded.needsScan()
-        ? new FullScanGc(store, mark.region().range(), goal, removals)
-        : new ChangeIndexGc(store, mark.region(), recorded.upTo(), goal, removals);
+        ? new FullScanGc(store.database(), mark.region().range(), goal, removals)
+        : new ChangeIndexGc(store.database(), mark.region(), recorded.upTo(), goal, removals);
   }
 
   /** Returns whether a pass up to the revision would have work. */
@@ -128,7 +130,7 @@ public final class GcPass {
       }
       return over;
     } catch (RocksDBException e) {
-      throw store.readFailed("removing old versions of " + mark.region(), e);
+      throw store.database().readFailed("removing old versions of " + mark.region(), e);
     }
   }
 
@@ -165,8 +167,8 @@ public final class GcPass {
       }
       try (WriteBatch batch = new WriteBatch()) {
         more.accept(batch);
-        store.putMeta(batch, RegionMeta.GC_CHECKPOINT, id, to.encode());
-        store.writeReplayable(batch);
+        store.database().putMeta(batch, RegionMeta.GC_CHECKPOINT, id, to.encode());
+        store.database().writeReplayable(batch);
       }
       return true;
     }
@@ -178,9 +180,9 @@ public final class GcPass {
     byte[] upper = ChangeRecord.key(id, upTo + 1, 0);
     try {
       // Do not delete whole files: a snapshot that is being written may still need them.
-      batch.deleteRange(store.family(SharedStore.CHANGES), lower, upper);
+      batch.deleteRange(store.database().family(StoreDatabase.CHANGES), lower, upper);
     } catch (RocksDBException e) {
-      throw store.readFailed("removing the change index of region " + id, e);
+      throw store.database().readFailed("removing the change index of region " + id, e);
     }
   }
 
@@ -199,6 +201,6 @@ public final class GcPass {
    * them yet. Reads only metadata.
    */
   public long removedInFiles() {
-    return store.removals(mark.region().range());
+    return store.database().removals(mark.region().range());
   }
 }

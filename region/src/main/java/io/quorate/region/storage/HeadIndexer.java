@@ -4,6 +4,9 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.RocksWalk;
+import io.quorate.region.storage.format.Head;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +43,7 @@ public final class HeadIndexer {
 
   /** Returns an indexer; empty if the store has no index, or that of the replica is complete. */
   static Optional<HeadIndexer> of(SharedStore store, RegionStore region) {
-    HeadIndex index = store.heads();
+    HeadIndex index = store.database().heads();
     if (index == null || region.index().isComplete()) {
       return Optional.empty();
     }
@@ -60,7 +63,8 @@ public final class HeadIndexer {
     List<Bytes> keys = new ArrayList<>();
     List<Head> heads = new ArrayList<>();
     boolean more;
-    try (KeyWalk walk = new RocksWalk(store, remaining, VersionSource.NEWEST, /* values= */ true)) {
+    try (KeyWalk walk =
+        new RocksWalk(store.database(), remaining, VersionSource.NEWEST, /* values= */ true)) {
       long bytes = 0;
       for (more = walk.next();
           more && keys.size() < maxKeys && bytes < STEP_BYTES;

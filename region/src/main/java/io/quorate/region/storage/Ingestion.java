@@ -12,6 +12,8 @@ import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.format.RegionMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +66,7 @@ final class Ingestion {
    */
   void ingest(RegionId region, List<Mutation> sorted) {
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.INGESTING, region, encodeMarker(span(sorted)));
+      store.database().putMeta(batch, RegionMeta.INGESTING, region, encodeMarker(span(sorted)));
 
       database.write(batch);
     }
@@ -74,9 +76,12 @@ final class Ingestion {
       // A file that a crash has left may be a link to one that RocksDB uses.
       Files.deleteIfExists(file);
       write(sorted, file);
-      store.db().ingestExternalFile(store.data(), List.of(file.toString()), options);
+      store
+          .database()
+          .db()
+          .ingestExternalFile(store.database().data(), List.of(file.toString()), options);
     } catch (RocksDBException e) {
-      throw store.readFailed("ingesting a file into region " + region, e);
+      throw store.database().readFailed("ingesting a file into region " + region, e);
     } catch (IOException e) {
       throw new DiskFailedException("deleting " + file + " failed: " + e.getMessage(), e);
     }
@@ -106,15 +111,16 @@ final class Ingestion {
 
   /** Removes what an interrupted ingestion has left in a replica that is being opened. */
   void undo(RegionId region) {
-    byte[] marker = store.readMeta(RegionMeta.INGESTING, region);
+    byte[] marker = store.database().readMeta(RegionMeta.INGESTING, region);
     if (marker == null) {
       return;
     }
     KeyRange span = decodeMarker(marker);
     try (WriteBatch batch = new WriteBatch()) {
       Files.deleteIfExists(file(region));
-      batch.deleteRange(store.data(), DataRange.lower(span), DataRange.upper(span.end()));
-      store.deleteMeta(batch, RegionMeta.INGESTING, region);
+      batch.deleteRange(
+          store.database().data(), DataRange.lower(span), DataRange.upper(span.end()));
+      store.database().deleteMeta(batch, RegionMeta.INGESTING, region);
       database.write(batch);
     } catch (RocksDBException | IOException e) {
       throw new DiskFailedException(

@@ -3,6 +3,8 @@ package io.quorate.region.storage;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.region.command.MergeState;
+import io.quorate.region.storage.format.MergeRecord;
+import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,16 +79,16 @@ final class MergeWrite {
     MergedRegionRecords.Sides sides = new MergedRegionRecords.Sides(
         store, left, merge.right().id(), before.position().lastRevision(), right.lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.DESCRIPTOR, left, RegionMeta.descriptor(whole));
-      store.putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
-      store.putMeta(batch, RegionMeta.MERGE, left, MergeRecord.encode(after));
+      store.database().putMeta(batch, RegionMeta.DESCRIPTOR, left, RegionMeta.descriptor(whole));
+      store.database().putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
+      store.database().putMeta(batch, RegionMeta.MERGE, left, MergeRecord.encode(after));
       MergedRegionRecords.unite(batch, sides);
       if (!right.index().isComplete()) {
         heads.invalidate();
-        store.deleteMeta(batch, RegionMeta.INDEXED, left);
+        store.database().deleteMeta(batch, RegionMeta.INDEXED, left);
       }
       store.end(batch, right.descriptor());
-      store.write(batch);
+      store.database().write(batch);
     }
     return new RegionStore.State(
         whole,

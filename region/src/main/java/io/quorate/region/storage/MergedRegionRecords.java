@@ -1,6 +1,11 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.RegionId;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.LockColumnFamilies;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Lineage;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -48,11 +53,12 @@ final class MergedRegionRecords {
         Math.max(readGcSafePoint(sides, sides.left()), readGcSafePoint(sides, sides.right()));
     sides
         .store()
+        .database()
         .putMeta(batch, RegionMeta.GC_SAFE_POINT, sides.left(), RegionMeta.number(gcSafePoint));
   }
 
   static long readGcSafePoint(Sides sides, RegionId region) {
-    byte[] record = sides.store().readMeta(RegionMeta.GC_SAFE_POINT, region);
+    byte[] record = sides.store().database().readMeta(RegionMeta.GC_SAFE_POINT, region);
     return record == null ? 0 : RegionMeta.number(record, "GC safe point");
   }
 
@@ -64,7 +70,10 @@ final class MergedRegionRecords {
     long upTo = Math.min(collectedUpTo(sides, sides.left()), collectedUpTo(sides, sides.right()));
     GcCheckpoint united =
         new GcCheckpoint(upTo, Math.max(sides.leftRevision(), sides.rightRevision()));
-    sides.store().putMeta(batch, RegionMeta.GC_CHECKPOINT, sides.left(), united.encode());
+    sides
+        .store()
+        .database()
+        .putMeta(batch, RegionMeta.GC_CHECKPOINT, sides.left(), united.encode());
   }
 
   private static long collectedUpTo(Sides sides, RegionId region) {
@@ -75,28 +84,31 @@ final class MergedRegionRecords {
     Lineage united = readLineage(sides, sides.left())
         .joinedBy(
             sides.left(), readLineage(sides, sides.right()), sides.right(), sides.rightRevision());
-    sides.store().putMeta(batch, RegionMeta.LINEAGE, sides.left(), united.encode());
+    sides.store().database().putMeta(batch, RegionMeta.LINEAGE, sides.left(), united.encode());
   }
 
   /** Lease records and index entries are stored by key. Only the registrations of both regions are combined. */
   private static void leases(WriteBatch batch, Sides sides) {
     try {
-      LeaseColumnFamily.unite(sides.store(), batch, sides.left(), sides.right());
+      LeaseColumnFamily.unite(sides.store().database(), batch, sides.left(), sides.right());
     } catch (RocksDBException e) {
-      throw SharedStore.failed("merging the leases of region " + sides.left(), e);
+      throw StoreDatabase.failed("merging the leases of region " + sides.left(), e);
     }
   }
 
   /** Keeps refusing every transaction that one of the regions refuses as too old. */
   private static void minStart(WriteBatch batch, Sides sides) {
     long least = Math.max(
-        LockColumnFamilies.minStart(sides.store(), sides.left()),
-        LockColumnFamilies.minStart(sides.store(), sides.right()));
-    sides.store().putMeta(batch, RegionMeta.MIN_START, sides.left(), RegionMeta.number(least));
+        LockColumnFamilies.minStart(sides.store().database(), sides.left()),
+        LockColumnFamilies.minStart(sides.store().database(), sides.right()));
+    sides
+        .store()
+        .database()
+        .putMeta(batch, RegionMeta.MIN_START, sides.left(), RegionMeta.number(least));
   }
 
   private static Lineage readLineage(Sides sides, RegionId region) {
-    byte[] record = sides.store().readMeta(RegionMeta.LINEAGE, region);
+    byte[] record = sides.store().database().readMeta(RegionMeta.LINEAGE, region);
     return record == null ? Lineage.NONE : Lineage.decode(record);
   }
 }

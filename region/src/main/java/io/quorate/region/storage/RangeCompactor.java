@@ -1,7 +1,10 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.RegionDescriptor;
-import io.quorate.region.storage.RegionColumnRanges.FamilySlice;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.RegionColumnRanges.FamilySlice;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,12 +18,22 @@ public final class RangeCompactor {
   /** Size of the files in a range without a replica from which they are rewritten. */
   private static final long UNOWNED_BYTES = 1 << 20;
 
+  private static final String FILE_BYTES = "rocksdb.live-sst-files-size";
+
+  /** Searches in a row that may leave the files of removed replicas to RocksDB's own compactions. */
+  private static final int DEFERRALS_MAX = 30;
+
   private final SharedStore store;
   private final Set<CompactRangeOptions> running = ConcurrentHashMap.newKeySet();
   private volatile boolean stopped;
 
   /** Estimated size of each range without a replica after its last compaction. */
   private Map<FamilySlice, Long> unowned = Map.of();
+
+  /** Size of the data files after the last search; negative before the first. */
+  private long lastFileBytes = -1;
+
+  private int deferrals;
 
   public RangeCompactor(SharedStore store) {
     this.store = store;
@@ -32,14 +45,38 @@ public final class RangeCompactor {
    */
   public void compact(RegionDescriptor region) {
     RegionColumnRanges.of(region.id(), region.range()).forEach(this::compact);
-    RegionColumnRanges.derived(store, region.range()).forEach(this::compact);
+    RegionColumnRanges.derived(store.database(), region.range()).forEach(this::compact);
   }
 
   /**
    * Rewrites the files that still contain data of removed replicas. Needs no record of the removals, so it also continues after
    * a restart. Blocks on disk I/O. Not thread-safe.
+   *
+   * <p>Does nothing for some time while RocksDB is writing files. Every flushed file overlaps the range, so that the compaction would
+   * rewrite a whole level, and RocksDB's next one removes the data anyway.
    */
   public void compactUnowned() {
+    boolean writing = property("rocksdb.num-running-compactions") > 0
+        || (lastFileBytes >= 0 && lastFileBytes != property(FILE_BYTES));
+    if (writing && deferrals < DEFERRALS_MAX) {
+      deferrals++;
+    } else {
+      deferrals = 0;
+      compactUnownedSlices();
+    }
+    lastFileBytes = property(FILE_BYTES);
+  }
+
+  private long property(String name) {
+    StoreDatabase database = store.database();
+    try {
+      return database.db().getLongProperty(database.data(), name);
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading " + name, e);
+    }
+  }
+
+  private void compactUnownedSlices() {
     Map<FamilySlice, Long> remaining = new HashMap<>();
     for (FamilySlice slice : UnownedRanges.of(store)) {
       // An estimate may stay above zero, for example while a snapshot keeps the data. RocksDB
@@ -56,17 +93,17 @@ public final class RangeCompactor {
 
   private long bytes(FamilySlice slice) {
     return DataRange.fileBytes(
-        store.db(),
-        store.family(slice.family()),
+        store.database().db(),
+        store.database().family(slice.family()),
         slice.lower().unsafeArray(),
         slice.upper().unsafeArray());
   }
 
   private void compact(FamilySlice slice) {
     // A compaction flushes all families if its range overlaps a memtable.
-    if (bytes(slice) > 0 || slice.family().equals(SharedStore.DATA)) {
+    if (bytes(slice) > 0 || slice.family().equals(StoreDatabase.DATA)) {
       compact(
-          store.family(slice.family()),
+          store.database().family(slice.family()),
           slice.lower().unsafeArray(),
           slice.upper().unsafeArray());
     }
@@ -82,13 +119,13 @@ public final class RangeCompactor {
       running.add(options);
       try {
         if (!stopped) {
-          store.db().compactRange(family, lower, upper, options);
+          store.database().db().compactRange(family, lower, upper, options);
         }
       } finally {
         running.remove(options);
       }
     } catch (RocksDBException e) {
-      throw store.readFailed("file compaction", e);
+      throw store.database().readFailed("file compaction", e);
     }
   }
 

@@ -4,6 +4,11 @@ import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.storage.format.SnapshotDescription;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +43,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
 
   private RangeSnapshot(SharedStore store, Snapshot snapshot, ReadOptions asOf, RegionId region) {
     this.store = store;
-    this.db = store.db();
+    this.db = store.database().db();
     this.snapshot = snapshot;
     this.asOf = asOf;
     this.description = read(region);
@@ -48,7 +53,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
 
   /** Pins the current state of the region. */
   public static RangeSnapshot of(SharedStore store, RegionId region) {
-    Snapshot snapshot = store.db().getSnapshot();
+    Snapshot snapshot = store.database().db().getSnapshot();
     // Use total order, since the region spans many filter prefixes. The data is read only once, so
     // it should not fill the cache.
     ReadOptions asOf =
@@ -57,7 +62,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
       return new RangeSnapshot(store, snapshot, asOf, region);
     } catch (RuntimeException e) {
       asOf.close();
-      store.db().releaseSnapshot(snapshot);
+      store.database().db().releaseSnapshot(snapshot);
       throw e;
     }
   }
@@ -66,12 +71,13 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
     Map<Byte, Bytes> records = new HashMap<>();
     for (byte kind : RegionMeta.STATE) {
       try {
-        byte[] record = db.get(store.family(SharedStore.META), asOf, RegionMeta.key(kind, region));
+        byte[] record =
+            db.get(store.database().family(StoreDatabase.META), asOf, RegionMeta.key(kind, region));
         if (record != null) {
           records.put(kind, Bytes.wrap(record));
         }
       } catch (RocksDBException e) {
-        throw store.readFailed("reading meta of region " + region, e);
+        throw store.database().readFailed("reading meta of region " + region, e);
       }
     }
     return new SnapshotDescription(records);
@@ -103,7 +109,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
         Options options = fileOptions(bloom)) {
       for (RegionColumnRanges.FamilySlice slice :
           RegionColumnRanges.of(descriptor.id(), descriptor.range())) {
-        if (slice.family().equals(SharedStore.DATA)) {
+        if (slice.family().equals(StoreDatabase.DATA)) {
           continue;
         }
         write(directory, slice, env, options);
@@ -116,7 +122,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
           env,
           options);
     } catch (RocksDBException e) {
-      throw store.readFailed("writing a snapshot of region " + descriptor.id(), e);
+      throw store.database().readFailed("writing a snapshot of region " + descriptor.id(), e);
     }
   }
 
@@ -133,7 +139,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
       throws RocksDBException {
     try (org.rocksdb.Slice upper = new org.rocksdb.Slice(slice.upper().unsafeArray());
         ReadOptions bounded = new ReadOptions(asOf).setIterateUpperBound(upper);
-        RocksIterator entry = db.newIterator(store.family(slice.family()), bounded)) {
+        RocksIterator entry = db.newIterator(store.database().family(slice.family()), bounded)) {
       entry.seek(slice.lower().unsafeArray());
       for (int number = 1; entry.isValid(); number++) {
         String name = String.format("%s-%04d.sst", slice.family(), number);
@@ -157,7 +163,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
   private void writeLeases(Path directory, EnvOptions env, Options options)
       throws RocksDBException {
     try (LeaseFiles files = new LeaseFiles(directory, env, options)) {
-      LeaseColumnFamily.copy(store, asOf, descriptor.id(), descriptor.range(), files);
+      LeaseColumnFamily.copy(store.database(), asOf, descriptor.id(), descriptor.range(), files);
       files.finish();
     }
   }
@@ -183,7 +189,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
       if (open == null) {
         open = new SstFileWriter(env, options);
         file = open;
-        String name = String.format("%s-%04d.sst", SharedStore.LEASE, ++number);
+        String name = String.format("%s-%04d.sst", StoreDatabase.LEASE, ++number);
         open.open(directory.resolve(name).toString());
       }
       open.put(key, value);

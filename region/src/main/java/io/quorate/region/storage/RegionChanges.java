@@ -13,6 +13,12 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Split;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.dedupe.DedupeStore;
+import io.quorate.region.storage.format.MergeRecord;
+import io.quorate.region.storage.format.PeerList;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -66,9 +72,11 @@ public final class RegionChanges {
     RegionMeta.Position position =
         new RegionMeta.Position(index, term, before.position().lastRevision());
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
-      store.putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
-      store.write(batch);
+      store
+          .database()
+          .putMeta(batch, RegionMeta.DESCRIPTOR, next.id(), RegionMeta.descriptor(next));
+      store.database().putMeta(batch, RegionMeta.APPLIED, next.id(), RegionMeta.position(position));
+      store.database().write(batch);
     }
     region.moveTo(new RegionStore.State(
         next, position, before.gcSafePoint(), before.merge(), before.grownAt(), before.locks()));
@@ -124,9 +132,9 @@ public final class RegionChanges {
         new RegionMeta.Position(index, term, before.position().lastRevision());
     RegionId id = before.descriptor().id();
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.MERGE, id, MergeRecord.encode(done.state()));
-      store.putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
-      store.write(batch);
+      store.database().putMeta(batch, RegionMeta.MERGE, id, MergeRecord.encode(done.state()));
+      store.database().putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
+      store.database().write(batch);
     }
     region.moveTo(new RegionStore.State(
         before.descriptor(),
@@ -191,14 +199,17 @@ public final class RegionChanges {
         new RegionMeta.Position(index, term, before.position().lastRevision());
     RegionId id = before.descriptor().id();
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.GC_SAFE_POINT, id, RegionMeta.number(gcSafePoint));
-      store.putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
-      LeaseColumnFamily.sweep(store, batch, id, gcSafePoint);
+      store.database().putMeta(batch, RegionMeta.GC_SAFE_POINT, id, RegionMeta.number(gcSafePoint));
+      store.database().putMeta(batch, RegionMeta.APPLIED, id, RegionMeta.position(position));
+      LeaseColumnFamily.sweep(store.database(), batch, id, gcSafePoint);
       DedupeStore.deleteExpired(
-          store, batch, before.descriptor().range(), IdempotencyKey.lastingHorizon(gcSafePoint));
-      store.writeReplayable(batch);
+          store.database(),
+          batch,
+          before.descriptor().range(),
+          IdempotencyKey.lastingHorizon(gcSafePoint));
+      store.database().writeReplayable(batch);
     } catch (RocksDBException e) {
-      throw SharedStore.failed("raising the GC safe point of region " + id, e);
+      throw StoreDatabase.failed("raising the GC safe point of region " + id, e);
     }
     region.moveTo(new RegionStore.State(
         before.descriptor(),

@@ -5,6 +5,9 @@ import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.HeadCheck;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -51,17 +54,17 @@ public final class RegionChecksum implements AutoCloseable {
     this.range = range;
     this.index = index;
     this.revision = revision;
-    this.snapshot = store.db().getSnapshot();
+    this.snapshot = store.database().db().getSnapshot();
   }
 
   /** Compares the replica's index of newest versions with these. Returns a key for which they differ. */
   public Optional<Bytes> checkIndex() {
     try {
-      return store.heads() == null
+      return store.database().heads() == null
           ? Optional.empty()
-          : HeadCheck.firstMismatch(store, range, snapshot, indexed);
+          : HeadCheck.firstMismatch(store.database(), range, snapshot, indexed);
     } catch (RocksDBException e) {
-      throw store.readFailed("checking the index of newest versions", e);
+      throw store.database().readFailed("checking the index of newest versions", e);
     }
   }
 
@@ -78,17 +81,18 @@ public final class RegionChecksum implements AutoCloseable {
             .setIterateLowerBound(lower)
             .setIterateUpperBound(upper)) {
       sumVersions(options);
-      sumAll(SharedStore.LOCK, options);
-      sumAll(SharedStore.TXN, options);
+      sumAll(StoreDatabase.LOCK, options);
+      sumAll(StoreDatabase.TXN, options);
 
     } catch (RocksDBException e) {
-      throw store.readFailed("computing the region checksum", e);
+      throw store.database().readFailed("computing the region checksum", e);
     }
     return new Sum(index, revision, sum, count);
   }
 
   private void sumVersions(ReadOptions options) throws RocksDBException {
-    try (RocksIterator versions = store.db().newIterator(store.data(), options)) {
+    try (RocksIterator versions =
+        store.database().db().newIterator(store.database().data(), options)) {
       byte @Nullable [] shown = null;
       for (versions.seekToFirst(); versions.isValid(); versions.next()) {
         byte[] place = versions.key();
@@ -109,7 +113,8 @@ public final class RegionChecksum implements AutoCloseable {
 
   /** Adds the locks and transaction records, which are identical on all replicas. They do not count as versions. */
   private void sumAll(String family, ReadOptions options) throws RocksDBException {
-    try (RocksIterator entry = store.db().newIterator(store.family(family), options)) {
+    try (RocksIterator entry =
+        store.database().db().newIterator(store.database().family(family), options)) {
       for (entry.seekToFirst(); entry.isValid(); entry.next()) {
         CRC32C crc = new CRC32C();
         crc.update(entry.key(), 0, entry.key().length);
@@ -137,7 +142,7 @@ public final class RegionChecksum implements AutoCloseable {
 
   @Override
   public void close() {
-    store.db().releaseSnapshot(snapshot);
+    store.database().db().releaseSnapshot(snapshot);
     snapshot.close();
   }
 }

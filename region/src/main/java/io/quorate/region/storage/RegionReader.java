@@ -8,6 +8,8 @@ import io.quorate.raft.storage.DatabaseReader;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -36,7 +38,7 @@ public final class RegionReader {
 
   /** Returns a reader; empty if the database is not a store's. */
   public static Optional<RegionReader> of(DatabaseReader database) {
-    return database.hasFamily(SharedStore.META)
+    return database.hasFamily(StoreDatabase.META)
         ? Optional.of(new RegionReader(database))
         : Optional.empty();
   }
@@ -63,13 +65,13 @@ public final class RegionReader {
   public void versions(Bytes key, Predicate<Version> visitor) {
     byte[] newest = VersionKey.seek(Keyspace.USER, key, Long.MAX_VALUE);
     database.scan(
-        SharedStore.DATA,
+        StoreDatabase.DATA,
         newest,
         (stored, record) -> VersionKey.sameKey(stored, newest)
             && visitor.test(VersionRecord.decode(stored, record, /* value= */ true)));
   }
 
   private Optional<byte[]> meta(byte kind, RegionId region) {
-    return database.get(SharedStore.META, RegionMeta.key(kind, region));
+    return database.get(StoreDatabase.META, RegionMeta.key(kind, region));
   }
 }

@@ -13,6 +13,12 @@ import io.quorate.region.lease.LeaseView;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.storage.cache.KeyCounts;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.NewestReader;
+import io.quorate.region.storage.column.StoredLeases;
+import io.quorate.region.storage.dedupe.DedupeCache;
+import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
 import java.io.IOException;
@@ -76,7 +82,7 @@ public final class RegionStore {
    */
   record Mark(RegionDescriptor region, long readMark) {}
 
-  /** @param indexed whether every key has its head, see {@link HeadIndex} */
+  /** @param indexed whether every key has its head, see {@code HeadIndex} */
   RegionStore(SharedStore store, State state, boolean indexed) {
     this.index = new ReplicaIndex(store, this, indexed);
     this.store = store;
@@ -89,7 +95,7 @@ public final class RegionStore {
         key -> descriptor().range().contains(key),
         counts,
         this::gcSafePoint,
-        new NewestReader(store, index::isComplete));
+        new NewestReader(store.database(), index::isComplete));
     this.changes = new RegionChanges(store, this);
   }
 
@@ -147,7 +153,7 @@ public final class RegionStore {
 
   /** Estimates the size of the versions in bytes. */
   public long approximateBytes() {
-    return store.approximateBytes(descriptor().range());
+    return store.database().approximateBytes(descriptor().range());
   }
 
   /** Starts to apply a batch of entries, which are written in one write. */
@@ -369,17 +375,17 @@ public final class RegionStore {
 
   /** Measures the data by a scan without values. Blocks on disk I/O. */
   public KeySizeHistogram measure(long maxVersions) {
-    return SizeWalk.measure(store, descriptor().range(), maxVersions);
+    return SizeWalk.measure(store.database(), descriptor().range(), maxVersions);
   }
 
   /** Returns the stored lease records and registrations of this region. */
   public LeaseView leases() {
-    return new StoredLeases(store, descriptor().id());
+    return new StoredLeases(store.database(), descriptor().id());
   }
 
   /** Returns the leases in the range that this region owns, ordered by id as unsigned number. */
   public List<LeaseRecord> ownedLeases(KeyRange range, int limit) {
-    return LeaseColumnFamily.ownedLeases(store, range, limit);
+    return LeaseColumnFamily.ownedLeases(store.database(), range, limit);
   }
 
   /** @deprecated use {@link #ownedLeases} */
@@ -390,7 +396,7 @@ public final class RegionStore {
 
   /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
   public List<KeyExpiry> expiries(KeyRange range, int maxBytes) {
-    return LeaseColumnFamily.expiries(store, range, maxBytes);
+    return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
   }
 
   /** Returns the locks and transaction records of the region. */

@@ -49,9 +49,9 @@ final class Removals {
     }
     if (!versions.isEmpty()) {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * versions.size());
-      versions.forEach(version -> records.delete(store.dataId(), version));
+      versions.forEach(version -> records.delete(store.database().dataId(), version));
       try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-        store.writeReplayable(batch);
+        store.database().writeReplayable(batch);
       }
       written += versions.size();
     }

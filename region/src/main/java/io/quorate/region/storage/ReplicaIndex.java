@@ -4,6 +4,9 @@ import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,8 @@ final class ReplicaIndex {
   }
 
   static boolean isRecorded(SharedStore store, RegionId region) {
-    return store.heads() != null && store.readMeta(RegionMeta.INDEXED, region) != null;
+    return store.database().heads() != null
+        && store.database().readMeta(RegionMeta.INDEXED, region) != null;
   }
 
   /** Returns whether every key of the replica has its head. */
@@ -42,7 +46,7 @@ final class ReplicaIndex {
 
   /** Adds the record of a complete index to the batch of a new replica. */
   static void record(SharedStore store, WriteBatch batch, RegionId region) {
-    store.putMeta(batch, RegionMeta.INDEXED, region, RegionMeta.number(1));
+    store.database().putMeta(batch, RegionMeta.INDEXED, region, RegionMeta.number(1));
   }
 
   /** Records that the index is complete. Returns false if the replica has changed since the mark. */
@@ -50,7 +54,7 @@ final class ReplicaIndex {
     return whileUnchanged(since, () -> {
       try (WriteBatch batch = new WriteBatch()) {
         record(store, batch, region.descriptor().id());
-        store.writeReplayable(batch);
+        store.database().writeReplayable(batch);
       }
       complete = true;
     });
@@ -74,7 +78,7 @@ final class ReplicaIndex {
    * @return false if the replica has changed since the mark
    */
   boolean removeDeleted(RegionStore.Mark since, List<byte[]> tombstones) {
-    HeadIndex index = store.heads();
+    HeadIndex index = store.database().heads();
     if (index == null) {
       return true;
     }
@@ -102,7 +106,7 @@ final class ReplicaIndex {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * keys.size());
       decide.accept(index.getAll(keys), records);
       try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-        store.writeReplayable(batch);
+        store.database().writeReplayable(batch);
       }
     });
   }

@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
 import java.util.List;
 

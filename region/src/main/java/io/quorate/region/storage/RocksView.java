@@ -9,6 +9,13 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.storage.cache.BlockCounter;
+import io.quorate.region.storage.cache.KeyCounts;
+import io.quorate.region.storage.column.NewestReader;
+import io.quorate.region.storage.column.PointLookup;
+import io.quorate.region.storage.column.RocksWalk;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -81,7 +88,7 @@ final class RocksView implements VersionSource {
     if (newest.modRevision() <= revision) {
       return newest;
     }
-    try (PointLookup lookup = new PointLookup(store)) {
+    try (PointLookup lookup = new PointLookup(store.database())) {
       return lookup.at(key, revision, true);
     }
   }
@@ -96,13 +103,13 @@ final class RocksView implements VersionSource {
     }
     byte[] storageKey = VersionKey.encode(
         Keyspace.USER, change.key(), change.revision(), change.place().sub(), change.delete());
-    byte[] record = store.read(SharedStore.DATA, storageKey);
+    byte[] record = store.database().read(StoreDatabase.DATA, storageKey);
     return record == null ? Version.NONE : VersionRecord.decode(storageKey, record, true);
   }
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return new RocksWalk(store, range, revision, values);
+    return new RocksWalk(store.database(), range, revision, values);
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.StoreDatabase;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -19,7 +21,7 @@ final class SizeWalk {
    *
    * @param maxVersions number of versions after which the scan stops; the result then covers only these
    */
-  static KeySizeHistogram measure(SharedStore store, KeyRange range, long maxVersions) {
+  static KeySizeHistogram measure(StoreDatabase database, KeyRange range, long maxVersions) {
     KeySizeHistogram.Builder marks = new KeySizeHistogram.Builder();
     boolean whole;
     try (Slice lower = new Slice(DataRange.lower(range));
@@ -29,7 +31,7 @@ final class SizeWalk {
             .setFillCache(false)
             .setIterateLowerBound(lower)
             .setIterateUpperBound(upper);
-        RocksIterator versions = store.db().newIterator(store.data(), options)) {
+        RocksIterator versions = database.db().newIterator(database.data(), options)) {
       byte @Nullable [] last = null;
       long seen = 0;
       for (versions.seekToFirst(); versions.isValid() && seen < maxVersions; versions.next()) {
@@ -45,7 +47,7 @@ final class SizeWalk {
       whole = !versions.isValid();
       versions.status();
     } catch (RocksDBException e) {
-      throw store.readFailed("estimating the size of a range", e);
+      throw database.readFailed("estimating the size of a range", e);
     }
     return marks.build(whole);
   }

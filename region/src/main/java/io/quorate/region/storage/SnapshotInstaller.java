@@ -6,6 +6,10 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.MergeState;
+import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.storage.format.SnapshotDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +119,7 @@ public final class SnapshotInstaller {
       ingest(files);
       finish(described, replica, index, term, raftState);
     } catch (RocksDBException e) {
-      throw SharedStore.failed("installing region " + region, e);
+      throw StoreDatabase.failed("installing region " + region, e);
     }
   }
 
@@ -188,11 +192,11 @@ public final class SnapshotInstaller {
       try (WriteBatch batch = new WriteBatch()) {
         place.ended.forEach(one -> store.end(batch, one.descriptor()));
         // From now on no descriptor refers to the data in the ranges.
-        store.deleteMeta(batch, place.region);
+        store.database().deleteMeta(batch, place.region);
         ReplicaRecord marker =
             new ReplicaRecord(place.replica, ReplicaRecord.State.INSTALLING, place.ranges);
-        store.putMeta(batch, RegionMeta.REPLICA, place.region, marker.encode());
-        store.write(batch);
+        store.database().putMeta(batch, RegionMeta.REPLICA, place.region, marker.encode());
+        store.database().write(batch);
       }
     }
     database.sync();
@@ -202,9 +206,10 @@ public final class SnapshotInstaller {
   private void delete(Place place) {
     try (WriteBatch batch = new WriteBatch()) {
       place.ended.forEach(one -> RegionColumnRanges.delete(
-          store, batch, one.descriptor().id(), one.descriptor().range()));
-      place.ranges.forEach(range -> RegionColumnRanges.delete(store, batch, place.region, range));
-      store.write(batch);
+          store.database(), batch, one.descriptor().id(), one.descriptor().range()));
+      place.ranges.forEach(
+          range -> RegionColumnRanges.delete(store.database(), batch, place.region, range));
+      store.database().write(batch);
     }
     after.accept(Step.DELETED);
   }
@@ -223,7 +228,11 @@ public final class SnapshotInstaller {
     }
     try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
       for (Map.Entry<String, List<String>> family : byFamily.entrySet()) {
-        store.db().ingestExternalFile(store.family(family.getKey()), family.getValue(), options);
+        store
+            .database()
+            .db()
+            .ingestExternalFile(
+                store.database().family(family.getKey()), family.getValue(), options);
       }
     }
     after.accept(Step.INGESTED);
@@ -238,22 +247,28 @@ public final class SnapshotInstaller {
     RegionId region = described.descriptor().id();
     try (WriteBatch batch = new WriteBatch()) {
       for (Map.Entry<Byte, Bytes> record : described.records().entrySet()) {
-        store.putMeta(batch, record.getKey(), region, record.getValue().toByteArray());
+        store
+            .database()
+            .putMeta(batch, record.getKey(), region, record.getValue().toByteArray());
       }
       // The entries between the last applied one and the snapshot's index changed no data.
-      store.putMeta(
-          batch,
-          RegionMeta.APPLIED,
-          region,
-          RegionMeta.position(
-              new RegionMeta.Position(index, term, described.position().lastRevision())));
-      store.putMeta(
-          batch,
-          RegionMeta.REPLICA,
-          region,
-          ReplicaRecord.of(replica, ReplicaRecord.State.HELD).encode());
+      store
+          .database()
+          .putMeta(
+              batch,
+              RegionMeta.APPLIED,
+              region,
+              RegionMeta.position(
+                  new RegionMeta.Position(index, term, described.position().lastRevision())));
+      store
+          .database()
+          .putMeta(
+              batch,
+              RegionMeta.REPLICA,
+              region,
+              ReplicaRecord.of(replica, ReplicaRecord.State.HELD).encode());
       raftState.accept(batch);
-      store.write(batch);
+      store.database().write(batch);
     }
     database.sync();
     after.accept(Step.DONE);
@@ -264,12 +279,16 @@ public final class SnapshotInstaller {
    * Raft state in the same batch.
    */
   public void wipe(WriteBatch batch, RegionId region, ReplicaRecord marker) {
-    marker.ranges().forEach(range -> RegionColumnRanges.delete(store, batch, region, range));
-    store.deleteMeta(batch, region);
-    store.putMeta(
-        batch,
-        RegionMeta.REPLICA,
-        region,
-        ReplicaRecord.of(marker.replica(), ReplicaRecord.State.EMPTY).encode());
+    marker
+        .ranges()
+        .forEach(range -> RegionColumnRanges.delete(store.database(), batch, region, range));
+    store.database().deleteMeta(batch, region);
+    store
+        .database()
+        .putMeta(
+            batch,
+            RegionMeta.REPLICA,
+            region,
+            ReplicaRecord.of(marker.replica(), ReplicaRecord.State.EMPTY).encode());
   }
 }

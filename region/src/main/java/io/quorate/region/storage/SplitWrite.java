@@ -11,6 +11,13 @@ import io.quorate.raft.ReplicaId;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Split;
+import io.quorate.region.storage.column.LeaseColumnFamily;
+import io.quorate.region.storage.column.LockColumnFamilies;
+import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Lineage;
+import io.quorate.region.storage.format.MergeRecord;
+import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
@@ -75,33 +82,42 @@ final class SplitWrite {
     RegionDescriptor parent = split.parent();
     RegionMeta.Position position =
         new RegionMeta.Position(index, term, before.position().lastRevision());
-    byte[] known = store.readMeta(RegionMeta.LINEAGE, parent.id());
+    byte[] known = store.database().readMeta(RegionMeta.LINEAGE, parent.id());
     Lineage lineage = (known == null ? Lineage.NONE : Lineage.decode(known))
         .ofChild(parent.id(), position.lastRevision(), before.gcSafePoint());
     List<RegionDescriptor> here = new ArrayList<>();
     try (WriteBatch batch = new WriteBatch()) {
-      store.putMeta(batch, RegionMeta.DESCRIPTOR, parent.id(), RegionMeta.descriptor(parent));
-      store.putMeta(batch, RegionMeta.APPLIED, parent.id(), RegionMeta.position(position));
+      store
+          .database()
+          .putMeta(batch, RegionMeta.DESCRIPTOR, parent.id(), RegionMeta.descriptor(parent));
+      store
+          .database()
+          .putMeta(batch, RegionMeta.APPLIED, parent.id(), RegionMeta.position(position));
       for (RegionDescriptor child : split.children()) {
         if (livesHere(child)) {
           add(batch, child, lineage);
           LeaseColumnFamily.split(
-              store, batch, parent.id(), child.id(), child.range(), awaited(child.range()));
+              store.database(),
+              batch,
+              parent.id(),
+              child.id(),
+              child.range(),
+              awaited(child.range()));
           here.add(child);
         } else {
-          RegionColumnRanges.deleteKeys(store, batch, child.range());
-          LeaseColumnFamily.deletePart(store, batch, parent.id(), child.range());
+          RegionColumnRanges.deleteKeys(store.database(), batch, child.range());
+          LeaseColumnFamily.deletePart(store.database(), batch, parent.id(), child.range());
           removed.add(child.range());
         }
       }
       here.add(parent);
-      LockColumnFamilies.split(store, batch, before.locks(), here);
+      LockColumnFamilies.split(store.database(), batch, before.locks(), here);
       if (takesAway()) {
         beforeLoss.run();
       }
-      store.write(batch);
+      store.database().write(batch);
     } catch (RocksDBException e) {
-      throw SharedStore.failed("splitting region " + parent.id(), e);
+      throw StoreDatabase.failed("splitting region " + parent.id(), e);
     }
     removed.forEach(store.cache()::forget);
     return new RegionStore.State(
@@ -126,7 +142,7 @@ final class SplitWrite {
     if (child.peerOn(seeds.self()).isEmpty() || store.hasTombstone(child.id())) {
       return false;
     }
-    if (store.readMeta(RegionMeta.DESCRIPTOR, child.id()) != null) {
+    if (store.database().readMeta(RegionMeta.DESCRIPTOR, child.id()) != null) {
       throw new IllegalStateException(
           child + " exists on this store before its parent " + before.descriptor() + " was split");
     }
@@ -137,15 +153,19 @@ final class SplitWrite {
   private void add(WriteBatch batch, RegionDescriptor child, Lineage lineage) {
     RegionMeta.Position base = new RegionMeta.Position(
         Split.BASE_INDEX, Split.BASE_TERM, before.position().lastRevision());
-    store.putMeta(batch, RegionMeta.DESCRIPTOR, child.id(), RegionMeta.descriptor(child));
-    store.putMeta(batch, RegionMeta.APPLIED, child.id(), RegionMeta.position(base));
-    store.putMeta(
-        batch, RegionMeta.GC_SAFE_POINT, child.id(), RegionMeta.number(before.gcSafePoint()));
-    store.putMeta(batch, RegionMeta.LINEAGE, child.id(), lineage.encode());
+    store
+        .database()
+        .putMeta(batch, RegionMeta.DESCRIPTOR, child.id(), RegionMeta.descriptor(child));
+    store.database().putMeta(batch, RegionMeta.APPLIED, child.id(), RegionMeta.position(base));
+    store
+        .database()
+        .putMeta(
+            batch, RegionMeta.GC_SAFE_POINT, child.id(), RegionMeta.number(before.gcSafePoint()));
+    store.database().putMeta(batch, RegionMeta.LINEAGE, child.id(), lineage.encode());
     // Earlier changes of its keys are indexed under other region ids.
     long upTo = store.gcCheckpoint(split.parent().id()).map(GcCheckpoint::upTo).orElse(0L);
     GcCheckpoint gcCheckpoint = new GcCheckpoint(upTo, before.position().lastRevision());
-    store.putMeta(batch, RegionMeta.GC_CHECKPOINT, child.id(), gcCheckpoint.encode());
+    store.database().putMeta(batch, RegionMeta.GC_CHECKPOINT, child.id(), gcCheckpoint.encode());
     seeds.seed(
         batch,
         new GroupSeed(
@@ -157,7 +177,7 @@ final class SplitWrite {
     // its range.
     MergeState merges = new MergeState(
         Optional.empty(), Optional.empty(), List.of(), before.merge().ended());
-    store.putMeta(batch, RegionMeta.MERGE, child.id(), MergeRecord.encode(merges));
+    store.database().putMeta(batch, RegionMeta.MERGE, child.id(), MergeRecord.encode(merges));
     if (indexed) {
       ReplicaIndex.record(store, batch, child.id());
     }

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.raft.storage.FamilySpec;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
@@ -26,16 +27,16 @@ public final class StoreFamilies {
   /** Returns all column families of a store's regions.  */
   public static List<FamilySpec> all() {
     return List.of(
-        new FamilySpec(SharedStore.DATA, StoreFamilies::tuneData),
-        FamilySpec.plain(SharedStore.LOCK),
-        FamilySpec.plain(SharedStore.TXN),
+        new FamilySpec(StoreDatabase.DATA, StoreFamilies::tuneData),
+        FamilySpec.plain(StoreDatabase.LOCK),
+        FamilySpec.plain(StoreDatabase.TXN),
         // Keys begin with the region.
-        new FamilySpec(SharedStore.CHANGES, StoreFamilies::tuneChanges, Long.BYTES),
-        new FamilySpec(SharedStore.HEADS, StoreFamilies::tuneHeads, 0, /* onDemand= */ true),
-        FamilySpec.plain(SharedStore.LEASE),
-        FamilySpec.plain(SharedStore.DEDUPE),
+        new FamilySpec(StoreDatabase.CHANGES, StoreFamilies::tuneChanges, Long.BYTES),
+        new FamilySpec(StoreDatabase.HEADS, StoreFamilies::tuneHeads, 0, /* onDemand= */ true),
+        FamilySpec.plain(StoreDatabase.LEASE),
+        FamilySpec.plain(StoreDatabase.DEDUPE),
         // Keys consist of the kind of record and the region.
-        FamilySpec.sequential(SharedStore.META, 1 + Long.BYTES));
+        FamilySpec.sequential(StoreDatabase.META, 1 + Long.BYTES));
   }
 
   /**

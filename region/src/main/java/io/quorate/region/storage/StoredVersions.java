@@ -11,6 +11,8 @@ import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.storage.cache.NewestCache;
+import io.quorate.region.storage.format.Head;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

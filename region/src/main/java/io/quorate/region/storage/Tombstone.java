@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
+import io.quorate.region.storage.format.RegionMeta;
 
 /**
  * Record of a replica that was permanently removed from this store. There is at most one per region.

@@ -3,7 +3,8 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
-import io.quorate.region.storage.RegionColumnRanges.FamilySlice;
+import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.RegionColumnRanges.FamilySlice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +21,7 @@ final class UnownedRanges {
     List<FamilySlice> slices = new ArrayList<>();
     for (KeyRange gap : gaps(owned)) {
       slices.addAll(RegionColumnRanges.byKey(gap));
-      slices.addAll(RegionColumnRanges.derived(store, gap));
+      slices.addAll(RegionColumnRanges.derived(store.database(), gap));
     }
     long first = 0;
     for (long id : regions.stream().map(region -> region.id().value()).sorted().toList()) {

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.DataRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +60,8 @@ public final class VersionScan {
             .setTotalOrderSeek(true)
             .setFillCache(false)
             .setIterateUpperBound(upper);
-        RocksIterator versions = store.db().newIterator(store.data(), options)) {
+        RocksIterator versions =
+            store.database().db().newIterator(store.database().data(), options)) {
       long left = (long) max * VERSIONS_PER_CHANGE;
       long bytes = 0;
       for (versions.seek(from);
@@ -75,7 +77,7 @@ public final class VersionScan {
       versions.status();
       from = versions.isValid() ? versions.key() : null;
     } catch (RocksDBException e) {
-      throw store.readFailed("reading a range's versions", e);
+      throw store.database().readFailed("reading a range's versions", e);
     }
     changes.sort(Comparator.comparing(NotedChange::place));
     return changes;

@@ -24,6 +24,10 @@ import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -255,9 +259,10 @@ final class GcProperties {
     void forgetRecord(Part part) throws Exception {
       store
           .store()
+          .database()
           .db()
           .delete(
-              store.store().family(SharedStore.META),
+              store.store().database().family(StoreDatabase.META),
               RegionMeta.key(RegionMeta.GC_CHECKPOINT, part.region.descriptor().id()));
       part.pass = Optional.empty();
     }
@@ -308,7 +313,8 @@ final class GcProperties {
       Map<Bytes, List<Version>> found = new TreeMap<>();
       SharedStore shared = store.store();
       try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
-          RocksIterator version = shared.db().newIterator(shared.data(), options)) {
+          RocksIterator version =
+              shared.database().db().newIterator(shared.database().data(), options)) {
         for (version.seek(DataRange.lower(part.region.descriptor().range()));
             version.isValid();
             version.next()) {
@@ -330,8 +336,10 @@ final class GcProperties {
       SharedStore shared = store.store();
       RegionId id = part.region.descriptor().id();
       try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
-          RocksIterator change =
-              shared.db().newIterator(shared.family(SharedStore.CHANGES), options)) {
+          RocksIterator change = shared
+              .database()
+              .db()
+              .newIterator(shared.database().family(StoreDatabase.CHANGES), options)) {
         for (change.seek(ChangeRecord.key(id, 0, 0)); change.isValid(); change.next()) {
           byte[] place = change.key();
           if (!java.util.Arrays.equals(
@@ -365,7 +373,7 @@ final class GcProperties {
           }
         }
         assertThat(stored(part)).isEqualTo(expected);
-        HeadIndex heads = store.store().heads();
+        HeadIndex heads = store.store().database().heads();
         if (heads != null) {
           List<Bytes> collected = part.model.history().keySet().stream()
               .filter(key -> !expected.containsKey(key))
@@ -458,7 +466,7 @@ final class GcProperties {
     }
     SharedStore shared = cached.store();
     // Move the entries to files that could be deleted as a whole.
-    shared.db().compactRange(shared.family(SharedStore.CHANGES));
+    shared.database().db().compactRange(shared.database().family(StoreDatabase.CHANGES));
     RegionId id = part.region.descriptor().id();
     Path files = Files.createTempDirectory(directory, "pinned");
     EtcdModel asPinned = part.model.split(part.region.descriptor());

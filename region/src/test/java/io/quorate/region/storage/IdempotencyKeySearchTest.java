@@ -14,6 +14,7 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Update;
+import io.quorate.region.storage.dedupe.IdempotencyKeySearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

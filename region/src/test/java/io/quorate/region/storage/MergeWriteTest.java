@@ -18,6 +18,9 @@ import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
+import io.quorate.region.storage.format.Lineage;
+import io.quorate.region.storage.format.MergeRecord;
+import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,8 +137,8 @@ final class MergeWriteTest {
     assertThat(again.newest(N).modRevision()).isEqualTo(9);
     assertThat(again.lastRevision()).isEqualTo(9);
     assertThat(again.mergeState().hasEnded(RIGHT, 1)).isTrue();
-    Lineage lineage =
-        Lineage.decode(Objects.requireNonNull(disk.store().readMeta(RegionMeta.LINEAGE, LEFT)));
+    Lineage lineage = Lineage.decode(
+        Objects.requireNonNull(disk.store().database().readMeta(RegionMeta.LINEAGE, LEFT)));
     assertThat(lineage.ancestors()).containsExactly(new Lineage.Ancestor(RIGHT, 9));
     try (WriteBatch batch = new WriteBatch()) {
       disk.store().endOfLog(batch, RIGHT);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.storage.cache.NewestCache;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -14,6 +14,10 @@ import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.cache.NewestCache;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +143,7 @@ final class RegionStoreTest {
 
   @Test
   void aRangeDeletionWorksInAFamilyWithInsertHints() throws RocksDBException {
-    ColumnFamilyHandle changes = store.database().family(SharedStore.CHANGES);
+    ColumnFamilyHandle changes = store.database().family(StoreDatabase.CHANGES);
     byte[] old = ChangeRecord.key(new RegionId(7), 5, 0);
     byte[] next = ChangeRecord.key(new RegionId(7), 6, 0);
     assertThat(store.database().db().get(changes, old)).isNotNull();

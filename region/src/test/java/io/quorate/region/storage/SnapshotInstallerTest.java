@@ -10,6 +10,7 @@ import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
+import io.quorate.region.storage.column.RegionColumnRanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

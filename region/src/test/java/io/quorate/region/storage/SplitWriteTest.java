@@ -17,6 +17,10 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
+import io.quorate.region.storage.column.NewestReader;
+import io.quorate.region.storage.column.PointLookup;
+import io.quorate.region.storage.format.Lineage;
+import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +170,7 @@ final class SplitWriteTest {
   @Test
   void theChildRemembersUnderWhichIdsItsOlderChangesLie() {
     cut();
-    byte[] record = store.store().readMeta(RegionMeta.LINEAGE, CHILD);
+    byte[] record = store.store().database().readMeta(RegionMeta.LINEAGE, CHILD);
     assertThat(record).isNotNull();
     assertThat(Lineage.decode(record == null ? new byte[0] : record))
         .isEqualTo(new Lineage(0, List.of(new Lineage.Ancestor(PARENT, 6))));
@@ -207,7 +211,7 @@ final class SplitWriteTest {
     assertThat(log.seeded).isEmpty();
     assertThat(store.store().regions()).extracting(RegionDescriptor::id).containsExactly(PARENT);
     assertThat(parent.newest(HIGH).isLive()).isTrue();
-    try (PointLookup lookup = new PointLookup(store.store())) {
+    try (PointLookup lookup = new PointLookup(store.store().database())) {
       assertThat(lookup.at(LOW, Long.MAX_VALUE, true).isLive()).isFalse();
     }
   }
@@ -228,7 +232,7 @@ final class SplitWriteTest {
         key -> parent.descriptor().range().contains(key),
         parent.counts(),
         parent::gcSafePoint,
-        new NewestReader(store.store(), () -> false));
+        new NewestReader(store.store().database(), () -> false));
     cut();
     store.store().cache().forget(KeyRange.ALL);
 

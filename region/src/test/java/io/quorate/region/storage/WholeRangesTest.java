@@ -25,6 +25,10 @@ import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.RangeResult;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
 import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
@@ -144,8 +148,8 @@ class WholeRangesTest {
 
   private long fileBytes() {
     return DataRange.fileBytes(
-        store.store().db(),
-        store.store().data(),
+        store.store().database().db(),
+        store.store().database().data(),
         DataRange.lower(KeyRange.ALL),
         DataRange.upper(Bytes.EMPTY));
   }
@@ -267,8 +271,23 @@ class WholeRangesTest {
       store.store().destroy(batch, ID, Optional.of(KeyRange.ALL), new Tombstone(1, 1));
       store.database().write(batch);
     }
-    assertThat(Objects.requireNonNull(store.store().heads()).getAll(List.of(key(1))))
+    assertThat(Objects.requireNonNull(store.store().database().heads()).getAll(List.of(key(1))))
         .containsOnlyNulls();
+    compactor.compactUnowned();
+    assertThat(fileBytes()).isZero();
+  }
+
+  @Test
+  void filesOfARemovedReplicaWaitWhileTheStoreWritesFiles() {
+    RangeCompactor compactor = new RangeCompactor(store.store());
+    compactor.compactUnowned();
+    apply(batch(0, KEYS));
+    try (WriteBatch batch = new WriteBatch()) {
+      store.store().destroy(batch, ID, Optional.of(KeyRange.ALL), new Tombstone(1, 1));
+      store.database().write(batch);
+    }
+    compactor.compactUnowned();
+    assertThat(fileBytes()).isGreaterThan(2_000_000);
     compactor.compactUnowned();
     assertThat(fileBytes()).isZero();
   }
@@ -278,12 +297,12 @@ class WholeRangesTest {
     for (int i = 0; i < 10; i++) {
       apply(Put.of(key(1), utf8("v" + i)));
     }
-    assertThat(Objects.requireNonNull(store.store().heads()).getAll(List.of(key(1))))
+    assertThat(Objects.requireNonNull(store.store().database().heads()).getAll(List.of(key(1))))
         .containsExactly(Head.SEARCH);
     restart();
     assertThat(region.head(key(1)).version()).isEqualTo(10);
     apply(Put.of(key(1), utf8("cold")));
-    assertThat(Objects.requireNonNull(store.store().heads()).getAll(List.of(key(1))))
+    assertThat(Objects.requireNonNull(store.store().database().heads()).getAll(List.of(key(1))))
         .containsExactly(Head.of(region.newest(key(1))));
   }
 
@@ -292,8 +311,9 @@ class WholeRangesTest {
     apply(batch(0, 10));
     store
         .store()
+        .database()
         .db()
-        .delete(store.store().family(SharedStore.HEADS), HeadIndex.storageKey(key(3)));
+        .delete(store.store().database().family(StoreDatabase.HEADS), HeadIndex.storageKey(key(3)));
     try (RegionChecksum checksum = region.sum(1, 0)) {
       assertThat(checksum.checkIndex()).contains(key(3));
     }

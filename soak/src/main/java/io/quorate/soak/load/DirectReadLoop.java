@@ -59,6 +59,7 @@ public final class DirectReadLoop implements AutoCloseable {
   private final AtomicLong held = new AtomicLong();
   private final Thread thread;
   private volatile boolean stopped;
+  private volatile boolean hurried;
 
   /**
    * Gets the list of stores, which must not change during the round, and starts the reads.
@@ -100,7 +101,7 @@ public final class DirectReadLoop implements AutoCloseable {
       map.owner(bytes, random)
           .ifPresent(region -> targets.forEach(
               target -> target.store.submit(new DirectRead(target, region, key, bytes))));
-      LockSupport.parkNanos(everyNanos);
+      LockSupport.parkNanos(hurried ? EVERY_NANOS : everyNanos);
     }
   }
 
@@ -111,6 +112,12 @@ public final class DirectReadLoop implements AutoCloseable {
    *     leader
    */
   private record Target(StoreConnection store, AtomicLongArray inTouch) {}
+
+  /** Sets whether the pause is ignored. {@link #inTouchSince} needs a read of each region. */
+  public void setHurried(boolean hurried) {
+    this.hurried = hurried;
+    LockSupport.unpark(thread);
+  }
 
   /** Returns whether the store has shown since that time that each of its replicas knows a leader. */
   public boolean inTouchSince(String clientAddress, long nanos) {

@@ -1,0 +1,268 @@
+package io.quorate.gateway.call;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.quorate.client.AnswerMemory;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.memory.MemoryExhaustedException;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.UnreadAnswerTimeout;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Memory that one call of etcd's API uses: its request, the data that is read for its response, then the response until
+ * it is written to the connection. Thread-safe.
+ */
+public final class CallMemory implements AnswerMemory {
+  private static final Context.Key<CallMemory> KEY = Context.key("quorate-call-memory");
+
+  /** Reserved before a range is read: about the size of one page. */
+  private static final long PAGE_BYTES = 1 << 20;
+
+  /** A larger response is read page by page. */
+  private static final long SMALL_BYTES = 4 << 20;
+
+  /** Smaller responses fit into the connection's buffers. */
+  private static final long NOTICED_BYTES = 64 << 10;
+
+  public static final Status ENDED =
+      Status.CANCELLED.withDescription("quorate: the call was cancelled");
+
+  private final MemoryPool requests;
+  private final MemoryPool responseMemory;
+  private final MemoryPool ranges;
+  private final Duration wait;
+  private final Runnable disconnect;
+
+  // Guarded by this.
+  @GuardedBy("this")
+  private long request;
+  /** Bytes reserved from the pool for responses, and the part in use. */
+  @GuardedBy("this")
+  private long reserved;
+
+  @GuardedBy("this")
+  private long used;
+  /** Bytes reserved from the pool for large ranges. */
+  @GuardedBy("this")
+  private long large;
+
+  @GuardedBy("this")
+  private @Nullable LargeMessage largeResponse;
+
+  @GuardedBy("this")
+  private @Nullable UnreadAnswerTimeout unread;
+
+  @GuardedBy("this")
+  private boolean over;
+
+  /**
+   * Creates the memory of a new call.
+   *
+   * @param disconnect closes the client's connection
+   */
+  CallMemory(RequestMemory memory, Runnable disconnect) {
+    this.disconnect = disconnect;
+    this.wait = memory.patience();
+    this.requests = memory.pool(Part.CALLS);
+    this.responseMemory = memory.pool(Part.ANSWERS);
+    this.ranges = memory.pool(Part.RANGES);
+  }
+
+  /** Returns the memory of the call that the current thread serves. */
+  public static CallMemory current() {
+    CallMemory memory = KEY.get();
+    if (memory == null) {
+      throw new IllegalStateException(
+          "the call has no memory quota: the service lacks its MemoryGate");
+    }
+    return memory;
+  }
+
+  Context context() {
+    return Context.current().withValue(KEY, this);
+  }
+
+  /** Reserves memory for the request. Returns false if there is not enough. */
+  synchronized boolean takeRequest(long bytes) {
+    if (over || !requests.tryReserve(bytes)) {
+      return false;
+    }
+    request += bytes;
+    return true;
+  }
+
+  /**
+   * Waits for the memory of a request that does not fit now. Meanwhile the request counts as a large range.
+   *
+   * @return fails with {@link MemoryExhaustedException} after the timeout
+   */
+  CompletableFuture<Void> awaitRequest(long bytes) {
+    if (!ranges.tryReserve(bytes)) {
+      return CompletableFuture.failedFuture(requests.exhausted());
+    }
+    return requests
+        .reserve(bytes)
+        .whenComplete((granted, failure) -> ranges.release(bytes))
+        .thenAccept(granted -> {
+          synchronized (this) {
+            if (!over) {
+              request += bytes;
+              return;
+            }
+          }
+          requests.release(bytes);
+          throw ENDED.asRuntimeException();
+        });
+  }
+
+  /** Waits for the memory of one page before a range is read. */
+  public CompletableFuture<Void> awaitPage() {
+    long page = Math.min(PAGE_BYTES, responseMemory.limit());
+    return responseMemory.reserve(page).thenAccept(granted -> {
+      synchronized (this) {
+        if (!over) {
+          reserved += page;
+          return;
+        }
+      }
+      responseMemory.release(page);
+      throw ENDED.asRuntimeException();
+    });
+  }
+
+  synchronized boolean isOver() {
+    return over;
+  }
+
+  /** Returns the bytes read so far. */
+  synchronized long used() {
+    return used;
+  }
+
+  /**
+   * Returns the same memory with a lower limit, for a response that can be built as a {@link LargeMessage} instead.
+   */
+  public AnswerMemory ofSmallResponse() {
+    long most = Math.min(SMALL_BYTES, responseMemory.limit() / 4);
+    return bytes -> {
+      if (used() + bytes > most) {
+        throw responseMemory.exhausted();
+      }
+      add(bytes);
+    };
+  }
+
+  @Override
+  public synchronized void add(long bytes) {
+    if (over) {
+      throw ENDED.asRuntimeException();
+    }
+    used += bytes;
+    if (large > 0) {
+      grow(used - large);
+    } else if (used > reserved) {
+      long more = used - reserved;
+      if (used <= responseMemory.limit() / 4 && responseMemory.tryGrow(more)) {
+        reserved += more;
+      } else {
+        grow(used);
+        responseMemory.release(reserved);
+        reserved = 0;
+      }
+    }
+  }
+
+  @GuardedBy("this")
+  private void grow(long bytes) {
+    if (bytes <= 0) {
+      return;
+    }
+    if (!ranges.tryGrow(bytes)) {
+      throw ranges.exhausted();
+    }
+    large += bytes;
+  }
+
+  /** Releases the memory of a response that will not be built. */
+  synchronized void reset() {
+    responseMemory.release(reserved);
+    ranges.release(large);
+    reserved = 0;
+    used = 0;
+    large = 0;
+  }
+
+  /**
+   * Counts only the bytes of the finished response from now on. It is sent even if the pool is exhausted, since it may
+   * report a write.
+   */
+  synchronized void send(long bytes) {
+    if (!over) {
+      reset();
+      if (bytes > responseMemory.limit() / 4) {
+        ranges.add(bytes);
+        large = bytes;
+      } else {
+        responseMemory.add(bytes);
+        reserved = bytes;
+      }
+      awaitReader(bytes);
+    }
+  }
+
+  @GuardedBy("this")
+  private void awaitReader(long bytes) {
+    if (bytes >= NOTICED_BYTES && unread == null) {
+      unread = UnreadAnswerTimeout.start(
+          bytes, wait, () -> responseMemory.isContended() || ranges.isContended(), disconnect);
+    }
+  }
+
+  /**
+   * Builds a large response instead of the one that was begun. It is closed at the end of the call.
+   *
+   * @param build adds all parts to the response
+   */
+  public CompletableFuture<Object> sendLarge(
+      LargeMessage response, Supplier<CompletableFuture<Void>> build) {
+    synchronized (this) {
+      reset();
+      if (over) {
+        return CompletableFuture.failedFuture(ENDED.asRuntimeException());
+      }
+      largeResponse = response;
+    }
+    return build.get().thenApply(built -> {
+      response.requireOneMessage();
+      response.limitReadTime(disconnect);
+      return response;
+    });
+  }
+
+  /** Releases all memory at the end of the call. Idempotent. */
+  void end() {
+    LargeMessage sent;
+    synchronized (this) {
+      if (over) {
+        return;
+      }
+      over = true;
+      reset();
+      if (unread != null) {
+        unread.close();
+      }
+      requests.release(request);
+      sent = largeResponse;
+    }
+    if (sent != null) {
+      sent.closeUnlessDetached();
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.quorate.gateway.call;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.quorate.gateway.http.ClientConnection;
+import io.quorate.memory.RequestMemory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accounts for the memory of unary calls, and refuses requests that do not fit. Streams are limited by their flow
+ * control. Owned by a gateway. Thread-safe.
+ */
+public final class MemoryGate implements ServerInterceptor {
+  private final RequestMemory memory;
+
+  public MemoryGate(RequestMemory memory) {
+    this.memory = memory;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+      return next.startCall(call, headers);
+    }
+    CallMemory held = new CallMemory(memory, ClientConnection.closer());
+    Context context = held.context();
+    ServerCall<Q, A> counted = new SimpleForwardingServerCall<>(call) {
+      @Override
+      public void sendMessage(A message) {
+        if (message instanceof MessageLite response) {
+          held.send(response.getSerializedSize());
+        }
+        super.sendMessage(message);
+      }
+    };
+    return new Counted<>(call, held, Contexts.interceptCall(context, counted, headers, next));
+  }
+
+  /** Receives the events of one call. A request that waits for memory is delivered later, by another thread. */
+  private static final class Counted<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final ServerCall<Q, ?> call;
+    private final CallMemory held;
+
+    // Guarded by this, as are the events that the service receives.
+    @GuardedBy("this")
+    private boolean waiting;
+
+    @GuardedBy("this")
+    private boolean halfClosed;
+
+    Counted(ServerCall<Q, ?> call, CallMemory held, ServerCall.Listener<Q> service) {
+      super(service);
+      this.call = call;
+      this.held = held;
+    }
+
+    @Override
+    public synchronized void onMessage(Q message) {
+      long bytes = ((MessageLite) message).getSerializedSize();
+      if (held.takeRequest(bytes)) {
+        super.onMessage(message);
+        return;
+      }
+      waiting = true;
+      // Use another thread than the one that released the memory, since that one may be inside
+      // another call.
+      var unused = held.awaitRequest(bytes)
+          .whenCompleteAsync((granted, failure) -> deliver(message, failure));
+    }
+
+    private synchronized void deliver(Q message, @Nullable Throwable failure) {
+      if (failure != null) {
+        if (!held.isOver()) {
+          call.close(EtcdErrors.of(failure).getStatus(), new Metadata());
+        }
+        return;
+      }
+      waiting = false;
+      super.onMessage(message);
+      if (halfClosed) {
+        super.onHalfClose();
+      }
+    }
+
+    @Override
+    public synchronized void onHalfClose() {
+      halfClosed = true;
+      if (!waiting) {
+        super.onHalfClose();
+      }
+    }
+
+    @Override
+    public synchronized void onComplete() {
+      held.end();
+      super.onComplete();
+    }
+
+    @Override
+    public synchronized void onCancel() {
+      held.end();
+      super.onCancel();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.quorate.gateway.call;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.gateway.http.ClientConnection;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.UnreadAnswerTimeout;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Memory of a stream that reads a range page by page. It reserves the size of one page until the stream ends.
+ * Thread-safe.
+ */
+public final class StreamMemory {
+  /** One page as it was read, and once more as it is sent. */
+  private static final long PAGE_BYTES = 2 << 20;
+
+  private final MemoryPool pool;
+  private final Duration wait;
+  private final Runnable disconnect;
+  private final long bytes;
+
+  // Guarded by this.
+  @GuardedBy("this")
+  private boolean reserved;
+
+  @GuardedBy("this")
+  private boolean over;
+
+  @GuardedBy("this")
+  private @Nullable UnreadAnswerTimeout unread;
+
+  /** Creates the memory of the call that the current thread serves. */
+  public StreamMemory(RequestMemory memory) {
+    this.pool = memory.pool(Part.RANGES);
+    this.wait = memory.patience();
+    this.disconnect = ClientConnection.closer();
+    this.bytes = Math.min(PAGE_BYTES, pool.limit());
+  }
+
+  /** Waits for the memory before the first page is read. */
+  public CompletableFuture<Void> reserve() {
+    return pool.reserve(bytes).thenRun(() -> {
+      synchronized (this) {
+        if (!over) {
+          reserved = true;
+          return;
+        }
+      }
+      pool.release(bytes);
+    });
+  }
+
+  /**
+   * Starts a timeout after a page was passed to the transport. The client must read the page in time if other calls
+   * need memory.
+   */
+  public synchronized void sent() {
+    if (unread != null) {
+      unread.close();
+    }
+    if (!over) {
+      unread = UnreadAnswerTimeout.start(bytes, wait, pool::isContended, disconnect);
+    }
+  }
+
+  /** Releases the memory at the end of the stream. Idempotent. */
+  public void end() {
+    synchronized (this) {
+      over = true;
+      if (unread != null) {
+        unread.close();
+      }
+      if (!reserved) {
+        return;
+      }
+      reserved = false;
+    }
+    pool.release(bytes);
+  }
+}

@@ -1,0 +1,404 @@
+package io.quorate.gateway.kv;
+
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.quorate.client.AnswerMemory;
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.InlineClient;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
+import io.quorate.client.RevisionFilter;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnBuilder;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
+import io.quorate.client.placement.OracleState;
+import io.quorate.concurrent.Futures;
+import io.quorate.gateway.call.CallMemory;
+import io.quorate.gateway.call.CallTime;
+import io.quorate.gateway.call.EtcdErrors;
+import io.quorate.gateway.call.ResponseHeaders;
+import io.quorate.gateway.call.StreamMemory;
+import io.quorate.gateway.call.UnaryResponder;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.LargeMethods;
+import io.quorate.memory.MemoryExhaustedException;
+import io.quorate.memory.RequestMemory;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.etcd.CompactionRequest;
+import io.quorate.proto.etcd.CompactionResponse;
+import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.KVGrpc;
+import io.quorate.proto.etcd.PutRequest;
+import io.quorate.proto.etcd.PutResponse;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.RangeStreamResponse;
+import io.quorate.proto.etcd.TxnRequest;
+import io.quorate.proto.etcd.TxnResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * etcd's KV service over all regions. Any replica may serve a {@code serializable} range, unless its state is older
+ * than one that this endpoint has already returned. All other reads are linearizable. Owned by a gateway. Calls arrive
+ * on I/O threads and never block.
+ */
+public final class KvService extends KVGrpc.KVImplBase {
+  /** Timeout of a physical compaction without a deadline. */
+  private static final Duration PHYSICAL_MAX = Duration.ofMinutes(1);
+
+  private final QuorateClient client;
+  private final InlineClient inline;
+  private final ResponseHeaders headers;
+  private final LargeRange large;
+  private final RequestMemory memory;
+  private final Executor disk;
+  /**
+   * Newest revision that a write or linearizable read has returned here. Later reads must not return an older state.
+   */
+  private final AtomicLong newestReturned = new AtomicLong();
+
+  /**
+   * Creates the service.
+   *
+   * @param disk reads and writes large responses
+   */
+  public KvService(
+      QuorateClient client, ResponseHeaders headers, RequestMemory memory, Executor disk) {
+    this.client = client;
+    this.inline = new InlineClient(client);
+    this.headers = headers;
+    this.memory = memory;
+    this.disk = disk;
+    this.large = new LargeRange(client, headers);
+  }
+
+  /** Returns the service with the methods whose responses can be a {@link LargeMessage}. */
+  public ServerServiceDefinition definition() {
+    return LargeMethods.replace(
+        bindService(),
+        List.of(
+            ServerMethodDefinition.create(
+                LargeMethods.of(KVGrpc.getRangeMethod()),
+                ServerCalls.asyncUnaryCall(this::serveRange)),
+            ServerMethodDefinition.create(
+                LargeMethods.of(KVGrpc.getDeleteRangeMethod()),
+                ServerCalls.asyncUnaryCall(this::serveDeleteRange)),
+            ServerMethodDefinition.create(
+                LargeMethods.of(KVGrpc.getTxnMethod()),
+                ServerCalls.asyncUnaryCall(this::serveTxn))));
+  }
+
+  private void serveRange(RangeRequest request, StreamObserver<Object> responseObserver) {
+
+    Optional<Duration> time = CallTime.left();
+    CallMemory memory = CallMemory.current();
+    UnaryResponder.send(responseObserver, () -> {
+      KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
+      RangeOptions options = timed(KvRequests.options(request), time);
+      if (keys.isSingle() || keys.isEmpty() || options.countOnly()) {
+        return small(keys, options, memory).thenApply(whole -> whole);
+      }
+      return memory
+          .awaitPage()
+          .thenCompose(reserved -> small(keys, options, memory.ofSmallResponse()))
+          .<Object>thenApply(whole -> whole)
+          .exceptionallyCompose(failure -> isTooLarge(failure)
+              ? large(
+                  memory,
+                  response -> large
+                      .read(keys, options, response)
+                      // Lower bound: the result is at least as new as this revision.
+                      .thenRun(() ->
+                          observe(client.placement().oracle().newestKnown().revision())))
+              : CompletableFuture.failedFuture(failure));
+    });
+  }
+
+  /**
+   * Returns whether a request may succeed with a large response. Regions refuse a response above their own limits as an
+   * invalid argument. A request that is invalid for another reason fails again.
+   */
+  private static boolean isTooLarge(Throwable failure) {
+    return Futures.cause(failure) instanceof MemoryExhaustedException
+        || isRefusedAsInvalid(failure);
+  }
+
+  private static boolean isRefusedAsInvalid(Throwable failure) {
+    return Futures.cause(failure) instanceof RefusedException refused
+        && refused.code() == RefusalCode.INVALID_ARGUMENT;
+  }
+
+  private CompletableFuture<Object> large(
+      CallMemory call, Function<LargeMessage, CompletableFuture<Void>> build) {
+    LargeMessage response = new LargeMessage(memory, disk);
+    return call.sendLarge(response, () -> build.apply(response));
+  }
+
+  private CompletableFuture<RangeResponse> small(
+      KeyRange keys, RangeOptions options, AnswerMemory memory) {
+    if (options.revision() == 0) {
+      return read(keys, options, memory)
+          .thenApply(result -> KvResponses.range(headers.at(result.revision()), result));
+    }
+    // The header contains the current revision, whichever revision is read.
+    return now().thenCombine(scan(keys, options, memory), (state, result) -> {
+      if (keys.isEmpty()) {
+        requireReadable(options.revision(), state);
+      }
+      return KvResponses.range(headers.at(state.revision()), result);
+    });
+  }
+
+  /**
+   * Reads a range. Without limit and filter the result contains all keys, so their number is the count. A separate
+   * count would scan a large region for each page.
+   */
+  private CompletableFuture<RangeResult> scan(
+      KeyRange keys, RangeOptions options, AnswerMemory memory) {
+    boolean all = !options.countOnly()
+        && options.limit() == 0
+        && options.filter().equals(RevisionFilter.NONE);
+    return all
+        ? inline
+            .range(keys, options.withoutCount(), memory)
+            .thenApply(found -> new RangeResult(
+                found.revision(), found.kvs(), found.more(), found.kvs().size()))
+        : inline.range(keys, options, memory);
+  }
+
+  /** Reads the current state, or for serializable reads a state that some replica of each region can serve. */
+  private CompletableFuture<RangeResult> read(
+      KeyRange keys, RangeOptions options, AnswerMemory memory) {
+    if (!options.stale()) {
+      return scan(keys, options, memory).thenApply(result -> {
+        observe(result.revision());
+        return result;
+      });
+    }
+    long least = newestReturned.get();
+    return scan(keys, options, memory)
+        .thenCompose(result -> result.revision() >= least
+            ? CompletableFuture.completedFuture(result)
+            : read(keys, options.withoutStale(), memory));
+  }
+
+  private void observe(long revision) {
+    newestReturned.accumulateAndGet(revision, Math::max);
+  }
+
+  @Override
+  public void rangeStream(
+      RangeRequest request, StreamObserver<RangeStreamResponse> responseObserver) {
+    var call = (ServerCallStreamObserver<RangeStreamResponse>) responseObserver;
+    Optional<Duration> time = CallTime.left();
+    if (request.getCountOnly()) {
+      // The response is a single number, so there is nothing to stream.
+      UnaryResponder.send(
+          new Wrapped(responseObserver),
+          () -> small(
+              KvRequests.range(request.getKey(), request.getRangeEnd()),
+              timed(KvRequests.options(request), time),
+              AnswerMemory.UNLIMITED));
+      return;
+    }
+    try {
+      KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
+      RangeOptions options = timed(KvRequests.options(request), time).withoutStale();
+      if (options.target() != SortTarget.KEY
+          || options.order() != SortOrder.ASCENDING
+          || !options.filter().equals(RevisionFilter.NONE)) {
+        throw Status.UNIMPLEMENTED
+            .withDescription(
+                "quorate: a streamed range supports only ascending key order and no revision filters; use Range")
+            .asRuntimeException();
+      }
+      new RangeStream(client, headers, keys, options, call, new StreamMemory(memory)).begin();
+    } catch (RuntimeException refused) {
+      responseObserver.onError(EtcdErrors.of(refused));
+    }
+  }
+
+  /** Wraps a Range response as the only message of a stream. */
+  private record Wrapped(StreamObserver<RangeStreamResponse> stream)
+      implements StreamObserver<RangeResponse> {
+    @Override
+    public void onNext(RangeResponse response) {
+      stream.onNext(RangeStreamResponse.newBuilder().setRangeResponse(response).build());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      stream.onError(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      stream.onCompleted();
+    }
+  }
+
+  @Override
+  public void put(PutRequest request, StreamObserver<PutResponse> responseObserver) {
+    Optional<Duration> time = CallTime.left();
+    UnaryResponder.send(responseObserver, () -> {
+      var options = KvRequests.options(request);
+      return inline
+          .put(
+              KvRequests.key(request),
+              Bytes.of(request.getValue()),
+              time.map(options::withTimeout).orElse(options))
+          .thenApply(result -> {
+            observe(result.revision());
+            return KvResponses.put(headers.at(result.revision()), result);
+          });
+    });
+  }
+
+  private void serveDeleteRange(
+      DeleteRangeRequest request, StreamObserver<Object> responseObserver) {
+    Optional<Duration> time = CallTime.left();
+    CallMemory memory = CallMemory.current();
+    UnaryResponder.send(responseObserver, () -> {
+      KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
+      DeleteOptions options = KvRequests.options(request);
+      Txn same = new Txn(List.of(), List.of(TxnOp.delete(keys, options)), List.of());
+      return write(
+          same,
+          time,
+          memory,
+          () -> delete(keys, options, time, memory).thenApply(whole -> whole),
+          () -> delete(keys, DeleteOptions.DEFAULT, time, memory)
+              .thenCompose(small -> large(
+                  memory,
+                  response -> new LargeTxn(
+                          large, response, small.getHeader().getRevision(), small.getDeleted() > 0)
+                      .complete(keys, small))));
+    });
+  }
+
+  private CompletableFuture<DeleteRangeResponse> delete(
+      KeyRange keys, DeleteOptions options, Optional<Duration> time, CallMemory memory) {
+    return inline
+        .deleteRange(keys, time.map(options::withTimeout).orElse(options), memory)
+        .thenApply(result -> {
+          observe(result.revision());
+          return KvResponses.delete(headers.at(result.revision()), result);
+        });
+  }
+
+  private void serveTxn(TxnRequest request, StreamObserver<Object> responseObserver) {
+    Optional<Duration> time = CallTime.left();
+    CallMemory memory = CallMemory.current();
+    UnaryResponder.send(responseObserver, () -> {
+      Txn txn = KvRequests.txn(request);
+      return write(
+          txn,
+          time,
+          memory,
+          () -> commit(txn, time, memory).thenApply(this::response),
+          () -> commit(TxnSplit.withoutLargeReads(txn), time, memory)
+              .thenCompose(result -> large(
+                  memory,
+                  response -> new LargeTxn(
+                          large, response, result.revision(), KvResponses.writes(result))
+                      .complete(txn, response(result)))));
+    });
+  }
+
+  private TxnResponse response(TxnResult result) {
+    return KvResponses.txn(headers.at(result.revision()), result);
+  }
+
+  /**
+   * Runs a transaction in one of two ways. The second one is used only if the first has certainly written nothing.
+   *
+   * @param whole runs it with its reads
+   * @param split runs it without its large reads, and then these
+   */
+  private CompletableFuture<Object> write(
+      Txn txn,
+      Optional<Duration> time,
+      CallMemory memory,
+      Supplier<CompletableFuture<Object>> whole,
+      Supplier<CompletableFuture<Object>> split) {
+    if (!TxnSplit.isPossible(txn)) {
+      return TxnRanges.measure(txn, inline, time, memory).thenCompose(fits -> whole.get());
+    }
+    return TxnRanges.measure(txn, inline, time, memory.ofSmallResponse())
+        .thenApply(measured -> true)
+        .exceptionallyCompose(failure -> isTooLarge(failure)
+            ? CompletableFuture.completedFuture(false)
+            : CompletableFuture.failedFuture(failure))
+        .thenCompose(fits -> fits
+            ? whole
+                .get()
+                .exceptionallyCompose(failure -> isRefusedAsInvalid(failure)
+                    ? split.get()
+                    : CompletableFuture.failedFuture(failure))
+            : split.get());
+  }
+
+  private CompletableFuture<TxnResult> commit(Txn txn, Optional<Duration> time, CallMemory memory) {
+    TxnBuilder<CompletableFuture<TxnResult>> builder = inline
+        .txn(memory)
+        .when(txn.compares().toArray(io.quorate.client.Compare[]::new))
+        .then(txn.success().toArray(TxnOp[]::new))
+        .otherwise(txn.failure().toArray(TxnOp[]::new));
+    time.ifPresent(builder::timeout);
+    return builder.commit().thenApply(result -> {
+      observe(result.revision());
+      return result;
+    });
+  }
+
+  @Override
+  public void compact(
+      CompactionRequest request, StreamObserver<CompactionResponse> responseObserver) {
+    Duration timeout = CallTime.left().orElse(PHYSICAL_MAX);
+    UnaryResponder.send(responseObserver, () -> {
+      CompletableFuture<Void> done = request.getPhysical()
+          ? client.compactAndRemove(request.getRevision(), timeout)
+          : client.compact(request.getRevision());
+      return done.thenCompose(compacted -> now())
+          .thenApply(state -> CompactionResponse.newBuilder()
+              .setHeader(headers.at(state.revision()))
+              .build());
+    });
+  }
+
+  /** Checks the revision for an empty range, which no region would check. etcd validates the revision first. */
+  private static void requireReadable(long revision, OracleState state) {
+    if (revision > state.revision()) {
+      throw EtcdErrors.FUTURE_REVISION.asRuntimeException();
+    } else if (revision < state.compacted()) {
+      throw EtcdErrors.COMPACTED.asRuntimeException();
+    }
+  }
+
+  private CompletableFuture<OracleState> now() {
+    return client.placement().oracle().current();
+  }
+
+  private static RangeOptions timed(RangeOptions options, Optional<Duration> time) {
+    return time.map(options::withTimeout).orElse(options);
+  }
+}

@@ -1,0 +1,120 @@
+package io.quorate.gateway.kv;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.client.PageReader;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.gateway.call.EtcdErrors;
+import io.quorate.gateway.call.ResponseHeaders;
+import io.quorate.gateway.call.StreamMemory;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.RangeStreamResponse;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One streamed range. A page is read when the transport has accepted the previous one, so one page is in memory.
+ * Created for one call. Runs one step at a time, on the SDK's callback threads or the transport's.
+ */
+final class RangeStream {
+  private final QuorateClient client;
+  private final ResponseHeaders headers;
+  private final KeyRange keys;
+  private final RangeOptions options;
+  private final ServerCallStreamObserver<RangeStreamResponse> call;
+  private final PageReader pages;
+  private final StreamMemory memory;
+  /** True while a page is read, and permanently after the end of the call. */
+  private final AtomicBoolean busy = new AtomicBoolean();
+
+  private long sent;
+
+  RangeStream(
+      QuorateClient client,
+      ResponseHeaders headers,
+      KeyRange keys,
+      RangeOptions options,
+      ServerCallStreamObserver<RangeStreamResponse> call,
+      StreamMemory memory) {
+    this.memory = memory;
+    this.client = client;
+    this.headers = headers;
+    this.keys = keys;
+    this.options = options;
+    this.call = call;
+    this.pages = client.pages(keys, options);
+  }
+
+  void begin() {
+    call.setOnReadyHandler(this::step);
+    call.setOnCancelHandler(() -> {
+      busy.set(true);
+      memory.end();
+    });
+    busy.set(true);
+    var unused = memory.reserve().whenComplete((reserved, failure) -> {
+      if (failure != null) {
+        fail(failure);
+      } else if (!call.isCancelled()) {
+        busy.set(false);
+        step();
+      }
+    });
+  }
+
+  private void fail(Throwable failure) {
+    memory.end();
+    call.onError(EtcdErrors.of(failure));
+  }
+
+  private void step() {
+    if (!call.isReady() || !busy.compareAndSet(false, true)) {
+      return;
+    }
+    var unused = pages.next().whenComplete((page, failure) -> {
+      if (failure != null) {
+        fail(failure);
+      } else if (page.isPresent()) {
+        send(page);
+      } else {
+        finish();
+      }
+    });
+  }
+
+  private void send(Optional<RangeResult> page) {
+    RangeResponse.Builder part = RangeResponse.newBuilder();
+    page.orElseThrow().kvs().forEach(kv -> part.addKvs(KvResponses.keyValue(kv)));
+    sent += part.getKvsCount();
+    call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
+    memory.sent();
+    busy.set(false);
+    step();
+  }
+
+  /** Sends the header, the count and the {@code more} flag as the last message, all at the same revision. */
+  private void finish() {
+    RangeOptions count = RangeOptions.DEFAULT.at(pages.revision()).withCountOnly();
+    var unused = client
+        .range(keys, options.timeout().map(count::withTimeout).orElse(count))
+        .thenCombine(client.placement().oracle().current(), (counted, now) -> {
+          long header = options.revision() == 0 ? pages.revision() : now.revision();
+          return RangeResponse.newBuilder()
+              .setHeader(headers.at(header))
+              .setCount(counted.count())
+              .setMore(options.limit() > 0 && counted.count() > sent)
+              .build();
+        })
+        .whenComplete((last, failure) -> {
+          if (failure == null) {
+            memory.end();
+            call.onNext(RangeStreamResponse.newBuilder().setRangeResponse(last).build());
+            call.onCompleted();
+          } else {
+            fail(failure);
+          }
+        });
+  }
+}

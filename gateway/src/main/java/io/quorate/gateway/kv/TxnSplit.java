@@ -1,0 +1,86 @@
+package io.quorate.gateway.kv;
+
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnOp;
+import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Separates the large reads from a transaction. The transaction runs without them, and they are read afterwards from
+ * the state before it or after it. Pure.
+ */
+final class TxnSplit {
+  private TxnSplit() {}
+
+  /** Returns whether an operation returns any number of keys. */
+  static boolean returnsMany(TxnOp op) {
+    return op instanceof TxnOp.Range read
+        ? isMany(read.range()) && !read.options().countOnly()
+        : op instanceof TxnOp.Delete delete
+            && isMany(delete.range())
+            && delete.options().previous();
+  }
+
+  private static boolean isMany(KeyRange range) {
+    return !range.isSingle() && !range.isEmpty();
+  }
+
+  /** Returns the transaction in which these operations only count their keys. */
+  static Txn withoutLargeReads(Txn txn) {
+    return new Txn(
+        txn.compares(),
+        txn.success().stream().map(TxnSplit::withoutLargeRead).toList(),
+        txn.failure().stream().map(TxnSplit::withoutLargeRead).toList());
+  }
+
+  private static TxnOp withoutLargeRead(TxnOp op) {
+    if (op instanceof TxnOp.Nested nested) {
+      return TxnOp.txn(withoutLargeReads(nested.txn()));
+    } else if (op instanceof TxnOp.Range read && returnsMany(op)) {
+      return TxnOp.range(read.range(), read.options().withCountOnly());
+    } else if (op instanceof TxnOp.Delete delete && returnsMany(op)) {
+      return TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
+    }
+    return op;
+  }
+
+  /** Returns whether there are large reads, and each sees the state before the transaction or after it in every branch. */
+  static boolean isPossible(Txn txn) {
+    return flatten(List.of(TxnOp.txn(txn))).stream().anyMatch(TxnSplit::returnsMany)
+        && Stream.of(txn.success(), txn.failure())
+            .map(TxnSplit::flatten)
+            .allMatch(ops -> IntStream.range(0, ops.size())
+                .filter(i -> returnsMany(ops.get(i)) && !namesRevision(ops.get(i)))
+                .noneMatch(i -> touches(ops.subList(0, i), ops.get(i))
+                    && touches(ops.subList(i, ops.size()), ops.get(i))));
+  }
+
+  private static boolean namesRevision(TxnOp op) {
+    return op instanceof TxnOp.Range read && read.options().revision() != 0;
+  }
+
+  /** Returns the operations with those of both branches in place of each nested transaction. */
+  static List<TxnOp> flatten(List<TxnOp> ops) {
+    return ops.stream()
+        .flatMap(op -> op instanceof TxnOp.Nested nested
+            ? Stream.concat(
+                flatten(nested.txn().success()).stream(), flatten(nested.txn().failure()).stream())
+            : Stream.of(op))
+        .toList();
+  }
+
+  /** Returns whether one of the operations writes in the range of another one. None is a nested transaction. */
+  static boolean touches(List<TxnOp> ops, TxnOp other) {
+    return ops.stream().anyMatch(op -> op.writes() && range(op).overlaps(range(other)));
+  }
+
+  static KeyRange range(TxnOp op) {
+    List<KeyRange> ranges = new ArrayList<>(1);
+    op.ranges(ranges::add);
+    return ranges.get(0);
+  }
+}

@@ -1,0 +1,150 @@
+package io.quorate.gateway.lock;
+
+import io.grpc.Context;
+import io.quorate.client.Compare;
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
+import io.quorate.client.PutResult;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RevisionFilter;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
+import io.quorate.gateway.call.EtcdErrors;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The queue of waiters for a name. Each has a key under its lease, and the create revisions define the order (etcd
+ * client/v3/concurrency). Locks and elections use it. Owned by a gateway. Calls never block.
+ * <p>The keys of a name can be in several regions. A waiter first creates its key and then reads the keys before it.
+ * That read contains every key with a lower create revision, since revisions follow real time.
+ */
+public final class WaiterQueue {
+  /** Maximum number of waiting calls. Further ones are refused. */
+  private static final int WAITING_MAX = 100_000;
+
+  /** Time to live that etcd gives the lease of a caller without one. */
+  private static final long OWN_LEASE_SECONDS = 60;
+
+  private final QuorateClient client;
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  public WaiterQueue(QuorateClient client) {
+    this.client = client;
+  }
+
+  /**
+   * A place in the queue.
+   *
+   * @param prefix prefix of all keys of the name
+   * @param key key of this place
+   * @param created create revision of the key
+   * @param lease lease of the key
+   * @param revision revision of this state
+   * @param value previous value, if the key already existed
+   */
+  record Place(
+      Bytes prefix, Bytes key, long created, long lease, long revision, Optional<Bytes> value) {}
+
+  public static Bytes prefix(Bytes name) {
+    return name.concat(Bytes.utf8("/"));
+  }
+
+  /** Returns the key of the waiter with this lease. */
+  public static Bytes key(Bytes name, long lease) {
+    return prefix(name).concat(Bytes.utf8(Long.toString(lease, 16)));
+  }
+
+  /** Returns the caller's lease, or grants a new one. */
+  CompletableFuture<Long> lease(long brought) {
+    return brought != 0
+        ? CompletableFuture.completedFuture(brought)
+        : client.leases().grant(OWN_LEASE_SECONDS).thenApply(lease -> lease.id());
+  }
+
+  /** Takes a place in the queue. A waiter with the same lease keeps its existing place. */
+  CompletableFuture<Place> enter(Bytes name, long lease, Bytes value) {
+    Bytes prefix = prefix(name);
+    Bytes key = key(name, lease);
+    return client
+        .txn()
+        .when(Compare.createRevision(key, Compare.Relation.EQUAL, 0))
+        .then(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease)))
+        .otherwise(TxnOp.get(key))
+        .commit()
+        .thenApply(result -> place(prefix, key, lease, result));
+  }
+
+  private static Place place(Bytes prefix, Bytes key, long lease, TxnResult result) {
+    if (result.results().get(0) instanceof PutResult) {
+      return new Place(prefix, key, result.revision(), lease, result.revision(), Optional.empty());
+    }
+    KeyValue found = result.range(0).kvs().get(0);
+    return new Place(
+        prefix, key, found.createRevision(), lease, result.revision(), Optional.of(found.value()));
+  }
+
+  /** Completes when no key is left before the place. Fails when the call ends, or with the error of the cluster. */
+  CompletableFuture<Void> turn(Place place, Context call) {
+    if (waiting.incrementAndGet() > WAITING_MAX) {
+      waiting.decrementAndGet();
+      return CompletableFuture.failedFuture(EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException());
+    }
+    CompletableFuture<Void> done =
+        new PredecessorWait(client, this::lastBefore, place, call).begin();
+    return done.whenComplete((turn, failure) -> waiting.decrementAndGet());
+  }
+
+  /** Returns the key directly before the place; empty if there is none. */
+  private CompletableFuture<RangeResult> lastBefore(Place place) {
+    return client.range(
+        KeyRange.prefix(place.prefix()),
+        RangeOptions.DEFAULT
+            .filtered(new RevisionFilter(0, 0, 0, place.created() - 1))
+            .sortedBy(SortTarget.CREATE, SortOrder.DESCENDING)
+            .withKeysOnly()
+            .withoutCount()
+            .withLimit(1));
+  }
+
+  /** Returns the first key of the queue. */
+  CompletableFuture<RangeResult> first(Bytes name) {
+    return client.range(
+        KeyRange.prefix(prefix(name)),
+        RangeOptions.DEFAULT
+            .sortedBy(SortTarget.CREATE, SortOrder.ASCENDING)
+            .withoutCount()
+            .withLimit(1));
+  }
+
+  /** Reads the key of a place. */
+  CompletableFuture<RangeResult> check(Place place) {
+    return client.range(KeyRange.single(place.key()), RangeOptions.DEFAULT);
+  }
+
+  /** Deletes a place, but not a later one with the same key. */
+  CompletableFuture<TxnResult> leave(Bytes key, long created) {
+    return client
+        .txn()
+        .when(Compare.createRevision(key, Compare.Relation.EQUAL, created))
+        .then(TxnOp.delete(KeyRange.single(key), DeleteOptions.DEFAULT))
+        .commit();
+  }
+
+  /** Changes the value of a place, if it still exists. */
+  CompletableFuture<TxnResult> change(Bytes key, long created, long lease, Bytes value) {
+    return client
+        .txn()
+        .when(Compare.createRevision(key, Compare.Relation.EQUAL, created))
+        .then(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease)))
+        .commit();
+  }
+}

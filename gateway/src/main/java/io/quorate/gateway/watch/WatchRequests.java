@@ -1,0 +1,62 @@
+package io.quorate.gateway.watch;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.watch.WatchOptions;
+import io.quorate.gateway.call.EtcdKeys;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchCreateRequest.FilterType;
+import java.time.Duration;
+
+/** Converts etcd's watch requests to those of the SDK (etcd server/etcdserver/api/v3rpc/watch.go). Stateless. */
+final class WatchRequests {
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
+
+  private WatchRequests() {}
+
+  /** Returns the range to watch. Unlike in KV, an empty key means the smallest key. */
+  static KeyRange range(WatchCreateRequest request) {
+    ByteString key = request.getKey().isEmpty() ? ZERO : request.getKey();
+    return EtcdKeys.range(key, request.getRangeEnd());
+  }
+
+  /**
+   * Returns the reason why a watch is refused; empty if it is accepted.
+   *
+   * @param doubled whether the stream already has a watch with the requested id
+   */
+  static String refusal(WatchCreateRequest request, KeyRange range, boolean doubled) {
+    if (range.isEmpty()) {
+      return "mvcc: watcher range is empty";
+    }
+    if (request.getStartRevision() < 0) {
+      return "etcdserver: mvcc: required revision has been compacted";
+    }
+    return request.getWatchId() != 0 && doubled
+        ? "mvcc: duplicate watch ID provided on the WatchStream"
+        : "";
+  }
+
+  static boolean isMute(WatchCreateRequest request) {
+    return request.getFiltersList().contains(FilterType.NOPUT)
+        && request.getFiltersList().contains(FilterType.NODELETE);
+  }
+
+  /**
+   * Returns the options of the watch without its start revision.
+   *
+   * @param progress interval of progress notifications, if they are requested
+   */
+  static WatchOptions options(WatchCreateRequest request, Duration progress) {
+    WatchOptions options = WatchOptions.DEFAULT;
+    if (request.getFiltersList().contains(FilterType.NOPUT)) {
+      options = options.withoutPuts();
+    } else if (request.getFiltersList().contains(FilterType.NODELETE)) {
+      options = options.withoutDeletes();
+    }
+    if (request.getPrevKv()) {
+      options = options.withPrevious();
+    }
+    return request.getProgressNotify() ? options.withProgressEvery(progress) : options;
+  }
+}

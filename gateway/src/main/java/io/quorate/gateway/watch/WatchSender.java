@@ -1,0 +1,161 @@
+package io.quorate.gateway.watch;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.gateway.http.ClientConnection;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.MessagePart;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.proto.etcd.WatchResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the responses of one stream of etcd's Watch service in order, and counts the memory of those that wait. The
+ * fragments of a response follow each other directly, since etcd's Go client drops other responses between them. Owned
+ * by its {@link EtcdWatchStream}, whose lock guards it.
+ */
+final class WatchSender {
+  /** A large revision that is sent as fragments with these common fields. */
+  private record Fragments(LargeMessage events, WatchResponse common) {}
+
+  private final ServerCallStreamObserver<Object> call;
+  private final MemoryPool memory;
+  private final Runnable disconnect = ClientConnection.closer();
+  private final Executor locked;
+  private final Consumer<Throwable> onFailure;
+
+  /** Responses and fragmented responses, from the first fragmented one that has not been sent completely. */
+  private final Deque<Object> queue = new ArrayDeque<>();
+
+  private final List<LargeMessage> large = new ArrayList<>();
+
+  /** Size of the events that were sent while the stream was not ready. */
+  private long unwritten;
+
+  private boolean reading;
+  private boolean ended;
+
+  /**
+   * Creates the sender of the call that the current thread serves.
+   *
+   * @param locked runs a task under the stream's lock, and lets the stream continue afterwards
+   */
+  WatchSender(
+      ServerCallStreamObserver<Object> call,
+      RequestMemory memory,
+      Executor locked,
+      Consumer<Throwable> onFailure) {
+    this.call = call;
+    this.memory = memory.pool(Part.WATCHES);
+    this.locked = locked;
+    this.onFailure = onFailure;
+  }
+
+  boolean isReady() {
+    return queue.isEmpty() && call.isReady();
+  }
+
+  /** Returns whether events can be sent: the stream is ready, or there is memory for them. */
+  boolean tryReserve(long bytes) {
+    if (isReady()) {
+      return true;
+    }
+    if (!memory.tryGrow(bytes)) {
+      return false;
+    }
+    unwritten += bytes;
+    return true;
+  }
+
+  void send(WatchResponse response) {
+    enqueue(response);
+  }
+
+  /** Sends one response and closes it afterwards. */
+  void send(LargeMessage response) {
+    own(response);
+    enqueue(response);
+  }
+
+  /** Sends events as fragments and closes them afterwards. */
+  void sendFragments(LargeMessage events, WatchResponse common) {
+    own(events);
+    enqueue(new Fragments(events, common));
+  }
+
+  private void own(LargeMessage message) {
+    large.removeIf(LargeMessage::isClosed);
+    large.add(message);
+    message.limitReadTime(disconnect);
+  }
+
+  private void enqueue(Object response) {
+    if (!ended) {
+      queue.add(response);
+      proceed();
+    }
+  }
+
+  /** Sends what can be sent now. */
+  void proceed() {
+    while (!queue.isEmpty() && !(queue.element() instanceof Fragments)) {
+      call.onNext(queue.remove());
+    }
+    if (queue.peek() instanceof Fragments fragments && !reading && call.isReady()) {
+      reading = true;
+      var unused = CompletableFuture.completedFuture(fragments)
+          .thenApplyAsync(WatchSender::next, fragments.events().executor())
+          .whenComplete((fragment, failure) ->
+              locked.execute(() -> sendFragment(fragments, fragment, failure)));
+    }
+    if (isReady()) {
+      memory.release(unwritten);
+      unwritten = 0;
+    }
+  }
+
+  /** Returns the next fragments: one for each part, since two parts together may be too large for the client. */
+  private static List<WatchResponse> next(Fragments fragments) {
+    List<WatchResponse> next = new ArrayList<>();
+    List<MessagePart> parts = fragments.events().next();
+    for (MessagePart part : parts) {
+      boolean last = next.size() == parts.size() - 1 && !fragments.events().hasNext();
+      next.add(fragments.common().toBuilder()
+          .mergeFrom(((MessagePart.Fields) part).decode())
+          .setFragment(!last)
+          .build());
+    }
+    return next;
+  }
+
+  private void sendFragment(
+      Fragments fragments, List<WatchResponse> next, @Nullable Throwable failure) {
+    if (failure != null) {
+      onFailure.accept(failure);
+    } else if (!ended) {
+      next.forEach(call::onNext);
+      reading = false;
+      if (!fragments.events().hasNext()) {
+        queue.remove();
+        fragments.events().close();
+      }
+    }
+  }
+
+  /** Releases everything at the end of the stream. */
+  void end() {
+    ended = true;
+    queue.clear();
+    large.forEach(LargeMessage::closeUnlessDetached);
+    memory.release(unwritten);
+    unwritten = 0;
+  }
+}

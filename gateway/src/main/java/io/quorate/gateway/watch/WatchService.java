@@ -1,0 +1,109 @@
+package io.quorate.gateway.watch;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.Callers;
+import io.quorate.auth.Principal;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.OracleState;
+import io.quorate.client.watch.WatchClient.WatchSubscription;
+import io.quorate.client.watch.WatchListener;
+import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.call.ResponseHeaders;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.gateway.large.LargeMethods;
+import io.quorate.memory.RequestMemory;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.etcd.ResponseHeader;
+import io.quorate.proto.etcd.WatchCreateRequest;
+import io.quorate.proto.etcd.WatchGrpc;
+import io.quorate.proto.etcd.WatchRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * etcd's Watch service over any number of regions. Owned by a gateway. Streams arrive on I/O threads and never block.
+ */
+public final class WatchService implements WatchBackend {
+  private final QuorateClient client;
+  private final ResponseHeaders headers;
+  private final Access access;
+  private final Duration progress;
+  private final RequestMemory memory;
+  private final Executor disk;
+
+  /**
+   * Creates the service.
+   *
+   * @param progress interval of progress notifications on idle watches
+   * @param disk reads and writes large responses
+   */
+  public WatchService(
+      QuorateClient client,
+      ResponseHeaders headers,
+      Access access,
+      Duration progress,
+      RequestMemory memory,
+      Executor disk) {
+    this.client = client;
+    this.headers = headers;
+    this.access = access;
+    this.progress = progress;
+    this.memory = memory;
+    this.disk = disk;
+  }
+
+  public ServerServiceDefinition definition() {
+    return ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+        .addMethod(
+            LargeMethods.of(WatchGrpc.getWatchMethod()),
+            ServerCalls.asyncBidiStreamingCall(this::open))
+        .build();
+  }
+
+  private StreamObserver<WatchRequest> open(StreamObserver<Object> responses) {
+    Principal caller = Callers.current();
+    return new EtcdWatchStream(
+        this, range -> access.refusalToWatch(caller, range), memory, (ServerCallStreamObserver<
+                Object>)
+            responses);
+  }
+
+  @Override
+  public WatchSubscription watch(
+      KeyRange range, WatchCreateRequest request, long start, WatchListener listener) {
+    return client.watch(
+        range, WatchRequests.options(request, progress).from(start).withFragments(), listener, 1);
+  }
+
+  @Override
+  public CompletableFuture<Long> currentRevision() {
+    return client.placement().oracle().current().thenApply(OracleState::revision);
+  }
+
+  @Override
+  public long newestKnownRevision() {
+    return client.placement().oracle().newestKnown().revision();
+  }
+
+  @Override
+  public ResponseHeader header(long revision) {
+    return headers.at(revision);
+  }
+
+  @Override
+  public LargeMessage newLargeMessage() {
+    return new LargeMessage(memory, disk);
+  }
+
+  @Override
+  public void schedule(long delayMillis, Runnable task) {
+    // The task does not block, so it runs on the timer's thread.
+    CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(task);
+  }
+}

@@ -1,0 +1,151 @@
+package io.quorate.placement.node.admin;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.placement.cluster.ClusterImage;
+import io.quorate.placement.cluster.Compact;
+import io.quorate.placement.cluster.DeleteGcBarrier;
+import io.quorate.placement.cluster.PlacementRecord;
+import io.quorate.placement.cluster.RecordRevisionTime;
+import io.quorate.placement.history.GcBarrier;
+import io.quorate.placement.history.HistoryLimits;
+import io.quorate.placement.history.RetentionTracker;
+import io.quorate.placement.history.TimeMap;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.proto.RevisionAge;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the periodic tasks for the history on PD's leader. It records the times of revisions, compacts automatically and
+ * deletes expired GC barriers. Thread-safe; {@code PlacementLoop} calls {@link #tick}.
+ */
+public final class HistoryHost {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryHost.class);
+
+  private final PlacementGroup group;
+  private final HistoryLimits limits;
+  private final LongSupplier nanoTime;
+  private final LongSupplier wallMillis;
+
+  @GuardedBy("this")
+  private @Nullable RetentionTracker retentionTracker;
+
+  @GuardedBy("this")
+  private long term;
+
+  private boolean proposing;
+
+  public HistoryHost(
+      PlacementGroup group, HistoryLimits limits, LongSupplier nanoTime, LongSupplier wallMillis) {
+    this.group = group;
+    this.limits = limits;
+    this.nanoTime = nanoTime;
+    this.wallMillis = wallMillis;
+  }
+
+  HistoryLimits limits() {
+    return limits;
+  }
+
+  /** Proposes the next due change. Called periodically on the leader. */
+  public synchronized void tick() {
+    OptionalLong revision = group.oracle().newest();
+    long leading = group.log().leadership().term();
+    if (revision.isEmpty()) {
+      retentionTracker = null;
+      return;
+    }
+    ClusterImage image = group.image();
+    long now = nanoTime.getAsLong();
+    RetentionTracker works = retentionTracker;
+    if (works == null || term != leading) {
+      works = new RetentionTracker(limits, image.history(), revision.getAsLong(), now);
+      retentionTracker = works;
+      term = leading;
+    }
+    TimeMap.Sample present = works.now(revision.getAsLong(), now, wallMillis.getAsLong());
+    long compacted = image.marks().compacted();
+    works.sample(present);
+    if (!proposing) {
+      works.due(image.history(), present, compacted, now).ifPresent(due -> propose(record(due)));
+    }
+  }
+
+  private static PlacementRecord record(RetentionTracker.Due due) {
+    if (due instanceof RetentionTracker.Compaction compaction) {
+      return new Compact(compaction.to(), 0);
+    } else if (due instanceof RetentionTracker.Note sample) {
+      return new RecordRevisionTime(sample.sample());
+    }
+    RetentionTracker.Expired over = (RetentionTracker.Expired) due;
+    return new DeleteGcBarrier(over.name(), over.renewals());
+  }
+
+  /** Proposes one record at a time. Other changes stay due until it is finished. */
+  private void propose(PlacementRecord record) {
+    proposing = true;
+    group.propose(
+        record,
+        error -> {
+          done();
+          LOG.info("history command failed: command={} cause={}", record, error.getMessage());
+        },
+        proposalResult -> {
+          done();
+          LOG.debug("history command applied: command={}", record);
+        });
+  }
+
+  private synchronized void done() {
+    proposing = false;
+  }
+
+  /** Returns the milliseconds until each barrier expires, as this leader measures them. */
+  synchronized Map<String, Long> left(Iterable<GcBarrier> gcBarriers) {
+    Map<String, Long> left = new TreeMap<>();
+    long now = nanoTime.getAsLong();
+    RetentionTracker works = retentionTracker;
+    for (GcBarrier gcBarrier : gcBarriers) {
+      left.put(
+          gcBarrier.name(),
+          works == null ? gcBarrier.ttlMillis() : works.leftMillis(gcBarrier, now));
+    }
+    return left;
+  }
+
+  /** Returns the newest revision at several times, the oldest first. */
+  synchronized List<RevisionAge> ages() {
+    RetentionTracker works = retentionTracker;
+    long now = wallMillis.getAsLong();
+    return works == null
+        ? List.of()
+        : works.times().since(group.image().marks().compacted()).stream()
+            .map(sample -> RevisionAge.newBuilder()
+                .setRevision(sample.revision())
+                .setAgeMs(Math.max(0, now - sample.wallMillis()))
+                .build())
+            .toList();
+  }
+
+  /** Returns least times since revisions were assigned, by monotonic clocks, the oldest first. */
+  synchronized List<RevisionAge> elapsed() {
+    RetentionTracker works = retentionTracker;
+    TimeMap times = works == null ? group.image().history().times() : works.times();
+    long age = works == null
+        ? times.last().age()
+        : works.now(0, nanoTime.getAsLong(), 0).age();
+    return times.samples().stream()
+        .map(sample -> RevisionAge.newBuilder()
+            .setRevision(sample.revision())
+            // Ages are rounded down, so their difference may be one too large.
+            .setAgeMs(Math.max(0, age - sample.age() - 1))
+            .build())
+        .toList();
+  }
+}

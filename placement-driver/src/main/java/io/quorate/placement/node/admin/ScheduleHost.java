@@ -1,0 +1,474 @@
+package io.quorate.placement.node.admin;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.model.StoreDescriptor;
+import io.quorate.model.StoreId;
+import io.quorate.placement.cluster.AllocateIds;
+import io.quorate.placement.cluster.ChangeStoreState;
+import io.quorate.placement.cluster.ProposalResult;
+import io.quorate.placement.cluster.SchedulerOverrides;
+import io.quorate.placement.metrics.PlacementMetrics;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.registry.ClusterInfo;
+import io.quorate.placement.registry.PlacementCommandSource;
+import io.quorate.placement.registry.RegionInfo;
+import io.quorate.placement.registry.RegistryHost;
+import io.quorate.placement.schedule.ClusterView;
+import io.quorate.placement.schedule.Operator;
+import io.quorate.placement.schedule.OperatorController;
+import io.quorate.placement.schedule.Planner;
+import io.quorate.placement.schedule.ReplicaIds;
+import io.quorate.placement.schedule.ScheduleConfig;
+import io.quorate.placement.schedule.Scheduler;
+import io.quorate.placement.schedule.Setting;
+import io.quorate.placement.schedule.Step;
+import io.quorate.placement.schedule.StoreView;
+import io.quorate.proto.PlacementCommand;
+import io.quorate.proto.StoreStats;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the operators on PD's leader: plans them in rounds, admits them, and returns their commands when heartbeats
+ * arrive. The state belongs to one term and is not persisted, except the settings of administrators.
+ *
+ * <p>Thread-safe: the object's monitor guards the state. The registry calls this object under its own lock. So this
+ * object must never call the registry while it holds its monitor.
+ */
+public final class ScheduleHost implements PlacementCommandSource {
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduleHost.class);
+
+  /** Number of replica ids that are allocated at once. */
+  private static final int IDS_PER_BLOCK = 1_000;
+
+  private static final double MIN_REPORTED_SHARE = 0.9;
+  private static final int SCATTERED_RANGES_MAX = 64;
+
+  private final PlacementGroup group;
+  private final ScheduleConfig scheduleConfig;
+  private final LongSupplier nanoTime;
+  private final PlacementMetrics metrics;
+  private final AtomicBoolean requestingIds = new AtomicBoolean();
+  private final AtomicBoolean retiring = new AtomicBoolean();
+
+  @GuardedBy("this")
+  private long term;
+
+  @GuardedBy("this")
+  private @Nullable OperatorController operatorController;
+
+  private final ReplicaIds ids = new ReplicaIds();
+
+  @GuardedBy("this")
+  private long round;
+
+  @GuardedBy("this")
+  private long roundNanos;
+
+  private boolean planning;
+  /** Values of the operator counters that were already added to the metrics. */
+  private final Map<OperatorController.State, Long> counted = new HashMap<>();
+
+  private final Map<String, Long> paused = new HashMap<>();
+  private final Map<KeyRange, Long> scattered = new LinkedHashMap<>();
+
+  public ScheduleHost(
+      PlacementGroup group,
+      ScheduleConfig scheduleConfig,
+      LongSupplier nanoTime,
+      PlacementMetrics metrics) {
+    this.group = group;
+    this.scheduleConfig = scheduleConfig;
+    this.nanoTime = nanoTime;
+    this.metrics = metrics;
+  }
+
+  private RegistryHost registry() {
+    return group.registry();
+  }
+
+  public synchronized void onLeading(long newTerm) {
+    if (operatorController != null && term >= newTerm) {
+      return;
+    }
+    term = newTerm;
+    operatorController = new OperatorController(scheduleConfig);
+    ids.forget();
+    round = 0;
+    planning = false;
+    counted.clear();
+    paused.clear();
+    scattered.clear();
+    // Settings from the previous leader's term, with the remaining times when they were recorded.
+    SchedulerOverrides reported = group.image().planning();
+    long now = nanoTime.getAsLong();
+    reported.paused().forEach((name, left) -> paused.put(name, left == 0 ? 0 : until(now, left)));
+    reported.scattered().forEach((range, left) -> scattered.put(range, until(now, left)));
+  }
+
+  private static long until(long nowNanos, long millis) {
+    long until = nowNanos + millis * 1_000_000;
+    return until == 0 ? 1 : until;
+  }
+
+  /** Returns the current settings of administrators for the log. */
+  synchronized SchedulerOverrides overrides() {
+    long now = nanoTime.getAsLong();
+    TreeMap<String, Long> pauses = new TreeMap<>();
+    paused.forEach((name, until) -> pauses.put(name, until == 0 ? 0 : left(now, until)));
+    Map<KeyRange, Long> ranges = new LinkedHashMap<>();
+    scattered.forEach((range, until) -> ranges.put(range, left(now, until)));
+    return new SchedulerOverrides(pauses, ranges);
+  }
+
+  private static long left(long nowNanos, long until) {
+    return Math.max(1, (until - nowNanos) / 1_000_000);
+  }
+
+  public synchronized void onLeadershipLost(long oldTerm) {
+    if (term <= oldTerm) {
+      operatorController = null;
+    }
+  }
+
+  ScheduleConfig scheduleConfig() {
+    return scheduleConfig;
+  }
+
+  @Override
+  public synchronized List<PlacementCommand> heard(StoreId from, RegionInfo region) {
+    if (operatorController == null) {
+      return List.of();
+    }
+    return operatorController
+        .heard(region, nanoTime.getAsLong())
+        .filter(dispatch -> dispatch.store().equals(from))
+        .map(dispatch -> List.of(dispatch.order()))
+        .orElse(List.of());
+  }
+
+  @Override
+  public synchronized boolean isExpected(RegionId region, StoreId store) {
+    return operatorController != null
+        && operatorController.running(region).stream()
+            .flatMap(progress -> progress.operator().steps().stream())
+            .anyMatch(step -> step instanceof Step.AddLearner add && add.store().equals(store));
+  }
+
+  /**
+   * Runs one round: repeats commands, ends late operators, and plans and admits new ones. Returns whether operators are
+   * running or were planned.
+   */
+  boolean round() {
+    synchronized (this) {
+      round++;
+    }
+    Optional<ClusterView> seen = view();
+    if (seen.isEmpty()) {
+      return false;
+    }
+    long startedAt = nanoTime.getAsLong();
+    ClusterView view = seen.get();
+    tick(view);
+    retire(view);
+    boolean ready = isReady(view);
+    List<Scheduler> rules = rules();
+    List<Operator> planned =
+        ready ? Planner.plan(view, scheduleConfig, rules, pausedNow()) : List.of();
+    for (Operator operator : planned) {
+      submit(operator)
+          .ifPresent(
+              reason -> LOG.debug("operator rejected: operator={} cause={}", operator, reason));
+    }
+    long took = nanoTime.getAsLong() - startedAt;
+    metrics.planned(planned.size(), took);
+    synchronized (this) {
+      planning = ready;
+      roundNanos = took;
+      count();
+      return !planned.isEmpty()
+          || (operatorController != null && !operatorController.running().isEmpty());
+    }
+  }
+
+  private synchronized void count() {
+    if (operatorController == null) {
+      return;
+    }
+    metrics.operatorsRunning(operatorController.running().size());
+    operatorController.endedCounts().forEach((how, total) -> {
+      Long before = counted.put(how, total);
+      if (before == null || total > before) {
+        metrics.operatorsEnded(
+            how.name().toLowerCase(Locale.ROOT), total - (before == null ? 0 : before));
+      }
+    });
+  }
+
+  /** Returns the current input for the schedulers; empty if this member is not the leader. Changes nothing. */
+  Optional<ClusterView> view() {
+    Optional<ClusterInfo> clusterInfo = registry().heard();
+    if (clusterInfo.isEmpty() || !group.image().isBootstrapped()) {
+      return Optional.empty();
+    }
+    ClusterInfo cluster = clusterInfo.get();
+    long now = cluster.nowNanos();
+    List<StoreView> stores = new ArrayList<>();
+    Duration longestUptime = cluster.stores().stream()
+        .map(ScheduleHost::uptime)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+    ClusterView.Busy busy;
+    long number;
+    synchronized (this) {
+      OperatorController open = operatorController;
+      if (open == null) {
+        return Optional.empty();
+      }
+      for (ClusterInfo.StoreInfo store : cluster.stores()) {
+        stores.add(
+            storeView(store, open.quota(store.store().id(), uptime(store), longestUptime, now)));
+      }
+      busy = open.busy(now);
+      number = round;
+    }
+    return Optional.of(ClusterView.of(stores, cluster.regions(), busy, now, number)
+        .withDamaged(cluster.damaged()));
+  }
+
+  private static Duration uptime(ClusterInfo.StoreInfo store) {
+    return Duration.ofMillis(store.stats().map(StoreStats::getUptimeMs).orElse(0L));
+  }
+
+  private static StoreView storeView(ClusterInfo.StoreInfo reported, StoreView.Quota quota) {
+    StoreStats stats = reported.stats().orElse(StoreStats.getDefaultInstance());
+    return new StoreView(
+        reported.store(),
+        reported.liveness(),
+        new StoreView.Disk(
+            stats.getCapacityBytes(),
+            stats.getAvailableBytes(),
+            stats.getUsedBytes(),
+            stats.getOutOfSpace(),
+            stats.getDiskStalled()),
+        stats.getStopping(),
+        stats.getRegionCount(),
+        quota,
+        StoreView.Tally.NONE);
+  }
+
+  /**
+   * Returns whether enough heartbeats have arrived. Otherwise a new leader would treat unreported replicas as lost and
+   * their stores as empty.
+   */
+  private boolean isReady(ClusterView view) {
+    if (planning || view.heardShare() >= MIN_REPORTED_SHARE) {
+      return true;
+    }
+    return registry()
+        .heard()
+        .filter(clusterInfo -> clusterInfo.nowNanos() - clusterInfo.sinceNanos()
+            >= scheduleConfig.nanos(Setting.SCHEDULE_COLLECT_TIME))
+        .isPresent();
+  }
+
+  private void tick(ClusterView view) {
+    Map<RegionId, RegionInfo> known = new HashMap<>();
+    List<OperatorController.Progress> running;
+    synchronized (this) {
+      running = operatorController == null ? List.of() : List.copyOf(operatorController.running());
+    }
+    // Look up regions that are being merged first. If one disappears in between, the lookup of its
+    // left neighbour shows the merge.
+    running.forEach(progress -> progress.operator().rights().forEach(id -> lookUp(id, known)));
+    running.forEach(progress -> lookUp(progress.operator().id(), known));
+    List<OperatorController.Dispatch> due;
+    synchronized (this) {
+      // Only operators whose regions were looked up: one that was admitted since would seem to have
+      // no region.
+      due = operatorController == null
+          ? List.of()
+          : operatorController.tick(
+              running,
+              id -> Optional.ofNullable(known.get(id)),
+              store -> view.store(store).filter(StoreView::isGivenUp).isPresent(),
+              store -> view.store(store).filter(StoreView::isUp).isEmpty(),
+              nanoTime.getAsLong());
+      long now = nanoTime.getAsLong();
+      paused.values().removeIf(until -> until != 0 && now - until >= 0);
+      scattered.values().removeIf(until -> now - until >= 0);
+    }
+    due.forEach(dispatch -> registry().order(dispatch.store(), List.of(dispatch.order())));
+  }
+
+  private void lookUp(RegionId id, Map<RegionId, RegionInfo> into) {
+    registry().region(id).ifPresent(region -> into.put(id, region));
+  }
+
+  /**
+   * Admits an operator and sends its first command.
+   *
+   * @return why it was rejected; empty if it is running
+   */
+  Optional<String> submit(Operator operator) {
+    Optional<RegionInfo> now = registry().region(operator.id());
+    if (now.isEmpty()) {
+      return Optional.of("region " + operator.id() + " is unknown");
+    }
+    Optional<OperatorController.Dispatch> first;
+    synchronized (this) {
+      if (operatorController == null) {
+        return Optional.of("this PD is not the leader");
+      }
+      if (ids.isLow(operator.id(), operator.idsWanted())) {
+        requestIds();
+      }
+      if (!ids.suffices(operator.id(), operator.idsWanted())) {
+        return Optional.of("no replica ids are allocated yet; retry");
+      }
+      long at = nanoTime.getAsLong();
+      Optional<String> refusal = operatorController.admit(operator, now.get(), ids::take, at);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+      LOG.info("operator started: {}", operator);
+      first = operatorController.heard(now.get(), at);
+    }
+    first.ifPresent(dispatch -> registry().order(dispatch.store(), List.of(dispatch.order())));
+    return Optional.empty();
+  }
+
+  @GuardedBy("this")
+  private void requestIds() {
+    if (!requestingIds.compareAndSet(false, true)) {
+      return;
+    }
+    long requestedAt = term;
+    group.propose(
+        new AllocateIds(IDS_PER_BLOCK),
+        error -> {
+          requestingIds.set(false);
+          LOG.info("allocating replica ids failed: cause={}", error.getMessage());
+        },
+        proposalResult -> {
+          requestingIds.set(false);
+          if (proposalResult instanceof ProposalResult.Given given) {
+            synchronized (this) {
+              // Ids that were allocated for another term are dropped. They are never reused.
+              if (term == requestedAt) {
+                ids.give(given.value(), IDS_PER_BLOCK);
+              }
+            }
+          }
+        });
+  }
+
+  /** Retires drained stores that have no replicas left. */
+  private void retire(ClusterView view) {
+    for (StoreView store : view.stores()) {
+      boolean empty = store.tally().replicas() == 0
+          && (store.held() == 0 || store.liveness() == StoreDescriptor.State.DOWN);
+      boolean reported = store.liveness() != StoreDescriptor.State.DISCONNECTED;
+      if (store.isDraining() && empty && reported && retiring.compareAndSet(false, true)) {
+        group.propose(
+            new ChangeStoreState(
+                store.id(), StoreDescriptor.State.DRAINING, StoreDescriptor.State.RETIRED),
+            error -> {
+              retiring.set(false);
+              LOG.info(
+                  "retiring a store failed: store={} cause={}", store.id(), error.getMessage());
+            },
+            proposalResult -> {
+              retiring.set(false);
+              LOG.info("store retired: store={}", store.id());
+            });
+      }
+    }
+  }
+
+  synchronized List<Scheduler> rules() {
+    return Planner.rules(List.copyOf(scattered.keySet()));
+  }
+
+  private synchronized Set<String> pausedNow() {
+    return new HashSet<>(paused.keySet());
+  }
+
+  /** Returns the paused schedulers with the end of the pause (nanoseconds; 0: until resumed). */
+  synchronized Map<String, Long> paused() {
+    return Map.copyOf(paused);
+  }
+
+  /**
+   * Pauses a scheduler.
+   *
+   * @param millis duration; 0: until resumed
+   */
+  synchronized void pause(String name, long millis) {
+    paused.put(name, millis == 0 ? 0 : until(nanoTime.getAsLong(), millis));
+  }
+
+  synchronized void resume(String name) {
+    paused.remove(name);
+  }
+
+  /** Scatters the regions of a range for a limited time. Returns false if too many ranges are being scattered. */
+  synchronized boolean scatter(KeyRange range) {
+    if (scattered.size() >= SCATTERED_RANGES_MAX) {
+      return false;
+    }
+    scattered.put(
+        range,
+        until(nanoTime.getAsLong(), scheduleConfig.time(Setting.SCATTER_TTL).toMillis()));
+    return true;
+  }
+
+  synchronized boolean cancel(RegionId region) {
+    return operatorController != null
+        && operatorController.cancel(region, "cancelled by an administrator", nanoTime.getAsLong());
+  }
+
+  /** Returns the running operators, followed by the newest finished ones. */
+  synchronized List<OperatorController.Progress> operators(int endedMax) {
+    List<OperatorController.Progress> all = new ArrayList<>();
+    if (operatorController != null) {
+      all.addAll(operatorController.running());
+      all.addAll(operatorController.ended(endedMax));
+    }
+    return all;
+  }
+
+  synchronized Optional<OperatorController.Progress> running(RegionId region) {
+    return operatorController == null ? Optional.empty() : operatorController.running(region);
+  }
+
+  /** Returns whether enough heartbeats have arrived to schedule. */
+  synchronized boolean isPlanning() {
+    return operatorController != null && planning;
+  }
+
+  synchronized long lastRoundNanos() {
+    return roundNanos;
+  }
+
+  long nowNanos() {
+    return nanoTime.getAsLong();
+  }
+}

@@ -1,0 +1,118 @@
+package io.quorate.placement.node.group;
+
+import io.quorate.placement.cluster.ClusterImage;
+import io.quorate.placement.cluster.PlacementCodec;
+import io.quorate.placement.cluster.PlacementRecord;
+import io.quorate.placement.cluster.ProposalResult;
+import io.quorate.placement.cluster.RestoreCluster;
+import io.quorate.placement.node.PlacementStateMachine;
+import io.quorate.placement.oracle.OracleHost;
+import io.quorate.placement.registry.RegistryHost;
+import io.quorate.proto.PlacementError;
+import io.quorate.raft.Leadership;
+import io.quorate.raft.ReplicaId;
+import io.quorate.raft.ReplicatedLog;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The parts of this member that its services and periodic tasks use.
+ *
+ * @param log Raft log of the PD group
+ * @param machine applies the log to the cluster state
+ * @param oracle assigns revisions
+ * @param registry processes heartbeats
+ * @param rebuild provides a provisional cluster state while lost PD data is rebuilt
+ * @param members returns the addresses of the members by id
+ */
+public record PlacementGroup(
+    ReplicatedLog<ProposalResult> log,
+    PlacementStateMachine machine,
+    OracleHost oracle,
+    RegistryHost registry,
+    RebuildHost rebuild,
+    Supplier<Map<Long, String>> members) {
+  /** Index and term of the position before the first entry of the log. */
+  public static final long SEED_INDEX = 1;
+
+  public static final long SEED_TERM = 1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
+
+  /** Creates the parts that depend on the leader's address. */
+  public static PlacementGroup of(
+      ReplicatedLog<ProposalResult> log,
+      PlacementStateMachine machine,
+      Function<Supplier<String>, OracleHost> oracle,
+      Function<Supplier<String>, RegistryHost> registry,
+      RebuildHost rebuild,
+      Supplier<Map<Long, String>> members) {
+    Supplier<String> leaderAddress = () -> leaderAddress(log, members.get());
+    return new PlacementGroup(
+        log, machine, oracle.apply(leaderAddress), registry.apply(leaderAddress), rebuild, members);
+  }
+
+  public ClusterImage image() {
+    return rebuild.image();
+  }
+
+  public Map<Long, String> addresses() {
+    return members.get();
+  }
+
+  public PlacementError notLeader() {
+    return PlacementErrors.notLeader(leaderAddress(log, members.get()));
+  }
+
+  /**
+   * Proposes a record in the current term if this member is the leader. Calls exactly one of the two callbacks.
+   *
+   * @param refuse also called if the record was committed but rejected
+   */
+  public void propose(
+      PlacementRecord record, Consumer<PlacementError> refuse, Consumer<ProposalResult> done) {
+    Leadership leadership = log.leadership();
+    if (!leadership.leading()) {
+      refuse.accept(notLeader());
+      return;
+    }
+    if (rebuild.isCollecting() && !(record instanceof RestoreCluster)) {
+      refuse.accept(
+          PlacementErrors.of(
+              PlacementError.Code.UNAVAILABLE,
+              "the placement drivers are being rebuilt: complete the rebuild with 'quorate recover pd --finish'"));
+      return;
+    }
+    var unused = log.propose(PlacementCodec.encode(record), leadership.term())
+        .whenComplete((proposalResult, failure) -> {
+          try {
+            if (failure != null) {
+              refuse.accept(PlacementErrors.failed(failure, leaderAddress(log, members.get())));
+            } else if (proposalResult instanceof ProposalResult.Refused refused) {
+              refuse.accept(PlacementErrors.refused(refused));
+            } else {
+              done.accept(proposalResult);
+            }
+          } catch (RuntimeException e) {
+            // Catch all exceptions on this Raft thread: the caller may be gone or its stream
+            // broken, and nothing else would report it.
+            LOG.warn("sending a response failed: request={}", record.getClass().getSimpleName(), e);
+          }
+        });
+  }
+
+  /** Returns the leader's address. Empty if it is unknown, or if the last known leader is this member. */
+  private static String leaderAddress(
+      ReplicatedLog<ProposalResult> log, Map<Long, String> addresses) {
+    return log.leadership()
+        .leader()
+        .map(ReplicaId::store)
+        .filter(leader -> leader != log.self().store())
+        .map(addresses::get)
+        .orElse("");
+  }
+}

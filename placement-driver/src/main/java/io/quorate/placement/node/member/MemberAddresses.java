@@ -1,0 +1,80 @@
+package io.quorate.placement.node.member;
+
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.PlacementMember;
+import io.quorate.raft.Membership;
+import io.quorate.raft.ReplicaId;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Knows the addresses of the PD members. Raft's log has only their ids, and a member needs the addresses before it can apply its
+ * log. So the members announce them to each other, and store them in their identity files. Thread-safe; never blocks.
+ */
+public final class MemberAddresses {
+  private final long self;
+  private final Supplier<Identity> identity;
+  private final Map<Long, String> configured;
+  private final Map<Long, String> announced = new ConcurrentHashMap<>();
+  private final Map<Long, String> reportedByOthers = new ConcurrentHashMap<>();
+
+  public MemberAddresses(PlacementConfig config, Supplier<Identity> identity) {
+    this.self = config.memberId();
+    this.identity = identity;
+    this.configured = new ConcurrentHashMap<>(config.members());
+  }
+
+  /** Sets the address of this member, unless the member list has it. */
+  public void listensAt(String address) {
+    configured.putIfAbsent(self, address);
+  }
+
+  void onHeartbeat(MemberDisk heartbeat) {
+    for (PlacementMember member : heartbeat.getAddressesList()) {
+      (member.getMemberId() == heartbeat.getMemberId() ? announced : reportedByOthers)
+          .put(member.getMemberId(), member.getAddress());
+    }
+  }
+
+  public Optional<String> of(long member) {
+    return Optional.ofNullable(configured.get(member))
+        .or(() -> Optional.ofNullable(announced.get(member)))
+        .or(() -> Optional.ofNullable(identity.get().addresses().get(member)))
+        .or(() -> Optional.ofNullable(reportedByOthers.get(member)));
+  }
+
+  /** Omits the members whose address is not known yet. */
+  public SortedMap<Long, String> of(Collection<Long> members) {
+    SortedMap<Long, String> known = new TreeMap<>();
+    members.forEach(member -> of(member).ifPresent(address -> known.put(member, address)));
+    return known;
+  }
+
+  /** Returns this member, those of the membership, and those of its member list, which may be newer. */
+  SortedMap<Long, String> contacts(Membership membership) {
+    SortedSet<Long> all = ids(membership);
+    all.addAll(configured.keySet());
+    return of(all);
+  }
+
+  /** Returns the ids of voters and learners. */
+  public static SortedSet<Long> ids(Membership membership) {
+    SortedSet<Long> ids = ids(membership.voters());
+    ids.addAll(ids(membership.learners()));
+    return ids;
+  }
+
+  static SortedSet<Long> ids(Collection<ReplicaId> replicas) {
+    SortedSet<Long> ids = new TreeSet<>();
+    replicas.forEach(replica -> ids.add(replica.store()));
+    return ids;
+  }
+}

@@ -1,0 +1,112 @@
+package io.quorate.placement.node.member;
+
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.MemberStatus.Role;
+import io.quorate.raft.MembershipChange.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides the next step of adding or removing a PD member. A new member must be running before it is added, and copies the log
+ * as a learner before it votes. No step leaves the group without a live majority. Pure.
+ *
+ * @param members as the leader sees them
+ * @param featureLevel of the cluster
+ */
+record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
+  static final int MAX_VOTERS = 7;
+
+  /** What the leader does next. */
+  sealed interface Step {
+    record Done() implements Step {}
+
+    record Refuse(String reason) implements Step {}
+
+    record Wait(String reason) implements Step {}
+
+    record Change(Kind kind) implements Step {}
+
+    /** The leader is to be removed, so another voter must lead first. */
+    record TransferLeadership() implements Step {}
+  }
+
+  MemberChangeRule {
+    members = List.copyOf(members);
+  }
+
+  Step add(long id) {
+    Optional<MemberStatus> found = find(id);
+    if (found.isPresent() && isVoter(found.get())) {
+      return new Step.Done();
+    }
+    if (found.isPresent() && found.get().getRole() == Role.REMOVED) {
+      return new Step.Refuse(
+          "PD member " + id
+              + " was removed, and ids are not reused: start it with a new --id and an empty --data-dir");
+    }
+    if (found.isEmpty() || !found.get().getUp()) {
+      return new Step.Wait(
+          "PD member " + id
+              + " has not contacted the leader: start it with --join, an empty --data-dir, and the members and itself in --peers");
+    }
+    if (found.get().getFeatureLevel() < featureLevel) {
+      return new Step.Refuse(
+          "the cluster has feature level " + featureLevel + ", PD member " + id + " supports "
+              + found.get().getFeatureLevel() + ": start it with the version that the others run");
+    }
+    if (voters().size() >= MAX_VOTERS) {
+      return new Step.Refuse("the PD group has " + MAX_VOTERS + " voters: remove one first");
+    }
+    return oldVersion()
+        .orElse(new Step.Change(
+            found.get().getRole() == Role.LEARNER ? Kind.PROMOTE : Kind.ADD_LEARNER));
+  }
+
+  Step remove(long id) {
+    Optional<MemberStatus> found =
+        find(id).filter(member -> isVoter(member) || member.getRole() == Role.LEARNER);
+    if (found.isEmpty()) {
+      return new Step.Done();
+    }
+    List<MemberStatus> rest =
+        voters().stream().filter(voter -> voter.getMemberId() != id).toList();
+    if (rest.isEmpty()) {
+      return new Step.Refuse("PD member " + id + " is the only voter: add another one first");
+    }
+    List<Long> down = rest.stream()
+        .filter(voter -> !voter.getUp())
+        .map(MemberStatus::getMemberId)
+        .toList();
+    if (rest.size() - down.size() <= rest.size() / 2) {
+      return new Step.Refuse("without PD member " + id
+          + " the group has no majority: start or remove the members " + down + " first");
+    }
+    return oldVersion()
+        .orElse(
+            found.get().getRole() == Role.LEADER
+                ? new Step.TransferLeadership()
+                : new Step.Change(Kind.REMOVE));
+  }
+
+  private Optional<Step> oldVersion() {
+    return voters().stream()
+        .filter(voter -> voter.getUp() && voter.getFeatureLevel() == 0)
+        .findFirst()
+        .map(
+            voter -> new Step.Wait(
+                "PD member " + voter.getMemberId()
+                    + " has not reported that it can change the group: upgrade it if it runs an older version"));
+  }
+
+  private Optional<MemberStatus> find(long id) {
+    return members.stream().filter(member -> member.getMemberId() == id).findFirst();
+  }
+
+  private List<MemberStatus> voters() {
+    return members.stream().filter(MemberChangeRule::isVoter).toList();
+  }
+
+  private static boolean isVoter(MemberStatus member) {
+    return member.getRole() == Role.LEADER || member.getRole() == Role.VOTER;
+  }
+}

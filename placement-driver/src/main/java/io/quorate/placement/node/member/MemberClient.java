@@ -1,0 +1,68 @@
+package io.quorate.placement.node.member;
+
+import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
+import io.quorate.proto.MembersRequest;
+import io.quorate.proto.MembersResponse;
+import io.quorate.proto.PlacementServiceGrpc;
+import io.quorate.raft.transport.ChannelFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Requests the state of another PD member, each time on a new connection. Thread-safe. */
+public final class MemberClient {
+  private static final long DEADLINE_SECONDS = 5;
+
+  private final ChannelFactory channels;
+
+  public MemberClient(ChannelFactory channels) {
+    this.channels = channels;
+  }
+
+  /** The future fails if the member does not respond in time. Never blocks. */
+  CompletableFuture<MembersResponse> members(String address, MembersRequest request) {
+    CompletableFuture<MembersResponse> result = new CompletableFuture<>();
+    ManagedChannel channel = channels.open(address);
+    PlacementServiceGrpc.newStub(channel)
+        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+        .members(request, new StreamObserver<>() {
+          @Override
+          public void onNext(MembersResponse response) {
+            result.complete(response);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            result.completeExceptionally(failure);
+            channel.shutdown();
+          }
+
+          @Override
+          public void onCompleted() {
+            channel.shutdown();
+          }
+        });
+    return result;
+  }
+
+  /** Returns the responses, with their states, of the other members that respond. Blocks until the rest have failed. */
+  public SortedMap<Long, MembersResponse> states(long self, Map<Long, String> members) {
+    MembersRequest request = MembersRequest.newBuilder().setWithState(true).build();
+    Map<Long, CompletableFuture<MembersResponse>> calls = new HashMap<>();
+    members.forEach((id, address) -> {
+      if (id != self) {
+        calls.put(id, members(address, request));
+      }
+    });
+    SortedMap<Long, MembersResponse> responses = new TreeMap<>();
+    calls.forEach((id, call) -> call.handle((response, failure) -> Optional.ofNullable(response))
+        .join()
+        .ifPresent(response -> responses.put(id, response)));
+    return responses;
+  }
+}

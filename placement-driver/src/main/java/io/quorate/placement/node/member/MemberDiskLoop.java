@@ -1,0 +1,169 @@
+package io.quorate.placement.node.member;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
+import io.quorate.model.Protocol;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.PlacementMember;
+import io.quorate.raft.Membership;
+import io.quorate.raft.host.RaftHost;
+import io.quorate.raft.storage.DiskSpaceLoop;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the state of this member's disk and the known addresses to the other PD members, and transfers the leadership while the disk is full. Owned by the
+ * node. Uses its own thread; {@link #disks} is thread-safe.
+ */
+public final class MemberDiskLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberDiskLoop.class);
+  private static final int CLOSE_SECONDS = 10;
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  /** Older reports are ignored: the member may be down. */
+  private static final long REPORT_AGE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private record Report(MemberDisk disk, long atNanos) {}
+
+  private final long self;
+  private final DiskSpaceLoop space;
+  private final MemberAddresses addresses;
+  private final Supplier<Membership> membership;
+  private final BooleanSupplier joining;
+  private final RaftHost host;
+  private final Map<Long, Report> reports = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService thread;
+
+  /**
+   * For one member.
+   *
+   * @param joining whether this member does not vote yet
+   */
+  public MemberDiskLoop(
+      long self,
+      DiskSpaceLoop space,
+      MemberAddresses addresses,
+      Supplier<Membership> membership,
+      BooleanSupplier joining,
+      RaftHost host) {
+    this.self = self;
+    this.space = space;
+    this.addresses = addresses;
+    this.membership = membership;
+    this.joining = joining;
+    this.host = host;
+    this.thread = Executors.newSingleThreadScheduledExecutor(
+        DaemonThreads.named("pd-" + self + "-member-disks"));
+    host.setStoreMessageListener(this::onHeartbeat);
+  }
+
+  /**
+   * Starts the thread.
+   *
+   * @param moveLeadership receives the members with free space while this member's disk is full; must do nothing on a follower
+   */
+  public void start(Consumer<Set<Long>> moveLeadership) {
+    var unused = thread.scheduleWithFixedDelay(
+        () -> sendHeartbeat(moveLeadership), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void onHeartbeat(long from, byte[] message) {
+    try {
+      MemberDisk disk = MemberDisk.parseFrom(message);
+      if (disk.getMemberId() == from) {
+        addresses.onHeartbeat(disk);
+        reports.put(from, new Report(disk, System.nanoTime()));
+      }
+    } catch (InvalidProtocolBufferException e) {
+      LOG.warn("PD member sent an invalid message: from_pd={} cause={}", from, e.getMessage());
+    }
+  }
+
+  private void sendHeartbeat(Consumer<Set<Long>> moveLeadership) {
+    try {
+      reportNow();
+      Set<Long> withSpace = withSpace(disks());
+      if (space.isFull() && !withSpace.isEmpty()) {
+        moveLeadership.accept(withSpace);
+      }
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed round must not stop the loop.
+      LOG.warn("checking the disks of the PD members failed: pd={}", self, e);
+    }
+  }
+
+  /** Sends this member's state to the others. Thread-safe. */
+  void reportNow() {
+    Map<Long, String> contacts = addresses.contacts(membership.get());
+    MemberDisk.Builder heartbeat = own().toBuilder();
+    contacts.forEach((id, address) ->
+        heartbeat.addAddresses(PlacementMember.newBuilder().setMemberId(id).setAddress(address)));
+    byte[] message = heartbeat.build().toByteArray();
+    for (long member : contacts.keySet()) {
+      if (member != self) {
+        host.sendStoreMessage(member, message);
+      }
+    }
+  }
+
+  static Set<Long> withSpace(Collection<MemberDisk> disks) {
+    return disks.stream()
+        .filter(disk -> !disk.getFull() && !disk.getStalled() && !disk.getJoining())
+        .map(MemberDisk::getMemberId)
+        .collect(Collectors.toSet());
+  }
+
+  private MemberDisk own() {
+    return MemberDisk.newBuilder()
+        .setMemberId(self)
+        .setCapacity(space.space().capacity())
+        .setAvailable(space.space().available())
+        .setReserve(space.reserve())
+        .setFull(space.isFull())
+        .setStalled(!host.diskStall().isEmpty())
+        .setJoining(joining.getAsBoolean())
+        .setFeatureLevel(Protocol.FEATURE_LEVEL_MAX)
+        .build();
+  }
+
+  /** Returns the disks of the members that reported lately, ordered by id. */
+  public List<MemberDisk> disks() {
+    Set<Long> members = MemberAddresses.ids(membership.get());
+    return heartbeats().stream()
+        .filter(disk -> members.contains(disk.getMemberId()))
+        .toList();
+  }
+
+  /** Like {@link #disks}, with this process and others that are not members. */
+  public List<MemberDisk> heartbeats() {
+    long now = System.nanoTime();
+    reports.values().removeIf(report -> now - report.atNanos() > REPORT_AGE_NANOS);
+    reports.put(self, new Report(own(), now));
+    return reports.values().stream()
+        .map(Report::disk)
+        .sorted(Comparator.comparingLong(MemberDisk::getMemberId))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("check of the disk is still running: elapsed_s={}", CLOSE_SECONDS);
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package io.quorate.placement.node.member;
+
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.PlacementStartException;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberState;
+import io.quorate.proto.MembersResponse;
+import io.quorate.raft.LogEnd;
+import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.host.RaftHost;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a PD member with a new data directory from voting until {@link JoinRule} allows it, and records the voters
+ * and addresses of the group. Owned by the node. Has its own thread, which waits for the other members and the disk. Thread-safe.
+ */
+public final class MemberJoinLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberJoinLoop.class);
+
+  /** The solution for a member of a group that has lost its data. */
+  public static final String REMEDY =
+      "Start it with an empty --data-dir and --rejoin while the other members run. If the majority has lost its data, use --rebuild";
+
+  private static final long PERIOD_MILLIS = 100;
+  private static final long SETTLED_PERIOD_MILLIS = 1_000;
+  private static final long STOP_SECONDS = 10;
+
+  private final PlacementConfig config;
+  private final MemberIdentityStore identity;
+  private final RaftHost host;
+  private final ReplicatedLog<?> log;
+  private final MemberClient client;
+  private final MemberAddresses addresses;
+  private final ScheduledThreadPoolExecutor thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("joining the PD group failed", LOG::error);
+
+  /** Confined to the thread after its start. */
+  private JoinRule.Step step = new JoinRule.Step.Wait();
+
+  /** The host of a joining member must abstain since before the start of its group. */
+  public MemberJoinLoop(
+      PlacementConfig config,
+      MemberIdentityStore identity,
+      RaftHost host,
+      ReplicatedLog<?> log,
+      MemberClient client,
+      MemberAddresses addresses) {
+    this.config = config;
+    this.identity = identity;
+    this.host = host;
+    this.log = log;
+    this.client = client;
+    this.addresses = addresses;
+    this.thread = new ScheduledThreadPoolExecutor(
+        1,
+        DaemonThreads.named("pd-" + config.memberId() + "-join"),
+        new ThreadPoolExecutor.DiscardPolicy());
+    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+  }
+
+  /**
+   * Makes the first attempt on the calling thread, and starts the loop.
+   *
+   * @param disks tells which members are voters
+   * @param onRefusal receives the reason if a later attempt finds that this member must stop
+   * @throws PlacementStartException if the first attempt finds that
+   */
+  public void start(MemberDiskLoop disks, Consumer<String> onRefusal) {
+    join(disks);
+    schedule(disks, onRefusal);
+  }
+
+  private void schedule(MemberDiskLoop disks, Consumer<String> onRefusal) {
+    Identity known = identity.identity();
+    boolean settled = !known.joining()
+        && voters().stream()
+            .allMatch(id -> id == config.memberId() || known.knownVoters().contains(id));
+    var unused = thread.schedule(
+        () -> tick(disks, onRefusal),
+        settled ? SETTLED_PERIOD_MILLIS : PERIOD_MILLIS,
+        TimeUnit.MILLISECONDS);
+  }
+
+  private void tick(MemberDiskLoop disks, Consumer<String> onRefusal) {
+    try {
+      join(disks);
+      recordVoters(disks.disks());
+      recordAddresses();
+    } catch (PlacementStartException refusal) {
+      onRefusal.accept(String.valueOf(refusal.getMessage()));
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed attempt must not stop the loop.
+      failures.failed(e);
+    }
+    schedule(disks, onRefusal);
+  }
+
+  private void join(MemberDiskLoop disks) {
+    if (!identity.identity().joining()) {
+      return;
+    }
+    if (step instanceof JoinRule.Step.Wait) {
+      step = decide();
+      if (step instanceof JoinRule.Step.Removed) {
+        throw new PlacementStartException(
+            "PD member " + config.memberId()
+                + " was removed, and ids are not reused: start it with a new --id and an empty --data-dir");
+      }
+      if (step instanceof JoinRule.Step.Refuse refuse) {
+        throw new PlacementStartException(
+            "PD member " + config.memberId() + " has voted before, as member "
+                + refuse.witness() + " knows, but " + config.dataDir()
+                + " does not contain its data. Check that the right disk is mounted. If the data is lost: "
+                + REMEDY);
+      }
+      if (step instanceof JoinRule.Step.CatchUp target) {
+        LOG.info(
+            "PD member catches up before it votes: pd={} term={} index={}",
+            config.memberId(),
+            target.term(),
+            target.index());
+        host.abstain(target.term());
+      }
+    }
+    if (step instanceof JoinRule.Step.Vote
+        || (step instanceof JoinRule.Step.CatchUp target && target.isReachedBy(own()))) {
+      host.awaitLogSync(log.group());
+      identity.update(Identity::withJoined);
+      host.endAbstention();
+      disks.reportNow();
+      LOG.info("PD member no longer abstains: pd={}", config.memberId());
+    }
+  }
+
+  private void recordVoters(List<MemberDisk> members) {
+    for (MemberDisk member : members) {
+      long id = member.getMemberId();
+      if (!member.getJoining()
+          && voters().contains(id)
+          && id != config.memberId()
+          && !identity.identity().knownVoters().contains(id)) {
+        identity.update(known -> known.withVoter(id));
+      }
+    }
+  }
+
+  private Set<Long> voters() {
+    return MemberAddresses.ids(log.membership().voters());
+  }
+
+  private void recordAddresses() {
+    Identity known = identity.identity();
+    Set<Long> members = MemberAddresses.ids(log.membership());
+    Map<Long, String> current = addresses.of(members);
+    boolean changed = !members.equals(known.members()) || !known.addresses().isEmpty();
+    if (changed && !known.addresses().entrySet().containsAll(current.entrySet())) {
+      identity.update(now -> now.withAddresses(current));
+    }
+  }
+
+  /** Blocks until each other member has responded or failed. */
+  private JoinRule.Step decide() {
+    Map<Long, JoinRule.Report> reports = new HashMap<>();
+    // A member that has just started reports the voters of its last snapshot, which may be too few.
+    Set<Long> voters = NewIdentity.configuredMembers(config);
+    client
+        .states(config.memberId(), addresses.contacts(log.membership()))
+        .forEach((id, response) -> {
+          requireSameGroup(id, response.getState());
+          report(response).ifPresent(report -> {
+            reports.put(id, report);
+            voters.addAll(response.getState().getVotersList());
+          });
+        });
+    return new JoinRule(config.memberId(), voters.size(), config.rejoin()).decide(own(), reports);
+  }
+
+  /** Otherwise the new members of a list would create a second cluster beside the one that its first member runs. */
+  private void requireSameGroup(long id, MemberState other) {
+    if (config.rebuild().isEmpty()
+        && NewIdentity.hasGroup(other)
+        && other.getGroup() != identity.identity().groupName()) {
+      throw new PlacementStartException(
+          "PD member " + id + " of --peers belongs to another group than " + config.dataDir()
+              + ". To join that group, upgrade its members if they are older, empty the directory, and start with --join");
+    }
+  }
+
+  private Optional<JoinRule.Report> report(MembersResponse response) {
+    long term = response.getTerm();
+    if (!response.hasState()) {
+      // An older version reports only its term.
+      long logTerm = term > PlacementGroup.SEED_TERM ? term : 0;
+      return Optional.of(new JoinRule.Report(true, term, logTerm, 0, Set.of(), Set.of()));
+    }
+    return Optional.of(response.getState())
+        .filter(state -> state.getGroup() == identity.identity().groupName())
+        .map(state -> report(state, term));
+  }
+
+  private static JoinRule.Report report(MemberState state, long term) {
+    return new JoinRule.Report(
+        !state.getJoining()
+            && (state.getVotersCount() == 0 || state.getVotersList().contains(state.getMemberId())),
+        Math.max(term, state.getLogTerm()),
+        state.getLogIndex() > PlacementGroup.SEED_INDEX ? state.getLogTerm() : 0,
+        state.getLogIndex(),
+        Set.copyOf(state.getKnownVotersList()),
+        state.getLeading() ? Set.copyOf(state.getVotersList()) : Set.of());
+  }
+
+  private JoinRule.Report own() {
+    return report(state(), log.leadership().term());
+  }
+
+  /**
+   * Returns this member's state for another one. May read the last log entry from disk.
+   *
+   * @throws IllegalStateException if its Raft group has failed
+   */
+  public MemberState state() {
+    Identity known = identity.identity();
+    LogEnd end = host.recovery()
+        .logEnd(log.group())
+        .orElseThrow(
+            () -> new IllegalStateException("the Raft group of this PD member has stopped"));
+    return MemberState.newBuilder()
+        .setGroup(known.groupName())
+        .setJoining(known.joining())
+        .setLogTerm(end.term())
+        .setLogIndex(end.index())
+        .addAllKnownVoters(known.knownVoters())
+        .setMemberId(config.memberId())
+        // In this order: a leader has applied the current membership.
+        .setLeading(log.leadership().leading())
+        .addAllVoters(voters())
+        .build();
+  }
+
+  @Override
+  public void close() {
+    // Not interrupted, and awaited: the thread writes the identity file.
+    if (!Termination.drain(thread, Duration.ofSeconds(STOP_SECONDS))) {
+      LOG.warn("PD join loop is still running: pd={}", config.memberId());
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.quorate.placement.node.member;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.placement.node.group.PlacementErrors;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.member.MemberChangeRule.Step;
+import io.quorate.placement.registry.Envelopes;
+import io.quorate.proto.ChangeMemberRequest;
+import io.quorate.proto.ChangeMemberResponse;
+import io.quorate.proto.Envelope;
+import io.quorate.proto.ListMembersRequest;
+import io.quorate.proto.ListMembersResponse;
+import io.quorate.proto.MemberAdminGrpc;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.MemberStatus.Role;
+import io.quorate.proto.PlacementError;
+import io.quorate.raft.Membership;
+import io.quorate.raft.MembershipChange;
+import io.quorate.raft.ReplicaId;
+import io.quorate.raft.ReplicaProgress;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists and changes the members of the PD group on its leader. A request starts at most one step and keeps no state, so any
+ * later leader can continue the change. Thread-safe; never blocks.
+ */
+public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberService.class);
+
+  private final PlacementGroup group;
+  private final MemberAddresses addresses;
+  private final Supplier<List<MemberDisk>> heartbeats;
+  private final Supplier<Identity> identity;
+  private final Duration maxSilence;
+
+  /**
+   * @param heartbeats the recent ones, also of placement drivers that are not members
+   * @param maxSilence a voter that has not responded for longer counts as down
+   */
+  public MemberService(
+      PlacementGroup group,
+      MemberAddresses addresses,
+      Supplier<List<MemberDisk>> heartbeats,
+      Supplier<Identity> identity,
+      Duration maxSilence) {
+    this.group = group;
+    this.addresses = addresses;
+    this.heartbeats = heartbeats;
+    this.identity = identity;
+    this.maxSilence = maxSilence;
+  }
+
+  @Override
+  public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
+    asLeader(
+        request.getEnvelope(),
+        out,
+        error -> ListMembersResponse.newBuilder().setError(error).build(),
+        () -> ListMembersResponse.newBuilder().addAllMembers(members()).build());
+  }
+
+  @Override
+  public void changeMember(ChangeMemberRequest request, StreamObserver<ChangeMemberResponse> out) {
+    asLeader(request.getEnvelope(), out, MemberService::refused, () -> {
+      MemberChangeRule rule = new MemberChangeRule(members(), group.image().featureLevel());
+      long id = request.getMemberId();
+      return start(request.getRemove() ? rule.remove(id) : rule.add(id), id);
+    });
+  }
+
+  /** A deposed leader must not report a change as done, so a ReadIndex comes first. */
+  private <T> void asLeader(
+      Envelope envelope,
+      StreamObserver<T> out,
+      Function<PlacementError, T> refusal,
+      Supplier<T> response) {
+    CompletableFuture<T> result = Envelopes.refusal(envelope, group.image())
+        .map(refusal.andThen(CompletableFuture::completedFuture))
+        .orElseGet(() -> group
+            .log()
+            .readIndex()
+            .handle((confirmed, failure) ->
+                failure == null && group.log().leadership().leading()
+                    ? response.get()
+                    : refusal.apply(group.notLeader())));
+    var unused = result.whenComplete((message, failure) -> {
+      if (failure == null) {
+        out.onNext(message);
+        out.onCompleted();
+      } else {
+        out.onError(failure);
+      }
+    });
+  }
+
+  private ChangeMemberResponse start(Step step, long id) {
+    ChangeMemberResponse.Builder response = ChangeMemberResponse.newBuilder();
+    if (step instanceof Step.Refuse refuse) {
+      return refused(PlacementErrors.of(PlacementError.Code.INVALID, refuse.reason()));
+    } else if (step instanceof Step.Wait wait) {
+      response.setProgress(wait.reason());
+    } else if (step instanceof Step.Change change) {
+      change(new MembershipChange(change.kind(), new ReplicaId(id, id)));
+      response.setProgress("PD member " + id
+          + (change.kind() == MembershipChange.Kind.REMOVE
+              ? " is being removed"
+              : " copies the log"));
+    } else if (step instanceof Step.TransferLeadership) {
+      transferLeadership();
+      response.setProgress("PD member " + id + " transfers its leadership");
+    } else {
+      response.setDone(true);
+    }
+    return response.build();
+  }
+
+  /** A failed step, such as one that meets the step in progress, is repeated by the next request. */
+  private void change(MembershipChange change) {
+    var unused = group.log().change(change).whenComplete((membership, failure) -> {
+      if (failure == null) {
+        LOG.info("PD group changed: change={} members={}", change, membership);
+      } else {
+        LOG.debug("PD group change failed: change={}", change, failure);
+      }
+    });
+  }
+
+  private void transferLeadership() {
+    List<ReplicaId> voters = group.log().membership().voters();
+    responsive()
+        .filter(other -> voters.contains(other.replica()))
+        .max(Comparator.comparingLong(ReplicaProgress::matched))
+        .ifPresent(successor -> {
+          var unused = group.log().transferLeadership(successor.replica());
+        });
+  }
+
+  private Stream<ReplicaProgress> responsive() {
+    return group.log().progress().stream()
+        .filter(other -> other.silentMillis() <= maxSilence.toMillis());
+  }
+
+  private List<MemberStatus> members() {
+    Membership membership = group.log().membership();
+    Map<Long, MemberDisk> recent = heartbeats.get().stream()
+        .collect(Collectors.toMap(MemberDisk::getMemberId, Function.identity()));
+    SortedSet<Long> ids = MemberAddresses.ids(membership);
+    ids.addAll(recent.keySet());
+    return ids.stream()
+        .map(id -> status(id, role(id, membership), Optional.ofNullable(recent.get(id))))
+        .toList();
+  }
+
+  private MemberStatus status(long id, Role role, Optional<MemberDisk> heartbeat) {
+    boolean responds = role == Role.VOTER
+        ? responsive().anyMatch(other -> other.replica().store() == id)
+        : heartbeat.isPresent();
+    return MemberStatus.newBuilder()
+        .setMemberId(id)
+        .setAddress(addresses.of(id).orElse(""))
+        .setRole(role)
+        .setUp(responds && heartbeat.filter(MemberDisk::getJoining).isEmpty())
+        .setFeatureLevel(heartbeat.map(MemberDisk::getFeatureLevel).orElse(0L))
+        .build();
+  }
+
+  private Role role(long id, Membership membership) {
+    ReplicaId replica = new ReplicaId(id, id);
+    if (replica.equals(group.log().self())) {
+      return Role.LEADER;
+    } else if (membership.voters().contains(replica)) {
+      return Role.VOTER;
+    } else if (membership.learners().contains(replica)) {
+      return Role.LEARNER;
+    }
+    return identity.get().knownVoters().contains(id) ? Role.REMOVED : Role.WAITING;
+  }
+
+  private static ChangeMemberResponse refused(PlacementError error) {
+    return ChangeMemberResponse.newBuilder().setError(error).build();
+  }
+}

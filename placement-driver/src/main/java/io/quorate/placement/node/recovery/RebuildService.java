@@ -1,0 +1,123 @@
+package io.quorate.placement.node.recovery;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
+import io.quorate.placement.node.group.PlacementErrors;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.recovery.RebuildPlan;
+import io.quorate.proto.PlacementError;
+import io.quorate.proto.RebuildRequest;
+import io.quorate.proto.RebuildResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns the progress of a rebuild of lost PD data, and finishes it. Runs on gRPC's threads; never
+ * blocks.
+ */
+final class RebuildService {
+  private static final Logger LOG = LoggerFactory.getLogger(RebuildService.class);
+  private static final String AUTHENTICATION_LOST =
+      "nothing was changed. Users and roles are lost with the placement data: after the rebuild authentication is off, and every client that reaches the cluster can read and write all keys. Keep clients away, and add --without-authentication";
+
+  private final PlacementGroup group;
+  private final boolean keyed;
+
+  /**
+   * For one member.
+   *
+   * @param keyed whether it has the cluster's key: without one, authentication was never enabled
+   */
+  RebuildService(PlacementGroup group, boolean keyed) {
+    this.group = group;
+    this.keyed = keyed;
+  }
+
+  void respond(RebuildRequest request, StreamObserver<RebuildResponse> out) {
+    if (!group.registry().isLeading()) {
+      refuse(out, group.notLeader());
+      return;
+    }
+    if (!group.rebuild().isCollecting()) {
+      refuse(
+          out,
+          invalid(
+              "no rebuild is in progress: start one with 'quorate pd run --rebuild NAME' on empty data directories"));
+      return;
+    }
+    Optional<RebuildPlan> plan = group.rebuild().plan(group.registry());
+    if (plan.isEmpty()) {
+      refuse(out, invalid("no store has joined yet: start the stores"));
+      return;
+    }
+    List<StoreId> silent = group.rebuild().silent(group.registry());
+    RebuildResponse.Builder response = toWire(plan.get(), silent).setAuthenticationLost(keyed);
+    if (!request.getFinish()) {
+      send(out, response.build());
+      return;
+    }
+    Optional<String> refusal = keyed && !request.getWithoutAuthentication()
+        ? Optional.of(AUTHENTICATION_LOST)
+        : refusal(request, plan.get(), silent);
+    if (refusal.isPresent()) {
+      refuse(out, invalid(refusal.get()));
+      return;
+    }
+    LOG.warn("rebuild completed by an administrator: request={}", plan.get().record());
+    group.propose(
+        plan.get().record(),
+        error -> refuse(out, error),
+        proposalResult -> send(out, response.setFinished(true).build()));
+  }
+
+  private static Optional<String> refusal(
+      RebuildRequest request, RebuildPlan plan, List<StoreId> silent) {
+    Set<StoreId> lost =
+        request.getLostStoresList().stream().map(StoreId::new).collect(Collectors.toSet());
+    List<StoreId> missing =
+        plan.missing().stream().filter(store -> !lost.contains(store)).toList();
+    if (!missing.isEmpty()) {
+      return Optional.of("stores " + missing
+          + " hold replicas and have not joined: start them, or list them in --lost-stores");
+    }
+    if (!silent.isEmpty()) {
+      return Optional.of("stores " + silent + " have not reported their replicas yet; retry");
+    }
+    return plan.holes().isEmpty() || request.getWithHoles()
+        ? Optional.empty()
+        : Optional.of("no region leader reported the keys " + plan.holes()
+            + ": wait for their regions, or use --with-holes and recover them afterwards");
+  }
+
+  private static RebuildResponse.Builder toWire(RebuildPlan plan, List<StoreId> silent) {
+    long next = plan.record().marks().bound();
+    RebuildResponse.Builder response = RebuildResponse.newBuilder()
+        .setClusterId(plan.record().clusterId())
+        .setRegions(plan.regions())
+        .setHighestRevision(next - RebuildPlan.REVISION_MARGIN)
+        .setNextRevision(next);
+    plan.record().stores().forEach(store -> response.addStores(Wire.store(store)));
+    plan.missing().forEach(store -> response.addMissingStores(store.value()));
+    silent.forEach(store -> response.addSilentStores(store.value()));
+    plan.holes().forEach(hole -> response.addHoles(Wire.range(hole)));
+    return response;
+  }
+
+  private static PlacementError invalid(String reason) {
+    return PlacementErrors.of(PlacementError.Code.INVALID, reason);
+  }
+
+  private static void refuse(StreamObserver<RebuildResponse> out, PlacementError error) {
+    send(out, RebuildResponse.newBuilder().setError(error).build());
+  }
+
+  private static void send(StreamObserver<RebuildResponse> out, RebuildResponse response) {
+    out.onNext(response);
+    out.onCompleted();
+  }
+}

@@ -1,0 +1,240 @@
+package io.quorate.placement.node.recovery;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.model.GivenUp;
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionId;
+import io.quorate.model.StoreDescriptor;
+import io.quorate.model.StoreId;
+import io.quorate.model.Wire;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.recovery.RecoveryPlanner;
+import io.quorate.placement.recovery.StuckRegion;
+import io.quorate.placement.recovery.Survivor;
+import io.quorate.placement.registry.ClusterInfo;
+import io.quorate.placement.registry.RegionInfo;
+import io.quorate.proto.PlacementCommand;
+import io.quorate.proto.ReplicaReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers regions that lost the majority of their replicas. An administrator decides which stores are lost, and PD's
+ * log records it. The other data is only in the leader's memory. The leader requests reports from the surviving stores.
+ * It then sends the best survivor of each region the command to continue, until a heartbeat confirms it.
+ *
+ * <p>Active only on the leader. Thread-safe; never blocks.
+ */
+public final class RecoveryHost {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryHost.class);
+
+  /** How long reports are requested after an administrator displayed the recovery state. */
+  private static final long INTEREST_NANOS = Duration.ofSeconds(15).toNanos();
+
+  /** Older reports are discarded as outdated. */
+  private static final long REPORT_AGE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** Maximum number of regions that one store is told to recover in one round. */
+  private static final int ORDERS_MAX = 500;
+
+  private static final int UNLISTED_MAX = 1_000;
+
+  private final PlacementGroup group;
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private final Map<RegionId, Map<StoreId, Report>> reports = new HashMap<>();
+
+  @GuardedBy("this")
+  private Set<StoreId> suspected = Set.of();
+
+  @GuardedBy("this")
+  private long wantedUntil;
+
+  @GuardedBy("this")
+  private long roundAt;
+
+  private record Report(Optional<Survivor> survivor, long atNanos) {}
+
+  /** The result, and the stores that are treated as lost. */
+  record View(Set<StoreId> lost, List<StuckRegion> regions) {}
+
+  public RecoveryHost(PlacementGroup group, LongSupplier nanoTime) {
+    this.group = group;
+    this.nanoTime = nanoTime;
+    this.wantedUntil = nanoTime.getAsLong();
+    this.roundAt = wantedUntil - ROUND_NANOS;
+  }
+
+  /** Records the reports of a store. */
+  public synchronized void onHeartbeat(StoreId store, List<ReplicaReport> responses) {
+    long now = nanoTime.getAsLong();
+    for (ReplicaReport response : responses) {
+      Optional<Survivor> survivor = response.hasRegion()
+          ? Optional.of(new Survivor(
+              store,
+              response.getReplicaId(),
+              Wire.region(response.getRegion()),
+              response.getLogTerm(),
+              response.getLogIndex(),
+              response.getAppliedIndex(),
+              response.getRevision(),
+              response.getLeading()))
+          : Optional.empty();
+      reports
+          .computeIfAbsent(new RegionId(response.getRegionId()), any -> new TreeMap<>())
+          .put(store, new Report(survivor, now));
+    }
+  }
+
+  /**
+   * Returns the regions that would be recovered if these stores were lost. The first call starts to request reports, so
+   * later calls are more complete.
+   *
+   * @param lost in addition to stores that were removed permanently; empty: all stores that send no heartbeats
+   */
+  Optional<View> view(Set<StoreId> lost) {
+    Optional<ClusterInfo> cluster = group.registry().heard();
+    synchronized (this) {
+      wantedUntil = nanoTime.getAsLong() + INTEREST_NANOS;
+      suspected = lost;
+    }
+    return cluster.map(clusterInfo -> view(clusterInfo, allLost(clusterInfo, lost)));
+  }
+
+  private View view(ClusterInfo clusterInfo, Set<StoreId> lost) {
+    List<RegionDescriptor> regions =
+        clusterInfo.regions().stream().map(RegionInfo::descriptor).toList();
+    return new View(lost, new RecoveryPlanner(regions, lost, fresh()).plan());
+  }
+
+  private Set<StoreId> allLost(ClusterInfo clusterInfo, Set<StoreId> named) {
+    Set<StoreId> lost = new TreeSet<>(named);
+    lost.addAll(givenUp());
+    if (named.isEmpty()) {
+      clusterInfo.stores().stream()
+          .filter(store -> store.liveness() != StoreDescriptor.State.UP)
+          .filter(store -> store.store().state() != StoreDescriptor.State.RETIRED)
+          .forEach(store -> lost.add(store.store().id()));
+    }
+    return lost;
+  }
+
+  private Set<StoreId> givenUp() {
+    return group.image().stores().values().stream()
+        .filter(GivenUp::isGivenUp)
+        // A retired store has no replicas left in any region.
+        .filter(store -> store.state() != StoreDescriptor.State.RETIRED)
+        .map(StoreDescriptor::id)
+        .collect(Collectors.toSet());
+  }
+
+  private synchronized Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh() {
+    long now = nanoTime.getAsLong();
+    Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh = new HashMap<>();
+    reports
+        .values()
+        .forEach(reported ->
+            reported.values().removeIf(report -> now - report.atNanos() > REPORT_AGE_NANOS));
+    reports.values().removeIf(Map::isEmpty);
+    reports.forEach((region, reported) -> {
+      Map<StoreId, Optional<Survivor>> survivors = new TreeMap<>();
+      reported.forEach((store, report) -> survivors.put(store, report.survivor()));
+      fresh.put(region, survivors);
+    });
+    return fresh;
+  }
+
+  /** Requests reports and sends commands that are due. Called periodically on the leader. */
+  public void tick() {
+    Set<StoreId> givenUp = givenUp();
+    Set<StoreId> named;
+    synchronized (this) {
+      long now = nanoTime.getAsLong();
+      boolean wanted = now - wantedUntil < 0;
+      if (!wanted && givenUp.isEmpty()) {
+        reports.clear();
+      }
+      if ((!wanted && givenUp.isEmpty()) || now - roundAt < ROUND_NANOS) {
+        return;
+      }
+      roundAt = now;
+      named = wanted ? suspected : Set.of();
+    }
+    group.registry().heard().ifPresent(clusterInfo -> {
+      Map<StoreId, List<PlacementCommand>> orders =
+          queries(clusterInfo, allLost(clusterInfo, named));
+      if (!givenUp.isEmpty()) {
+        view(clusterInfo, givenUp).regions().forEach(region -> addOrder(region, orders));
+      }
+      // One message per store: a store drops commands that arrive while it executes others.
+      orders.forEach((store, all) -> group.registry().order(store, all));
+    });
+  }
+
+  /** Returns the report requests for the surviving replicas of all regions without a majority. */
+  private Map<StoreId, List<PlacementCommand>> queries(ClusterInfo clusterInfo, Set<StoreId> lost) {
+    Map<StoreId, List<Long>> requested = new HashMap<>();
+    for (RegionInfo region : clusterInfo.regions()) {
+      if (RecoveryPlanner.isStuck(region.descriptor(), lost)) {
+        region.descriptor().peers().stream()
+            .filter(peer -> !lost.contains(peer.store()))
+            .forEach(peer -> requested
+                .computeIfAbsent(peer.store(), any -> new ArrayList<>())
+                .add(region.descriptor().id().value()));
+      }
+    }
+    group
+        .registry()
+        .read(heartbeatTracker -> heartbeatTracker.unlisted(UNLISTED_MAX))
+        .orElse(Map.of())
+        .forEach((store, regions) -> regions.forEach(region ->
+            requested.computeIfAbsent(store, any -> new ArrayList<>()).add(region.value())));
+    Map<StoreId, List<PlacementCommand>> orders = new HashMap<>();
+    requested.forEach((store, regions) -> orders.put(
+        store,
+        new ArrayList<>(List.of(PlacementCommand.newBuilder()
+            .setReport(PlacementCommand.ReportReplicas.newBuilder().addAllRegionIds(regions))
+            .build()))));
+    return orders;
+  }
+
+  private void addOrder(StuckRegion region, Map<StoreId, List<PlacementCommand>> orders) {
+    if (region.order().isEmpty()) {
+      return;
+    }
+    StuckRegion.Order order = region.order().get();
+    Survivor best = region.survivors().get(0);
+    List<PlacementCommand> all = orders.computeIfAbsent(best.store(), any -> new ArrayList<>());
+    if (all.size() > ORDERS_MAX) {
+      return;
+    }
+    // Before it serves: nothing may order the deletion of what would be left of a merged region.
+    group.registry().revived(region.region().id());
+    LOG.warn(
+        "region recovered from its surviving replicas: region={} leader={} voters={}",
+        region.region().id(),
+        best.store(),
+        order.voters());
+    PlacementCommand.RecoverRegion.Builder recover = PlacementCommand.RecoverRegion.newBuilder()
+        .setRegionId(region.region().id().value())
+        .setReplicaId(best.replica())
+        .setLeastEpoch(Wire.epoch(order.least()))
+        .setExpectedEpoch(Wire.epoch(order.expected()));
+    order.voters().forEach(voter -> recover.addSurvivors(Wire.peer(voter)));
+    all.add(PlacementCommand.newBuilder().setRecover(recover).build());
+  }
+}

@@ -1,0 +1,328 @@
+package io.quorate.placement.node.security;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthError;
+import io.quorate.auth.AuthImage;
+import io.quorate.auth.AuthLease;
+import io.quorate.auth.Callers;
+import io.quorate.auth.ClusterKey;
+import io.quorate.auth.PermissionChecker;
+import io.quorate.auth.Principal;
+import io.quorate.auth.Role;
+import io.quorate.auth.User;
+import io.quorate.placement.cluster.ChangeAuth;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.registry.Envelopes;
+import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.AdministerResponse;
+import io.quorate.proto.AuthPlacementGrpc;
+import io.quorate.proto.AuthUser;
+import io.quorate.proto.Envelope;
+import io.quorate.proto.LogInRequest;
+import io.quorate.proto.LogInResponse;
+import io.quorate.proto.PlacementError;
+import io.quorate.proto.RevisionRequest;
+import io.quorate.proto.ShowRulesRequest;
+import io.quorate.proto.ShowRulesResponse;
+import io.quorate.proto.etcd.auth.Permission;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves requests for users, roles and tokens on PD's leader. Runs on the threads of gRPC, the Raft log and the {@link
+ * PasswordHost}; never blocks.
+ */
+public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
+  private static final String NEEDS_KEY =
+      "quorate: start every placement driver and store with --cluster-key FILE before authentication is enabled";
+  private static final Permission EVERYTHING = Permission.newBuilder()
+      .setPermType(Permission.Type.READWRITE)
+      .setRangeEnd(ByteString.copyFrom(new byte[1]))
+      .build();
+
+  private final PlacementGroup group;
+  private final @Nullable ClusterKey key;
+  private final PasswordHost passwords;
+  private final Duration tokenTtl;
+
+  /**
+   * @param key if absent, authentication cannot be enabled
+   * @param tokenTtl how long a user's token stays valid after its last use
+   */
+  public AuthService(
+      PlacementGroup group, Optional<ClusterKey> key, PasswordHost passwords, Duration tokenTtl) {
+    this.group = group;
+    this.key = key.orElse(null);
+    this.passwords = passwords;
+    this.tokenTtl = tokenTtl;
+  }
+
+  private static <T> void respond(StreamObserver<T> out, T response) {
+    out.onNext(response);
+    out.onCompleted();
+  }
+
+  /** Passes on the users and roles of a leader that was confirmed after the request arrived. */
+  private void confirmed(
+      Envelope envelope, Consumer<PlacementError> refuse, Consumer<AuthImage> found) {
+    Optional<PlacementError> foreign = Envelopes.refusal(envelope, group.image());
+    if (foreign.isPresent()) {
+      refuse.accept(foreign.get());
+      return;
+    }
+    group
+        .oracle()
+        .handleRequests(
+            response -> {
+              if (response.hasError()) {
+                refuse.accept(response.getError());
+              } else {
+                found.accept(group.image().auth());
+              }
+            },
+            List.of(RevisionRequest.newBuilder().setAskId(1).build()));
+  }
+
+  @Override
+  public void showRules(ShowRulesRequest request, StreamObserver<ShowRulesResponse> out) {
+    confirmed(
+        request.getEnvelope(),
+        error -> respond(out, ShowRulesResponse.newBuilder().setError(error).build()),
+        image -> respond(
+            out,
+            ShowRulesResponse.newBuilder()
+                .setRules(image.message(/* hashes= */ false))
+                .build()));
+  }
+
+  // ------------------------------------------------------------------ login
+
+  @Override
+  public void logIn(LogInRequest request, StreamObserver<LogInResponse> out) {
+    confirmed(
+        request.getEnvelope(),
+        error -> respond(out, LogInResponse.newBuilder().setError(error).build()),
+        image -> logIn(image, request, out));
+  }
+
+  private void logIn(AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
+    ClusterKey signing = key;
+    if (!image.enabled() || signing == null) {
+      respond(out, refusedLogIn(AuthError.NOT_ENABLED.text()));
+      return;
+    }
+    User user = image.users().get(request.getName());
+    if (user == null || user.noPassword() || user.passwordHash().isEmpty()) {
+      respond(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
+      return;
+    }
+    var unused = passwords
+        .matches(request.getPassword(), user.passwordHash())
+        .whenComplete((right, failure) -> {
+          if (failure != null) {
+            respond(out, refusedLogIn(AuthError.TOO_MANY_REQUESTS.text()));
+          } else if (right) {
+            // The revision at which the password was looked up: a later change of the password
+            // invalidates the token.
+            Principal principal = Principal.user(user.name(), image.revision());
+            respond(
+                out,
+                LogInResponse.newBuilder()
+                    .setToken(signing.tokens().user(principal, tokenTtl))
+                    .setTtlSeconds((int) tokenTtl.toSeconds())
+                    .build());
+          } else {
+            respond(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
+          }
+        });
+  }
+
+  private static LogInResponse refusedLogIn(String reason) {
+    return LogInResponse.newBuilder().setRefusal(reason).build();
+  }
+
+  // ------------------------------------------------------------------ administration
+
+  @Override
+  public void administer(AdministerRequest request, StreamObserver<AdministerResponse> out) {
+    Principal caller = Callers.current();
+    // A gateway exports for a snapshot, whose caller it has checked itself.
+    Principal principal =
+        caller.isSystem() && !request.hasExportRules() ? delegatedUser(request) : caller;
+    confirmed(
+        request.getEnvelope(),
+        error -> respond(out, AdministerResponse.newBuilder().setError(error).build()),
+        image -> administer(image, principal, request, out));
+  }
+
+  /** Returns the user for whom a gateway sends the request. */
+  private static Principal delegatedUser(AdministerRequest request) {
+    return request.getAsUser().isEmpty()
+        ? Principal.ANONYMOUS
+        : Principal.certified(request.getAsUser());
+  }
+
+  private void administer(
+      AuthImage image,
+      Principal principal,
+      AdministerRequest request,
+      StreamObserver<AdministerResponse> out) {
+    Optional<AuthError> refusal = refusal(image, principal, request);
+    if (refusal.isPresent()) {
+      respond(out, refused(refusal.get().text()));
+    } else if (!AuthChange.isChange(request)) {
+      respond(out, response(image, request));
+    } else if (request.hasEnable() && key == null) {
+      respond(out, refused(NEEDS_KEY));
+    } else {
+      var unused = withHash(request).whenComplete((change, failure) -> {
+        if (failure != null) {
+          respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
+        } else if (change == null) {
+          respond(out, refused("quorate: a password may have at most 72 bytes"));
+        } else {
+          change(image, change, out);
+        }
+      });
+    }
+  }
+
+  private static Optional<AuthError> refusal(
+      AuthImage image, Principal principal, AdministerRequest request) {
+    PermissionChecker permissionChecker = new PermissionChecker(image);
+    return switch (request.getCallCase()) {
+      case STATUS -> Optional.empty();
+      case USER_GET ->
+        request.getUserGet().getName().equals(principal.name())
+            ? permissionChecker.refusal(principal)
+            : permissionChecker.refusalToAdminister(principal);
+      case ROLE_GET -> {
+        User user = image.users().get(principal.name());
+        yield user != null && user.roles().contains(request.getRoleGet().getRole())
+            ? permissionChecker.refusal(principal)
+            : permissionChecker.refusalToAdminister(principal);
+      }
+      default -> permissionChecker.refusalToAdminister(principal);
+    };
+  }
+
+  private static AdministerResponse refused(String reason) {
+    return AdministerResponse.newBuilder().setRefusal(reason).build();
+  }
+
+  private AdministerResponse response(AuthImage image, AdministerRequest request) {
+    AdministerResponse.Builder response = AdministerResponse.newBuilder()
+        .setEnabled(image.enabled())
+        .setAuthRevision(image.revision());
+    switch (request.getCallCase()) {
+      case USER_GET -> {
+        User user = image.users().get(request.getUserGet().getName());
+        if (user == null) {
+          return refused(AuthError.USER_NOT_FOUND.text());
+        }
+        response.addAllNames(user.roles());
+      }
+      case USER_LIST -> response.addAllNames(image.users().keySet());
+      case ROLE_GET -> {
+        Role role = image.roles().get(request.getRoleGet().getRole());
+        if (role == null) {
+          return refused(AuthError.ROLE_NOT_FOUND.text());
+        }
+        if (role.name().equals(User.ROOT)) {
+          response.addPermissions(EVERYTHING);
+        } else {
+          response.addAllPermissions(role.permissions());
+        }
+      }
+      case ROLE_LIST -> response.addAllNames(image.roles().keySet());
+      case EXPORT_RULES ->
+        response.setRules(image.message(/* hashes= */ true)).setHasClusterKey(key != null);
+      default -> {
+        // The common fields are the whole response to a status request.
+      }
+    }
+    return response.build();
+  }
+
+  /**
+   * Returns the change for the log: passwords are hashed, and fields of the transport are removed. The result is null
+   * if a password is too long.
+   */
+  private CompletableFuture<@Nullable AdministerRequest> withHash(AdministerRequest request) {
+    AdministerRequest.Builder change = request.toBuilder().clearEnvelope().clearAsUser();
+    if (request.hasImportUser()) {
+      AuthUser user = request.getImportUser();
+      change
+          .getUserAddBuilder()
+          .setName(user.getName())
+          .setHashedPassword(user.getPasswordHash())
+          .getOptionsBuilder()
+          .setNoPassword(user.getNoPassword());
+    }
+    if (request.hasUserAdd()) {
+      String password = request.getUserAdd().getPassword();
+      change.getUserAddBuilder().clearPassword().clearHashedPassword();
+      return hashed(
+          request.getUserAdd().getOptions().getNoPassword()
+              ? Optional.empty()
+              : Optional.of(password),
+          hash -> change.getUserAddBuilder().setHashedPassword(hash),
+          change);
+    }
+    if (request.hasChangePassword()) {
+      String password = request.getChangePassword().getPassword();
+      change.getChangePasswordBuilder().clearPassword().clearHashedPassword();
+      return hashed(
+          Optional.of(password),
+          hash -> change.getChangePasswordBuilder().setHashedPassword(hash),
+          change);
+    }
+    return CompletableFuture.completedFuture(change.build());
+  }
+
+  private CompletableFuture<@Nullable AdministerRequest> hashed(
+      Optional<String> password, Consumer<String> set, AdministerRequest.Builder change) {
+    if (password.isEmpty()) {
+      return CompletableFuture.completedFuture(change.build());
+    }
+    if (PasswordHost.isTooLong(password.get())) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return passwords.hash(password.get()).thenApply(hash -> {
+      set.accept(hash);
+      return change.build();
+    });
+  }
+
+  private void change(
+      AuthImage before, AdministerRequest change, StreamObserver<AdministerResponse> out) {
+    Consumer<PlacementError> refuse = error -> respond(
+        out,
+        error.getCode() == PlacementError.Code.INVALID
+            ? refused(error.getMessage())
+            : AdministerResponse.newBuilder().setError(error).build());
+    group.propose(new ChangeAuth(change), refuse, proposalResult -> {
+      AuthImage now = group.image().auth();
+      AdministerResponse done = AdministerResponse.newBuilder()
+          .setEnabled(now.enabled())
+          .setAuthRevision(now.revision())
+          .build();
+      if (before.enabled() || now.enabled()) {
+        // Respond only after all processes have stopped using the previous users and roles.
+        var unused = passwords
+            .timer()
+            .schedule(
+                () -> respond(out, done), AuthLease.ACK_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+      } else {
+        respond(out, done);
+      }
+    });
+  }
+}

@@ -1,0 +1,61 @@
+package io.quorate.raft.host.read;
+
+import io.quorate.raft.ReplicaId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Determines majorities of one set of voters, or of both sets during a joint configuration (Raft paper, 6).
+ *
+ * @param sets none of them is empty
+ */
+public record Quorum(List<List<ReplicaId>> sets) {
+  boolean reachedBy(Set<ReplicaId> yes) {
+    // Without streams: every ReadIndex round calls this method several times.
+    for (List<ReplicaId> voters : sets) {
+      if (count(voters, yes) * 2 <= voters.size()) {
+        return false;
+      }
+    }
+    return !sets.isEmpty();
+  }
+
+  /** Returns whether a majority is impossible after these rejections. */
+  boolean deniedBy(Set<ReplicaId> no) {
+    return sets.isEmpty()
+        || sets.stream()
+            .anyMatch(voters -> (voters.size() - count(voters, no)) * 2 <= voters.size());
+  }
+
+  /** Returns the first voters of the order that complete a majority together with the confirmed ones. */
+  List<ReplicaId> missing(Set<ReplicaId> confirmed, List<ReplicaId> order) {
+    Set<ReplicaId> yes = new HashSet<>(confirmed);
+    List<ReplicaId> chosen = new ArrayList<>();
+    for (ReplicaId voter : order) {
+      if (reachedBy(yes)) {
+        break;
+      }
+      yes.add(voter);
+      chosen.add(voter);
+    }
+    return chosen;
+  }
+
+  /** Returns the voters of all sets without duplicates. */
+  public List<ReplicaId> voters() {
+    return sets.size() == 1
+        ? sets.get(0)
+        : sets.stream().flatMap(Collection::stream).distinct().toList();
+  }
+
+  private static int count(List<ReplicaId> voters, Set<ReplicaId> among) {
+    int count = 0;
+    for (ReplicaId voter : voters) {
+      count += among.contains(voter) ? 1 : 0;
+    }
+    return count;
+  }
+}

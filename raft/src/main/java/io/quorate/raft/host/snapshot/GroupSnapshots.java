@@ -1,0 +1,229 @@
+package io.quorate.raft.host.snapshot;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import com.alipay.sofa.jraft.storage.SnapshotThrottle;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.quorate.raft.GroupId;
+import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.raft.host.Snapshots;
+import io.quorate.raft.storage.PeerIds;
+import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.raft.storage.SnapshotMetadata;
+import io.quorate.raft.storage.SnapshotMetadataStore;
+import io.quorate.raft.storage.SnapshotStates;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One group's snapshots for jraft: the metadata of the last log truncation and, for small state machines, their whole
+ * state. Both are in the host's database. The group's stages, its replicators and the installing thread call it.
+ *
+ * <p>jraft stops its node if a reader is missing or fails (Replicator.installSnapshot). So these methods never throw
+ * once a snapshot exists.
+ */
+public final class GroupSnapshots implements SnapshotStorage {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
+
+  private final GroupId group;
+  private final PeerIds peers;
+  private final SnapshotMetadataStore records;
+  private final SnapshotStates states;
+  private final StateSnapshotTransfer exchange;
+  private final RangeSnapshotTransfer outgoing;
+  private final Snapshots kind;
+  private final boolean small;
+  private volatile @Nullable Offers offers;
+
+  /**
+   * Provides data of the running group. When it is set, every opened snapshot is for another
+   * replica.
+   */
+  public interface Offers {
+    /**
+     * Returns the metadata for the pinned state.
+     *
+     * @param truncationPoint newest metadata before that state
+     */
+    SnapshotMetadata asOf(RangeSnapshots.Pinned pinned, SnapshotMetadata truncationPoint);
+
+    /** Returns the first index of the log. */
+    long firstIndex();
+  }
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable SnapshotMetadata newest;
+
+  public GroupSnapshots(
+      GroupId group,
+      PeerIds peers,
+      RaftDatabase database,
+      StateSnapshotTransfer exchange,
+      RangeSnapshotTransfer outgoing,
+      Snapshots kind) {
+    this.group = group;
+    this.peers = peers;
+    this.records = new SnapshotMetadataStore(database);
+    this.states = new SnapshotStates(database);
+    this.exchange = exchange;
+    this.outgoing = outgoing;
+    this.kind = kind;
+    this.small = kind instanceof Snapshots.SmallState;
+  }
+
+  @Override
+  public boolean init(@Nullable Void options) {
+    newest = records.read(group).orElse(null);
+    return true;
+  }
+
+  @Override
+  public void shutdown() {}
+
+  /** Returns the metadata of the last truncation or the seed; empty on an empty replica. */
+  public Optional<SnapshotMetadata> newest() {
+    return Optional.ofNullable(newest);
+  }
+
+  @Override
+  public SnapshotWriter create() {
+    return new StateWriter(this, group);
+  }
+
+  @Override
+  public @Nullable SnapshotReader open() {
+    lock.lock();
+    try {
+      SnapshotMetadata snapshot = newest;
+      if (snapshot == null) {
+        return null;
+      }
+      Offers running = offers;
+      Optional<RangeSnapshots> ranges = ranges();
+      if (running != null && ranges.isPresent()) {
+        return outgoing.offer(
+            group,
+            ranges.get(),
+            peers,
+            snapshot,
+            pinned -> running.asOf(pinned, snapshot),
+            running.firstIndex());
+      }
+      Optional<byte[]> state = small ? states.read(group) : Optional.empty();
+      return new StateReader(snapshot, peers, state, exchange);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Saves the metadata and, if there is one, the state. Those of a small state machine are durable when the method
+   * returns. Returns false if this fails.
+   */
+  boolean save(SnapshotMeta meta, byte @Nullable [] state) {
+    return save(SnapshotMetas.toRecord(meta, peers), state);
+  }
+
+  private boolean save(SnapshotMetadata snapshot, byte @Nullable [] state) {
+    lock.lock();
+    try {
+      if (!small) {
+        records.saveReplayable(group, snapshot);
+      } else if (state == null) {
+        records.save(group, snapshot);
+      } else {
+        states.save(group, snapshot, state);
+      }
+      newest = snapshot;
+      return true;
+    } catch (IllegalStateException e) {
+      LOG.error(
+          "saving a snapshot failed: group={} index={} cause={}",
+          group,
+          snapshot.index(),
+          e.getMessage());
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
+    Optional<RangeSnapshots> ranges = ranges();
+    return ranges.isPresent()
+        ? new RangeCopier(group, uri, outgoing, ranges.get())
+        : new StateCopier(group, uri, exchange, this::received);
+  }
+
+  private Optional<RangeSnapshots> ranges() {
+    return kind instanceof Snapshots.SelfPersisted self ? self.ranges() : Optional.empty();
+  }
+
+  /** Called when the group is running. */
+  public void serve(Offers running) {
+    offers = running;
+  }
+
+  /**
+   * Installs a received snapshot. It is durable when the method returns. Called by the apply stage.
+   */
+  public SnapshotMetadata install(RangeReader fetched) throws Exception {
+    SnapshotMetadata snapshot = SnapshotMetas.toRecord(fetched.load(), peers);
+    try {
+      ranges()
+          .orElseThrow()
+          .install(
+              fetched.files(),
+              snapshot.index(),
+              snapshot.term(),
+              fetched.description(),
+              batch -> records.put(batch, group, snapshot));
+    } finally {
+      SnapshotReceiver.delete(fetched.files());
+    }
+    newest = snapshot;
+    return snapshot;
+  }
+
+  /**
+   * Saves a received state before it is loaded, since jraft deletes the log immediately afterwards.
+   */
+  private SnapshotReader received(StateSnapshotTransfer.Whole whole) {
+    if (!small) {
+      throw new IllegalStateException(
+          "log entries that this replica needs were truncated, and its state machine does not support state transfer");
+    }
+    SnapshotMetadata snapshot = SnapshotMetas.toRecord(whole.meta(), peers);
+    // An empty state is the initial state of a seeded group, with which every state machine starts.
+    Optional<byte[]> state =
+        whole.state().isEmpty() ? Optional.empty() : Optional.of(whole.state().unsafeArray());
+    StateReader reader = new StateReader(snapshot, peers, state, exchange);
+    if (!save(snapshot, state.orElse(null))) {
+      reader.setError(RaftError.EINTERNAL, "saving the snapshot failed");
+    }
+    return reader;
+  }
+
+  @Override
+  public @Nullable SnapshotReader copyFrom(String uri, SnapshotCopierOptions options) {
+    throw new UnsupportedOperationException("not supported: jraft starts and joins copies");
+  }
+
+  @Override
+  public boolean setFilterBeforeCopyRemote() {
+    return false;
+  }
+
+  @Override
+  public void setSnapshotThrottle(SnapshotThrottle throttle) {
+    // Small states need no throttling.
+  }
+}

@@ -1,0 +1,148 @@
+package io.quorate.raft.host.snapshot;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.quorate.failure.ClosedException;
+import io.quorate.proto.SnapshotFile;
+import io.quorate.proto.SnapshotFiles;
+import io.quorate.raft.GroupId;
+import io.quorate.raft.host.RangeSnapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot that is offered to other replicas. The state is pinned when a replica needs it, and the files are written
+ * at the first download. {@link RangeSnapshotTransfer} owns it and guards {@link #users}, {@link #fetched} and {@link
+ * #lastUsedNanos}.
+ */
+final class OutgoingSnapshot {
+  private final GroupId group;
+  private final long number;
+  private final SnapshotMeta meta;
+  private final byte[] description;
+  private final RangeSnapshots.Pinned pinned;
+  private final Path directory;
+
+  @GuardedBy("this")
+  private @Nullable SnapshotFiles files;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  @GuardedBy("this")
+  private boolean released;
+
+  private volatile boolean failed;
+  int users;
+  boolean fetched;
+  long lastUsedNanos;
+
+  OutgoingSnapshot(
+      GroupId group, long number, SnapshotMeta meta, RangeSnapshots.Pinned pinned, Path directory) {
+    this.group = group;
+    this.number = number;
+    this.meta = meta;
+    this.description = pinned.description();
+    this.pinned = pinned;
+    this.directory = directory;
+  }
+
+  GroupId group() {
+    return group;
+  }
+
+  long number() {
+    return number;
+  }
+
+  long index() {
+    return meta.getLastIncludedIndex();
+  }
+
+  SnapshotMeta meta() {
+    return meta;
+  }
+
+  /**
+   * Returns whether a replica can continue from this snapshot, as far as the state machine knows
+   * now.
+   */
+  boolean suffices(RangeSnapshots ranges) {
+    return ranges.suffices(description);
+  }
+
+  ByteString description() {
+    return ByteString.copyFrom(description);
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /** Returns the files. Writes them at the first call. Blocks on disk I/O. */
+  synchronized SnapshotFiles files() throws Exception {
+    if (files != null) {
+      return files;
+    }
+    if (closed || released) {
+      throw new ClosedException("the snapshot was closed");
+    }
+    boolean whole = false;
+    try {
+      Files.createDirectories(directory);
+      pinned.write(directory);
+      SnapshotFiles built = list();
+      files = built;
+      whole = true;
+      return built;
+    } finally {
+      failed = !whole;
+      release();
+    }
+  }
+
+  private SnapshotFiles list() throws IOException {
+    SnapshotFiles.Builder all = SnapshotFiles.newBuilder();
+    try (Stream<Path> found = Files.list(directory)) {
+      for (Path file : found.sorted().toList()) {
+        all.addFiles(SnapshotFile.newBuilder()
+            .setName(file.getFileName().toString())
+            .setBytes(Files.size(file))
+            .setCrc(SnapshotReceiver.crc(file)));
+      }
+    }
+    return all.build();
+  }
+
+  /** Returns whether writing the files has failed. Another snapshot must then replace this one. */
+  boolean failed() {
+    return failed;
+  }
+
+  @GuardedBy("this")
+  private void release() {
+    if (!released) {
+      released = true;
+      pinned.close();
+    }
+  }
+
+  synchronized void close() {
+    closed = true;
+    release();
+    SnapshotReceiver.delete(directory);
+  }
+
+  static long bytes(SnapshotFiles files) {
+    return sizes(files).stream().mapToLong(Long::longValue).sum();
+  }
+
+  private static List<Long> sizes(SnapshotFiles files) {
+    return files.getFilesList().stream().map(SnapshotFile::getBytes).toList();
+  }
+}

@@ -1,0 +1,71 @@
+package io.quorate.raft.host.snapshot;
+
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import io.quorate.raft.GroupId;
+import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.raft.transport.SnapshotFetching;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downloads one range snapshot from the leader's store for jraft. It runs on the first thread that joins it; the thread
+ * of a retry waits for that one. Any thread may cancel it. It never fails with EIO, since jraft would treat this as a
+ * disk error and stop the replica permanently.
+ */
+final class RangeCopier extends SnapshotCopier {
+  private static final Logger LOG = LoggerFactory.getLogger(RangeCopier.class);
+
+  private final GroupId group;
+  private final String uri;
+  private final RangeSnapshotTransfer exchange;
+  private final RangeSnapshots ranges;
+  private final SnapshotFetching fetching = new SnapshotFetching();
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile @Nullable SnapshotReader reader;
+
+  RangeCopier(GroupId group, String uri, RangeSnapshotTransfer exchange, RangeSnapshots ranges) {
+    this.group = group;
+    this.uri = uri;
+    this.exchange = exchange;
+    this.ranges = ranges;
+  }
+
+  @Override
+  public void start() {}
+
+  @Override
+  public void join() throws InterruptedException {
+    if (!started.compareAndSet(false, true)) {
+      ended.await();
+      return;
+    }
+    try {
+      reader = exchange.fetch(group, uri, ranges, fetching);
+    } catch (RuntimeException e) {
+      // Report a temporary error in every case, so that the leader retries.
+      LOG.info("receiving a snapshot failed: group={} cause={}", group, e.getMessage());
+      setError(RaftError.EAGAIN, "%s", e.getMessage());
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  @Override
+  public void cancel() {
+    fetching.cancel();
+  }
+
+  @Override
+  public @Nullable SnapshotReader getReader() {
+    return reader;
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,398 @@
+package io.quorate.raft.host.snapshot;
+
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.proto.SnapshotFetch;
+import io.quorate.proto.SnapshotFile;
+import io.quorate.proto.SnapshotFiles;
+import io.quorate.proto.SnapshotHead;
+import io.quorate.proto.SnapshotPiece;
+import io.quorate.raft.GroupId;
+import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.raft.host.SnapshotConfig;
+import io.quorate.raft.storage.PeerIds;
+import io.quorate.raft.storage.SnapshotMetadata;
+import io.quorate.raft.transport.RaftTransport;
+import io.quorate.raft.transport.SnapshotFetching;
+import io.quorate.raft.transport.SnapshotOutput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers range snapshots between stores: offers the snapshots that replicas need, sends their files within the
+ * limits, and downloads them. One per host. Thread-safe.
+ *
+ * <p>A group's offered snapshot is kept during a download and for some time afterwards, and its log is not truncated
+ * above it. A retry with a newer index would cancel the running download, and this could repeat forever.
+ */
+public final class RangeSnapshotTransfer {
+  private static final Logger LOG = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
+  private static final String SCHEME = "quorate-range://";
+  /** Maximum number of offered snapshots, as a multiple of those that can be sent concurrently. */
+  private static final int OFFERS_PER_SENDING = 2;
+
+  private final long store;
+  private final SnapshotConfig config;
+  private final Path directory;
+  private final Executor senders;
+  private final Supplier<RaftTransport> transport;
+  private final ByteRate rate;
+  private final Semaphore sending;
+  private final Semaphore receiving;
+  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong sentBytes = new AtomicLong();
+  private final AtomicLong receivedBytes = new AtomicLong();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final Map<GroupId, OutgoingSnapshot> offers = new HashMap<>();
+
+  public RangeSnapshotTransfer(
+      long store,
+      SnapshotConfig config,
+      Path directory,
+      Executor senders,
+      Supplier<RaftTransport> transport) {
+    this.store = store;
+    this.config = config;
+    this.directory = directory;
+    this.senders = senders;
+    this.transport = transport;
+    this.rate = new ByteRate(config.bytesPerSecond());
+    this.sending = new Semaphore(config.maxSending());
+    this.receiving = new Semaphore(config.maxReceiving());
+  }
+
+  /** Deletes files of an earlier process. */
+  public void begin() {
+    SnapshotReceiver.delete(directory);
+  }
+
+  public void bind(MeterRegistry metrics) {
+    metrics.gauge(
+        "quorate.raft.snapshots.sending",
+        sending,
+        free -> config.maxSending() - free.availablePermits());
+    metrics.gauge(
+        "quorate.raft.snapshots.receiving",
+        receiving,
+        free -> config.maxReceiving() - free.availablePermits());
+    metrics.more().counter("quorate.raft.snapshots.sent.bytes", List.of(), sentBytes);
+    metrics.more().counter("quorate.raft.snapshots.received.bytes", List.of(), receivedBytes);
+  }
+
+  /**
+   * Offers a snapshot of the group, or returns the one that is already offered. Never fails, since jraft would stop its
+   * node. If no snapshot can be created now, the returned offer is rejected at the download and requested again.
+   *
+   * @param newest the group's newest snapshot metadata, read before this call
+   * @param asOf creates the metadata for the pinned state
+   * @param firstIndex first index of the group's log; an older snapshot would be useless
+   */
+  RangeReader offer(
+      GroupId group,
+      RangeSnapshots ranges,
+      PeerIds peers,
+      SnapshotMetadata newest,
+      Function<RangeSnapshots.Pinned, SnapshotMetadata> asOf,
+      long firstIndex) {
+    OutgoingSnapshot useless = null;
+    lock.lock();
+    try {
+      OutgoingSnapshot kept = offers.get(group);
+      // The receiver continues with the entry after the snapshot. For this, jraft needs the term at
+      // the snapshot's index.
+      boolean reaches =
+          kept != null && (kept.index() >= firstIndex || kept.index() == newest.index());
+      boolean suffices = kept == null || kept.suffices(ranges);
+      if (kept != null && kept.users == 0 && (!reaches || !suffices || kept.failed())) {
+        offers.remove(group);
+        useless = kept;
+        kept = null;
+      } else if (!suffices) {
+        // The offered snapshot is useless for its current receiver and for this one. A new one is
+        // created when the download has ended.
+        return nothing(newest, peers);
+      }
+      if (kept == null && offers.size() < OFFERS_PER_SENDING * config.maxSending()) {
+        kept = pin(group, ranges, peers, asOf);
+      }
+      if (kept != null) {
+        return RangeReader.offered(kept.meta(), uri(kept.number()));
+      }
+    } catch (RuntimeException e) {
+      LOG.error("creating a snapshot failed: group={} cause={}", group, e.getMessage(), e);
+    } finally {
+      lock.unlock();
+      if (useless != null) {
+        useless.close();
+      }
+    }
+    return nothing(newest, peers);
+  }
+
+  /** Returns an offer without a snapshot. It is rejected at the download and requested again. */
+  RangeReader nothing(SnapshotMetadata newest, PeerIds peers) {
+    return RangeReader.offered(SnapshotMetas.toMeta(newest, peers), uri(0));
+  }
+
+  @GuardedBy("lock")
+  private OutgoingSnapshot pin(
+      GroupId group,
+      RangeSnapshots ranges,
+      PeerIds peers,
+      Function<RangeSnapshots.Pinned, SnapshotMetadata> asOf) {
+    RangeSnapshots.Pinned pinned = ranges.pin();
+    boolean offered = false;
+    try {
+      long number = numbers.incrementAndGet();
+      SnapshotMeta meta = SnapshotMetas.toMeta(asOf.apply(pinned), peers);
+      OutgoingSnapshot snapshot = new OutgoingSnapshot(
+          group, number, meta, pinned, directory.resolve("out").resolve(group + "-" + number));
+      snapshot.lastUsedNanos = System.nanoTime();
+      offers.put(group, snapshot);
+      offered = true;
+      return snapshot;
+    } finally {
+      if (!offered) {
+        pinned.close();
+      }
+    }
+  }
+
+  private String uri(long number) {
+    return SCHEME + store + "/" + number;
+  }
+
+  /**
+   * Returns the index after which the group's log must be kept. Considers only snapshots whose download has begun,
+   * since a store that is down must not prevent truncation.
+   */
+  public Optional<Long> held(GroupId group) {
+    lock.lock();
+    try {
+      return Optional.ofNullable(offers.get(group))
+          .filter(offer -> offer.fetched)
+          .map(OutgoingSnapshot::index);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Closes offers that were not used for some time. Blocks on disk I/O. */
+  public void expire() {
+    long now = System.nanoTime();
+    List<OutgoingSnapshot> over = new ArrayList<>();
+    lock.lock();
+    try {
+      offers.values().removeIf(offer -> {
+        boolean idle =
+            offer.users == 0 && now - offer.lastUsedNanos > config.keep().toNanos();
+        return idle && over.add(offer);
+      });
+    } finally {
+      lock.unlock();
+    }
+    // Delete files without the lock, which the replicators of other groups need.
+    over.forEach(OutgoingSnapshot::close);
+  }
+
+  /** Removes the offer of a stopped group. */
+  public void withdraw(GroupId group) {
+    OutgoingSnapshot offer;
+    lock.lock();
+    try {
+      offer = offers.remove(group);
+    } finally {
+      lock.unlock();
+    }
+    if (offer != null) {
+      // Blocks while files are being written. So do it without the lock, which the replicators of
+      // other groups need.
+      offer.close();
+    }
+  }
+
+  /** Handles another store's download on a thread that may block. */
+  public void serve(SnapshotFetch request, SnapshotOutput out) {
+    OutgoingSnapshot offer = begin(request);
+    if (offer == null) {
+      out.refuse("snapshot " + request.getNumber() + " of group " + request.getGroupId()
+          + " is no longer available; request a new one");
+    } else if (!sending.tryAcquire()) {
+      end(offer);
+      out.refuse("store " + store + " is already sending " + config.maxSending() + " snapshots");
+    } else {
+      try {
+        senders.execute(() -> sendOrReportFailure(offer, out));
+      } catch (RejectedExecutionException closing) {
+        sending.release();
+        end(offer);
+        out.refuse("store " + store + " is stopping");
+      }
+    }
+  }
+
+  private @Nullable OutgoingSnapshot begin(SnapshotFetch request) {
+    lock.lock();
+    try {
+      OutgoingSnapshot offer = offers.get(new GroupId(request.getGroupId()));
+      if (offer == null || offer.number() != request.getNumber()) {
+        return null;
+      }
+      offer.users++;
+      offer.fetched = true;
+      return offer;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void end(OutgoingSnapshot offer) {
+    lock.lock();
+    try {
+      offer.users--;
+      offer.lastUsedNanos = System.nanoTime();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void sendOrReportFailure(OutgoingSnapshot offer, SnapshotOutput out) {
+    long startedAt = System.nanoTime();
+    try {
+      long bytes = send(offer, out);
+      LOG.info(
+          "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
+          offer.group(),
+          offer.index(),
+          bytes,
+          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      out.refuse("store " + store + " is stopping");
+    } catch (Exception e) {
+      LOG.warn(
+          "sending a snapshot failed: group={} index={} cause={}",
+          offer.group(),
+          offer.index(),
+          e.toString());
+      out.refuse("sending the snapshot failed: " + e.getMessage());
+    } finally {
+      sending.release();
+      end(offer);
+    }
+  }
+
+  private long send(OutgoingSnapshot offer, SnapshotOutput out) throws Exception {
+    out.send(SnapshotPiece.newBuilder()
+        .setHead(SnapshotHead.newBuilder()
+            .setMeta(offer.meta().toByteString())
+            .setDescription(offer.description()))
+        .build());
+    SnapshotFiles files = offer.files();
+    out.send(SnapshotPiece.newBuilder().setFiles(files).build());
+    byte[] buffer = new byte[config.pieceBytes()];
+    for (SnapshotFile file : files.getFilesList()) {
+      send(offer.directory().resolve(file.getName()), buffer, out);
+    }
+    out.end();
+    return OutgoingSnapshot.bytes(files);
+  }
+
+  private void send(Path file, byte[] buffer, SnapshotOutput out)
+      throws IOException, InterruptedException {
+    try (InputStream in = Files.newInputStream(file)) {
+      for (int read = in.readNBytes(buffer, 0, buffer.length);
+          read > 0;
+          read = in.readNBytes(buffer, 0, buffer.length)) {
+        TimeUnit.NANOSECONDS.sleep(rate.take(read, System.nanoTime()));
+        out.send(SnapshotPiece.newBuilder()
+            .setData(ByteString.copyFrom(buffer, 0, read))
+            .build());
+        sentBytes.addAndGet(read);
+      }
+    }
+  }
+
+  /**
+   * Downloads a snapshot from another store. Blocks.
+   *
+   * @throws IllegalStateException with the reason if the transfer fails or the snapshot is rejected
+   */
+  RangeReader fetch(GroupId group, String uri, RangeSnapshots ranges, SnapshotFetching fetching) {
+    String[] parts = uri.substring(Math.min(SCHEME.length(), uri.length())).split("/", -1);
+    if (!uri.startsWith(SCHEME) || parts.length != 2) {
+      throw new IllegalStateException("invalid snapshot address: " + uri);
+    }
+    if (!receiving.tryAcquire()) {
+      throw new IllegalStateException(
+          "store " + store + " is already receiving " + config.maxReceiving() + " snapshots");
+    }
+    Path files = directory.resolve("in").resolve(group + "-" + numbers.incrementAndGet());
+    boolean whole = false;
+    try (SnapshotReceiver receiver = new SnapshotReceiver(files, ranges::refusal)) {
+      fetch(group, Long.parseLong(parts[0]), Long.parseLong(parts[1]), receiver, fetching);
+      SnapshotMeta meta = receiver.finish();
+      whole = true;
+      return RangeReader.fetched(meta, files, receiver.description());
+    } catch (IOException e) {
+      throw new IllegalStateException("writing the snapshot failed: " + e.getMessage(), e);
+    } finally {
+      receiving.release();
+      if (!whole) {
+        ranges.abandon();
+        SnapshotReceiver.delete(files);
+      }
+    }
+  }
+
+  private void fetch(
+      GroupId group, long from, long number, SnapshotReceiver receiver, SnapshotFetching fetching) {
+    long startedAt = System.nanoTime();
+    transport
+        .get()
+        .fetch(from, group.value(), number, config.installTimeout().toMillis(), fetching, piece -> {
+          long before = receiver.bytes();
+          receiver.take(piece);
+          receivedBytes.addAndGet(receiver.bytes() - before);
+        });
+    LOG.info(
+        "snapshot received: group={} index={} from_store={} bytes={} elapsed_ms={}",
+        group,
+        receiver.finish().getLastIncludedIndex(),
+        from,
+        receiver.bytes(),
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAt));
+  }
+
+  public void close() {
+    lock.lock();
+    try {
+      offers.values().forEach(OutgoingSnapshot::close);
+      offers.clear();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,250 @@
+package io.quorate.raft.host.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.proto.GroupTerm;
+import io.quorate.raft.GroupId;
+import io.quorate.raft.LogException;
+import io.quorate.raft.ReadPoint;
+import io.quorate.raft.ReplicaId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ReadIndexServiceTest {
+  private static final ReplicaId ONE = new ReplicaId(1, 11);
+  private static final ReplicaId TWO = new ReplicaId(2, 12);
+  private static final ReplicaId THREE = new ReplicaId(3, 13);
+
+  private final SimGroup group = new SimGroup();
+  private final LeadershipChecks checks = new LeadershipChecks();
+  private final AppliedWait applied = new AppliedWait();
+  private final ReadIndexService readIndexService =
+      new ReadIndexService(group, checks, applied, 4, TimeUnit.SECONDS.toNanos(1));
+
+  @Test
+  void oneOtherVoterOfThreeConfirms() {
+    applied.advance(10);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    assertThat(read).isNotDone();
+    assertThat(group.queries).as("one answer completes the majority").containsOnlyKeys(TWO);
+    group.respond(TWO, true);
+    assertThat(read).isCompletedWithValue(new ReadPoint(5, 10));
+  }
+
+  @Test
+  void lateVoterIsReplacedInTheRoundAndAvoidedInTheNext() {
+    applied.advance(10);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    readIndexService.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
+    group.respond(THREE, true);
+    assertThat(read).isCompleted();
+
+    group.late.add(TWO);
+    group.queries.clear();
+    CompletableFuture<ReadPoint> next = readIndexService.arrive();
+    assertThat(group.queries).containsOnlyKeys(THREE);
+    group.respond(THREE, true);
+    assertThat(next).isCompleted();
+  }
+
+  @Test
+  void readWaitsUntilCommittedEntriesAreApplied() {
+    applied.advance(9);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, true);
+    assertThat(read).isNotDone();
+    applied.advance(10);
+    assertThat(read).isCompletedWithValue(new ReadPoint(5, 10));
+  }
+
+  @Test
+  void readThatArrivesDuringARoundWaitsForTheNext() {
+    applied.advance(20);
+    CompletableFuture<ReadPoint> first = readIndexService.arrive();
+    Consumer<Boolean> old = group.query(TWO);
+    group.committed = 15;
+    CompletableFuture<ReadPoint> second = readIndexService.arrive();
+    readIndexService.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
+    group.respond(THREE, true);
+    assertThat(first).isCompletedWithValue(new ReadPoint(5, 10));
+    old.accept(true);
+    assertThat(second).as("an answer to the round before proves nothing").isNotDone();
+    group.respond(TWO, true);
+    assertThat(second).isCompletedWithValue(new ReadPoint(5, 15));
+  }
+
+  @Test
+  void majorityThatRefusesFailsTheReads() {
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, false);
+    assertThat(read).isNotDone();
+    group.respond(THREE, false);
+    assertThat(kind(read)).isEqualTo(LogException.Kind.NOT_LEADER);
+  }
+
+  @Test
+  void leaderThatItselfPromisedALaterTermNeedsAllOthersAndSoLoses() {
+    group.highestVoteTerm = 6;
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, false);
+    assertThat(kind(read)).isEqualTo(LogException.Kind.NOT_LEADER);
+  }
+
+  @Test
+  void silenceFailsTheRoundAndTheNextReadsStartAnother() {
+    applied.advance(10);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    CompletableFuture<ReadPoint> next = readIndexService.arrive();
+    readIndexService.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(2));
+    assertThat(kind(read)).isEqualTo(LogException.Kind.NOT_LEADER);
+    assertThat(next).isNotDone();
+    group.respond(TWO, true);
+    assertThat(next).isCompleted();
+  }
+
+  @Test
+  void whileMembersChangeBothMajoritiesConfirm() {
+    applied.advance(10);
+    ReplicaId four = new ReplicaId(4, 14);
+    group.quorum = new Quorum(List.of(List.of(ONE, TWO, THREE), List.of(ONE, TWO, THREE, four)));
+    CompletableFuture<ReadPoint> read = readIndexService.arrive();
+    group.respond(TWO, true);
+    assertThat(read).isNotDone();
+    group.respond(THREE, false);
+    assertThat(read).isNotDone();
+    group.respond(four, true);
+    assertThat(read).isCompleted();
+  }
+
+  @Test
+  void onlyVoterIsConfirmedAtOnce() {
+    applied.advance(10);
+    group.quorum = new Quorum(List.of(List.of(ONE)));
+    assertThat(readIndexService.arrive()).isCompletedWithValue(new ReadPoint(5, 10));
+  }
+
+  @Test
+  void replicaThatDoesNotLeadRefuses() {
+    group.leading = Optional.empty();
+    assertThat(kind(readIndexService.arrive())).isEqualTo(LogException.Kind.NOT_LEADER);
+  }
+
+  @Test
+  void leaderDeposedBetweenRoundsFailsTheReadsThatWaited() {
+    readIndexService.arrive().exceptionally(failed -> new ReadPoint(0, 0));
+    CompletableFuture<ReadPoint> second = readIndexService.arrive();
+    group.leading = Optional.empty();
+    group.respond(TWO, true);
+    assertThat(kind(second)).isEqualTo(LogException.Kind.NOT_LEADER);
+  }
+
+  @Test
+  void tooManyOpenReadsAreRefused() {
+    List<CompletableFuture<ReadPoint>> reads = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      reads.add(readIndexService.arrive());
+    }
+    assertThat(kind(readIndexService.arrive())).isEqualTo(LogException.Kind.BUSY);
+    readIndexService.end("stopped");
+    for (CompletableFuture<ReadPoint> read : reads) {
+      assertThat(kind(read)).isEqualTo(LogException.Kind.REFUSED);
+    }
+  }
+
+  private static LogException.Kind kind(CompletableFuture<ReadPoint> read) {
+    assertThat(read).isDone();
+    try {
+      throw new AssertionError("succeeded: " + read.join());
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof LogException failure) {
+        return failure.kind();
+      }
+      throw e;
+    }
+  }
+
+  /** A leader in term 5 with three voters. The test answers its requests. */
+  private static final class SimGroup implements ReadIndexService.Group {
+    private final Map<ReplicaId, Consumer<Boolean>> queries = new LinkedHashMap<>();
+    private Optional<Long> leading = Optional.of(5L);
+    private Quorum quorum = new Quorum(List.of(List.of(ONE, TWO, THREE)));
+    private long committed = 10;
+    private long highestVoteTerm = 5;
+    private final Set<ReplicaId> late = new HashSet<>();
+
+    void respond(ReplicaId voter, boolean yes) {
+      Consumer<Boolean> requested = queries.remove(voter);
+      assertThat(requested).as("a question to " + voter).isNotNull();
+      query(requested).accept(yes);
+    }
+
+    Consumer<Boolean> query(ReplicaId voter) {
+      return query(queries.get(voter));
+    }
+
+    private static Consumer<Boolean> query(@Nullable Consumer<Boolean> requested) {
+      if (requested == null) {
+        throw new AssertionError("not asked");
+      }
+      return requested;
+    }
+
+    @Override
+    public GroupId id() {
+      return new GroupId(1);
+    }
+
+    @Override
+    public ReplicaId self() {
+      return ONE;
+    }
+
+    @Override
+    public Optional<Long> leadingTerm() {
+      return leading;
+    }
+
+    @Override
+    public boolean knowsLaterTerm(long term) {
+      return highestVoteTerm > term;
+    }
+
+    @Override
+    public long committedIndex() {
+      return committed;
+    }
+
+    @Override
+    public Quorum quorum() {
+      return quorum;
+    }
+
+    @Override
+    public void requestConfirmation(
+        ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
+      queries.put(voter, onResponse);
+    }
+
+    @Override
+    public boolean isPrompt(ReplicaId voter) {
+      return !late.contains(voter);
+    }
+
+    @Override
+    public void onRoundRequested(List<ReplicaId> voters) {}
+
+    @Override
+    public void inProgress(boolean any) {}
+  }
+}

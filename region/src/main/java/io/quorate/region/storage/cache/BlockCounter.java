@@ -1,0 +1,113 @@
+package io.quorate.region.storage.cache;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.region.mvcc.KeyCounter;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.VersionSource;
+import java.util.function.LongSupplier;
+
+/** Counts a range of one region with the help of its {@link KeyCounts}: reads only keys outside of known blocks. */
+public final class BlockCounter implements KeyCounter {
+  /** Deleted keys may lie between live ones: so many keys are looked at in one step at most. */
+  private static final int MAX_STEP = 2048;
+
+  private final VersionSource versions;
+  private final KeyCounts counts;
+  private final LongSupplier gcSafePoint;
+  private final long revision;
+  private KeyRange rest;
+  private boolean done;
+  private long count;
+
+  /**
+   * @param revision up to which everything is applied
+   * @param gcSafePoint the GC safe point now
+   */
+  public BlockCounter(
+      VersionSource versions,
+      KeyCounts counts,
+      LongSupplier gcSafePoint,
+      KeyRange range,
+      long revision) {
+    this.versions = versions;
+    this.counts = counts;
+    this.gcSafePoint = gcSafePoint;
+    this.revision = revision;
+    this.rest = range;
+    this.done = range.isEmpty();
+  }
+
+  /** Keys counted one by one. */
+  private record Walked(Bytes end, long live, int seen) {}
+
+  @Override
+  public boolean advance(int keys) {
+    int seen = 0;
+    while (!done && seen < keys) {
+      KeyCounts.Section section = counts.first(rest, revision);
+      if (section instanceof KeyCounts.Known known) {
+        count += known.keys();
+        seen++;
+        goOn(known.end());
+      } else if (section instanceof KeyCounts.Measurement measurement) {
+        seen += measure(measurement);
+      } else if (section instanceof KeyCounts.Unknown unknown) {
+        seen += walk(unknown.end());
+      }
+    }
+    return done;
+  }
+
+  private int measure(KeyCounts.Measurement measurement) {
+    Walked walked = new Walked(measurement.range().end(), -1, 0);
+    boolean isRight;
+    try {
+      walked = walk(measurement.range(), measurement.revision(), counts.blockKeys());
+    } finally {
+      // Below the GC safe point, keys that were overwritten since may be missing.
+      boolean isWhole = gcSafePoint.getAsLong() <= measurement.revision();
+      isRight = counts.end(measurement, walked.end(), isWhole ? walked.live() : -1);
+    }
+    if (isRight && measurement.revision() <= revision) {
+      count += walked.live();
+      goOn(walked.end());
+      return walked.seen();
+    }
+    return walked.seen() + walk(walked.end());
+  }
+
+  private int walk(Bytes end) {
+    Walked walked = walk(KeyRange.of(rest.start(), end), revision, Integer.MAX_VALUE);
+    count += walked.live();
+    goOn(walked.end());
+    return walked.seen();
+  }
+
+  private Walked walk(KeyRange range, long asOf, int maxLive) {
+    int live = 0;
+    int seen = 0;
+    try (KeyWalk walk = versions.walk(range, asOf, false)) {
+      while (walk.next()) {
+        seen++;
+        live += walk.isLive() ? 1 : 0;
+        if (live >= maxLive || seen >= MAX_STEP) {
+          return new Walked(walk.key().next(), live, seen);
+        }
+      }
+    }
+    return new Walked(range.end(), live, seen);
+  }
+
+  private void goOn(Bytes from) {
+    done = from.isEmpty() || KeyRange.compareEnds(from, rest.end()) >= 0;
+    if (!done) {
+      rest = KeyRange.of(from, rest.end());
+    }
+  }
+
+  @Override
+  public long count() {
+    return count;
+  }
+}

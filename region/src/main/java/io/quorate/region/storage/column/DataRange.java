@@ -1,0 +1,73 @@
+package io.quorate.region.storage.column;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Keyspace;
+import io.quorate.region.mvcc.VersionKey;
+import java.util.Arrays;
+import java.util.List;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Range;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
+
+/** Bounds and sizes of a key range in the column family {@code data}. Stateless. */
+public final class DataRange {
+  private DataRange() {}
+
+  public static byte[] lower(KeyRange range) {
+    return VersionKey.bound(Keyspace.USER, range.start());
+  }
+
+  public static byte[] upper(Bytes end) {
+    return end.isEmpty() ? VersionKey.endOf(Keyspace.USER) : VersionKey.bound(Keyspace.USER, end);
+  }
+
+  static long bytes(RocksDB db, ColumnFamilyHandle data, KeyRange range) {
+    try (Slice from = new Slice(lower(range));
+        Slice to = new Slice(upper(range.end()))) {
+      long[] sizes = db.getApproximateSizes(
+          data,
+          List.of(new Range(from, to)),
+          SizeApproximationFlag.INCLUDE_FILES,
+          SizeApproximationFlag.INCLUDE_MEMTABLES);
+      return sizes[0];
+    }
+  }
+
+  /** Estimates the size of a range of storage keys in the files of any family. */
+  public static long fileBytes(RocksDB db, ColumnFamilyHandle family, byte[] lower, byte[] upper) {
+    try (Slice from = new Slice(lower);
+        Slice to = new Slice(upper)) {
+      return db.getApproximateSizes(
+              family, List.of(new Range(from, to)), SizeApproximationFlag.INCLUDE_FILES)[0];
+    }
+  }
+
+  /**
+   * Counts the deletions that have not yet been compacted with the versions they delete: in the files of the range, and
+   * in the memtables of all ranges.
+   */
+  static long removals(RocksDB db, ColumnFamilyHandle data, KeyRange range) {
+    byte[] from = lower(range);
+    byte[] to = upper(range.end());
+    try {
+      long removals = db.getLongProperty(data, "rocksdb.num-deletes-active-mem-table")
+          + db.getLongProperty(data, "rocksdb.num-deletes-imm-mem-tables");
+      byte[] family = data.getName();
+      for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
+        if (Arrays.equals(file.columnFamilyName(), family)
+            && Arrays.compareUnsigned(file.smallestKey(), to) < 0
+            && Arrays.compareUnsigned(file.largestKey(), from) >= 0) {
+          removals += file.numDeletions();
+        }
+      }
+      return removals;
+    } catch (RocksDBException e) {
+      throw StoreDatabase.failed("counting deletions in " + range, e);
+    }
+  }
+}

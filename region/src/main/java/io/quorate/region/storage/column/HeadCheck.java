@@ -1,0 +1,65 @@
+package io.quorate.region.storage.column;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.VersionSource;
+import io.quorate.region.storage.format.Head;
+import java.util.Optional;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+
+/** Compares the {@link HeadIndex} of a replica with its versions, in one snapshot. Stateless. Blocks on disk I/O. */
+public final class HeadCheck {
+  private HeadCheck() {}
+
+  /**
+   * Returns the first key of the range whose head differs from its newest version.
+   *
+   * @param complete whether every live key must have a head
+   */
+  public static Optional<Bytes> firstMismatch(
+      StoreDatabase database, KeyRange range, Snapshot snapshot, boolean complete)
+      throws RocksDBException {
+    RegionColumnRanges.FamilySlice slice = HeadIndex.slice(range);
+    try (Slice upper = new Slice(slice.upper().unsafeArray());
+        ReadOptions options = new ReadOptions()
+            .setSnapshot(snapshot)
+            .setFillCache(false)
+            .setIterateUpperBound(upper);
+        RocksIterator heads = database.db().newIterator(database.family(slice.family()), options);
+        KeyWalk keys =
+            new RocksWalk(database, range, VersionSource.NEWEST, /* values= */ true, snapshot)) {
+      heads.seek(slice.lower().unsafeArray());
+      while (true) {
+        Optional<Bytes> key = keys.next() ? Optional.of(keys.key()) : Optional.empty();
+        // Only the head of a deleted key may outlive its versions.
+        for (;
+            heads.isValid()
+                && (key.isEmpty() || HeadIndex.userKey(heads.key()).compareTo(key.get()) < 0);
+            heads.next()) {
+          if (Head.decode(heads.value()).version().isLive()) {
+            return Optional.of(HeadIndex.userKey(heads.key()));
+          }
+        }
+        heads.status();
+        if (key.isEmpty() || !matches(heads, keys, complete)) {
+          return key;
+        }
+      }
+    }
+  }
+
+  /** Checks the current key, and passes its head. */
+  private static boolean matches(RocksIterator heads, KeyWalk keys, boolean complete) {
+    if (!heads.isValid() || !HeadIndex.userKey(heads.key()).equals(keys.key())) {
+      return !complete || !keys.isLive();
+    }
+    Head head = Head.decode(heads.value());
+    heads.next();
+    return head.equals(Head.SEARCH) || head.equals(Head.of(keys.version()));
+  }
+}

@@ -1,0 +1,295 @@
+package io.quorate.region.storage.column;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.region.lease.KeyExpiry;
+import io.quorate.region.lease.LeaseRecord;
+import io.quorate.region.lease.Registration;
+import io.quorate.region.mvcc.ByteWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.WriteBatch;
+
+/**
+ * Reads and writes a region's records in the column family {@code lease}, and splits, merges, copies and deletes them
+ * with the region. Stateless.
+ *
+ * <p>There are four kinds of records. {@code h ‖ lease → }{@link LeaseRecord} is stored by key like data, with the
+ * lease id as key. {@code k ‖ lease ‖ user key → ∅} indexes a key under its lease, and belongs to the region of the
+ * key. {@code r ‖ region ‖ lease → }{@link Registration} registers a lease in a region. Every index entry has a
+ * registration in its region. So a region's index entries can be found, although those of all regions are mixed. {@code t ‖ user key → }{@link KeyExpiry} indexes a key with a time to live, and is stored by key like data.
+ */
+public final class LeaseColumnFamily {
+  static final byte OWNED = 'h';
+  static final byte KEY = 'k';
+  static final byte REGISTRATION = 'r';
+  static final byte EXPIRY = 't';
+  /** Length of the kind and the lease id. */
+  private static final int KEY_HEAD = 9;
+
+  private LeaseColumnFamily() {}
+
+  /** Receives copied records. */
+  public interface Sink {
+    void put(byte[] key, byte[] value) throws RocksDBException;
+  }
+
+  public static byte[] ownedLease(long lease) {
+    return new ByteWriter(KEY_HEAD).putByte(OWNED).putLong(lease).toByteArray();
+  }
+
+  public static byte[] key(long lease, Bytes userKey) {
+    return new ByteWriter(KEY_HEAD + userKey.length())
+        .putByte(KEY)
+        .putLong(lease)
+        .putRaw(userKey)
+        .toByteArray();
+  }
+
+  public static byte[] registration(RegionId region, long lease) {
+    return new ByteWriter(17)
+        .putByte(REGISTRATION)
+        .putLong(region.value())
+        .putLong(lease)
+        .toByteArray();
+  }
+
+  public static byte[] expiry(Bytes userKey) {
+    return new ByteWriter(1 + userKey.length()).putByte(EXPIRY).putRaw(userKey).toByteArray();
+  }
+
+  private static byte[] expiryEnd(KeyRange range) {
+    return range.isUnbounded() ? new byte[] {EXPIRY + 1} : expiry(range.end());
+  }
+
+  /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
+  public static List<KeyExpiry> expiries(StoreDatabase database, KeyRange range, int maxBytes) {
+    List<KeyExpiry> found = new ArrayList<>();
+    try (Slice end = new Slice(expiryEnd(range));
+        ReadOptions options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
+        RocksIterator entry =
+            database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
+      int bytes = 0;
+      for (entry.seek(expiry(range.start())); bytes < maxBytes && entry.isValid(); entry.next()) {
+        byte[] key = entry.key();
+        byte[] record = entry.value();
+        found.add(KeyExpiry.decode(Bytes.wrap(Arrays.copyOfRange(key, 1, key.length)), record));
+        bytes += key.length + record.length;
+      }
+      entry.status();
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading the keys with a time to live", e);
+    }
+    return found;
+  }
+
+  private static byte[] registrations(long region) {
+    return new ByteWriter(KEY_HEAD).putByte(REGISTRATION).putLong(region).toByteArray();
+  }
+
+  private static byte[] ownedBound(Bytes key) {
+    return new ByteWriter(1 + key.length()).putByte(OWNED).putRaw(key).toByteArray();
+  }
+
+  private static byte[] ownedEnd(KeyRange range) {
+    return range.isUnbounded() ? new byte[] {OWNED + 1} : ownedBound(range.end());
+  }
+
+  /** Returns the leases that the range owns, ordered by id as unsigned number, at most {@code limit}. */
+  public static List<LeaseRecord> ownedLeases(StoreDatabase database, KeyRange range, int limit) {
+    List<LeaseRecord> found = new ArrayList<>();
+    // Use an upper bound: after the range there may be many deleted leases.
+    try (Slice end = new Slice(ownedEnd(range));
+        ReadOptions options = new ReadOptions().setIterateUpperBound(end);
+        RocksIterator entry =
+            database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
+      for (entry.seek(ownedBound(range.start()));
+          found.size() < limit && entry.isValid();
+          entry.next()) {
+        found.add(LeaseRecord.decode(entry.value()));
+      }
+      entry.status();
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading leases", e);
+    }
+    return found;
+  }
+
+  /** Returns the keys of the range that are indexed under the lease, in order, at most {@code limit}. */
+  static List<Bytes> keys(StoreDatabase database, long lease, KeyRange range, int limit) {
+    List<Bytes> found = new ArrayList<>();
+    try (ReadOptions options = new ReadOptions();
+        RocksIterator entry =
+            database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
+      collect(entry, lease, range, limit, found);
+      entry.status();
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading the keys of a lease", e);
+    }
+    return found;
+  }
+
+  private static void collect(
+      RocksIterator entry, long lease, KeyRange range, int limit, List<Bytes> to) {
+    byte[] head = key(lease, Bytes.EMPTY);
+    for (entry.seek(key(lease, range.start()));
+        to.size() < limit && entry.isValid();
+        entry.next()) {
+      byte[] key = entry.key();
+      if (key.length < KEY_HEAD || !Arrays.equals(key, 0, KEY_HEAD, head, 0, KEY_HEAD)) {
+        return;
+      }
+      Bytes userKey = Bytes.wrap(Arrays.copyOfRange(key, KEY_HEAD, key.length));
+      if (!range.contains(userKey)) {
+        return;
+      }
+      to.add(userKey);
+    }
+  }
+
+  private static boolean isBefore(RocksIterator entry, byte[] end) {
+    return entry.isValid() && Arrays.compareUnsigned(entry.key(), end) < 0;
+  }
+
+  static @Nullable Registration registration(StoreDatabase database, RegionId region, long lease) {
+    byte[] record = database.read(StoreDatabase.LEASE, registration(region, lease));
+    return record == null ? null : Registration.decode(record);
+  }
+
+  private static List<Registration> registrations(
+      StoreDatabase database, RegionId region, ReadOptions options) throws RocksDBException {
+    List<Registration> found = new ArrayList<>();
+    try (RocksIterator entry =
+        database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
+      byte[] end = registrations(region.value() + 1);
+      for (entry.seek(registrations(region.value())); isBefore(entry, end); entry.next()) {
+        found.add(Registration.decode(entry.value()));
+      }
+      entry.status();
+    }
+    return found;
+  }
+
+  /** Copies all records of the region, in key order. */
+  public static void copy(
+      StoreDatabase database, ReadOptions asOf, RegionId region, KeyRange range, Sink to)
+      throws RocksDBException {
+    try (RocksIterator entry =
+        database.db().newIterator(database.family(StoreDatabase.LEASE), asOf)) {
+      byte[] end = ownedEnd(range);
+      for (entry.seek(ownedBound(range.start())); isBefore(entry, end); entry.next()) {
+        to.put(entry.key(), entry.value());
+      }
+      List<Registration> registrations = registrations(database, region, asOf);
+      // Registrations are ordered by lease id as unsigned number, as the index entries must be.
+      for (Registration one : registrations) {
+        List<Bytes> keys = new ArrayList<>();
+        collect(entry, one.lease(), range, Integer.MAX_VALUE, keys);
+        for (Bytes key : keys) {
+          to.put(key(one.lease(), key), new byte[0]);
+        }
+      }
+      for (Registration one : registrations) {
+        to.put(registration(region, one.lease()), one.encode());
+      }
+      for (entry.seek(expiry(range.start())); isBefore(entry, expiryEnd(range)); entry.next()) {
+        to.put(entry.key(), entry.value());
+      }
+      entry.status();
+    }
+  }
+
+  /** Deletes all records of the region. */
+  static void delete(StoreDatabase database, WriteBatch batch, RegionId region, KeyRange range)
+      throws RocksDBException {
+    deletePart(database, batch, region, range);
+    batch.deleteRange(
+        database.family(StoreDatabase.LEASE),
+        registrations(region.value()),
+        registrations(region.value() + 1));
+  }
+
+  /** Deletes the records in a part of the region's range. Keeps the registrations, which concern the whole region. */
+  public static void deletePart(
+      StoreDatabase database, WriteBatch batch, RegionId region, KeyRange part)
+      throws RocksDBException {
+    batch.deleteRange(
+        database.family(StoreDatabase.LEASE), ownedBound(part.start()), ownedEnd(part));
+    batch.deleteRange(database.family(StoreDatabase.LEASE), expiry(part.start()), expiryEnd(part));
+    try (ReadOptions options = new ReadOptions()) {
+      for (Registration one : registrations(database, region, options)) {
+        for (Bytes key : keys(database, one.lease(), part, Integer.MAX_VALUE)) {
+          batch.delete(database.family(StoreDatabase.LEASE), key(one.lease(), key));
+        }
+      }
+    }
+  }
+
+  /**
+   * Copies to a new region the end records, and the registrations under which it has keys. For other leases the new
+   * region registers itself when it needs them.
+   *
+   * @param awaited leases to which a transaction with locks in the range may attach keys
+   */
+  public static void split(
+      StoreDatabase database,
+      WriteBatch batch,
+      RegionId parent,
+      RegionId child,
+      KeyRange range,
+      Set<Long> awaited)
+      throws RocksDBException {
+    try (ReadOptions options = new ReadOptions()) {
+      for (Registration one : registrations(database, parent, options)) {
+        if (!one.isLive()
+            || awaited.contains(one.lease())
+            || !keys(database, one.lease(), range, 1).isEmpty()) {
+          batch.put(
+              database.family(StoreDatabase.LEASE), registration(child, one.lease()), one.encode());
+        }
+      }
+    }
+  }
+
+  /** Merges the registrations of another region into this region, and deletes those of the other one. */
+  public static void unite(StoreDatabase database, WriteBatch batch, RegionId into, RegionId from)
+      throws RocksDBException {
+    try (ReadOptions options = new ReadOptions()) {
+      for (Registration one : registrations(database, from, options)) {
+        Registration own = registration(database, into, one.lease());
+        batch.put(
+            database.family(StoreDatabase.LEASE),
+            registration(into, one.lease()),
+            (own == null ? one : Registration.unite(own, one)).encode());
+      }
+    }
+    batch.deleteRange(
+        database.family(StoreDatabase.LEASE),
+        registrations(from.value()),
+        registrations(from.value() + 1));
+  }
+
+  /**
+   * Deletes the end records that the GC safe point has passed, since they need not refuse registrations any more.
+   * Called on the region's apply thread.
+   */
+  public static void sweep(
+      StoreDatabase database, WriteBatch batch, RegionId region, long gcSafePoint)
+      throws RocksDBException {
+    try (ReadOptions options = new ReadOptions()) {
+      for (Registration one : registrations(database, region, options)) {
+        if (!one.isLive() && !one.isMark(gcSafePoint)) {
+          batch.delete(database.family(StoreDatabase.LEASE), registration(region, one.lease()));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package io.quorate.region.storage.column;
+
+import io.quorate.failure.DiskFailedException;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.region.storage.format.RegionMeta;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatch;
+
+/** Reads and writes the column families that the regions of a store share. Thread-safe. Blocks on disk I/O. */
+public final class StoreDatabase implements AutoCloseable {
+  public static final String DATA = "data";
+  public static final String LOCK = "lock";
+  public static final String TXN = "txn";
+  public static final String CHANGES = "changes";
+  public static final String DEDUPE = "dedupe";
+  public static final String LEASE = "lease";
+  public static final String META = "meta";
+  public static final String HEADS = "heads";
+
+  private final RocksDB db;
+  private final Consumer<WriteBatch> writer;
+  private final Consumer<WriteBatch> replayableWriter;
+  private final Function<String, ColumnFamilyHandle> families;
+  private final Consumer<RocksDBException> onReadFailure;
+  private final ColumnFamilyHandle data;
+  private final ColumnFamilyHandle meta;
+  private final int dataId;
+  private final int changesId;
+  private final int metaId;
+  private final int leaseId;
+  private final ReadOptions pointOptions = new ReadOptions().setPrefixSameAsStart(true);
+  private volatile @Nullable HeadIndex heads;
+
+  public StoreDatabase(
+      RocksDB db,
+      Function<String, ColumnFamilyHandle> family,
+      Consumer<WriteBatch> writer,
+      Consumer<WriteBatch> replayableWriter,
+      Consumer<RocksDBException> onReadFailure) {
+    this.db = db;
+    this.writer = writer;
+    this.replayableWriter = replayableWriter;
+    this.onReadFailure = onReadFailure;
+    this.families = family;
+    this.data = family.apply(DATA);
+    this.meta = family.apply(META);
+    this.dataId = data.getID();
+    this.changesId = family.apply(CHANGES).getID();
+    this.metaId = meta.getID();
+    this.leaseId = family.apply(LEASE).getID();
+  }
+
+  /** Returns the index of newest versions; null while the store has none. */
+  @Nullable
+  public HeadIndex heads() {
+    return heads;
+  }
+
+  public void useHeads(ColumnFamilyHandle family) {
+    heads = new HeadIndex(this, family);
+  }
+
+  /** Deletes all meta records of the region except its tombstone. */
+  public void deleteMeta(WriteBatch batch, RegionId region) {
+    for (byte kind = 'a'; kind <= 'z'; kind++) {
+      if (kind != RegionMeta.TOMBSTONE) {
+        deleteMeta(batch, kind, region);
+      }
+    }
+  }
+
+  public void deleteMeta(WriteBatch batch, byte kind, RegionId region) {
+    try {
+      batch.delete(meta, RegionMeta.key(kind, region));
+    } catch (RocksDBException e) {
+      throw failed("writing meta of region " + region, e);
+    }
+  }
+
+  public ColumnFamilyHandle family(String name) {
+    return families.apply(name);
+  }
+
+  public void scanMeta(byte kind, Consumer<RocksIterator> each) {
+    try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
+        RocksIterator entry = db.newIterator(meta, options)) {
+      for (entry.seek(new byte[] {kind}); entry.isValid(); entry.next()) {
+        if (entry.key()[0] != kind) {
+          break;
+        }
+        each.accept(entry);
+      }
+      entry.status();
+    } catch (RocksDBException e) {
+      throw readFailed("reading meta", e);
+    }
+  }
+
+  public void putMeta(WriteBatch batch, byte kind, RegionId region, byte[] record) {
+    try {
+      batch.put(meta, RegionMeta.key(kind, region), record);
+    } catch (RocksDBException e) {
+      throw failed("writing meta of region " + region, e);
+    }
+  }
+
+  public byte @Nullable [] readMeta(byte kind, RegionId region) {
+    try {
+      return db.get(meta, RegionMeta.key(kind, region));
+    } catch (RocksDBException e) {
+      throw readFailed("reading meta of region " + region, e);
+    }
+  }
+
+  public byte @Nullable [] read(String family, byte[] key) {
+    try {
+      return db.get(families.apply(family), key);
+    } catch (RocksDBException e) {
+      throw readFailed("reading column family " + family, e);
+    }
+  }
+
+  /** Reads several keys together. Returns their values in their order; null for a missing one. */
+  List<byte @Nullable []> readAll(ColumnFamilyHandle family, List<byte[]> keys) {
+    try {
+      return switch (keys.size()) {
+        case 0 -> List.of();
+        case 1 -> Collections.singletonList(db.get(family, keys.get(0)));
+        default -> db.multiGetAsList(Collections.nCopies(keys.size(), family), keys);
+      };
+    } catch (RocksDBException e) {
+      throw readFailed("reading keys", e);
+    }
+  }
+
+  public RocksDB db() {
+    return db;
+  }
+
+  public ColumnFamilyHandle data() {
+    return data;
+  }
+
+  /**
+   * Returns the id of the column family, as used by {@link io.quorate.raft.storage.WriteBatchEncoder}. The same holds
+   * for the next three methods.
+   */
+  public int dataId() {
+    return dataId;
+  }
+
+  public int changesId() {
+    return changesId;
+  }
+
+  public int metaId() {
+    return metaId;
+  }
+
+  public int leaseId() {
+    return leaseId;
+  }
+
+  /** Returns the options for iterators that look up a single key. */
+  public ReadOptions pointOptions() {
+    return pointOptions;
+  }
+
+  public void write(WriteBatch batch) {
+    writer.accept(batch);
+  }
+
+  /** Writes what a replay of the region's log, or the next GC pass, writes again after a crash. */
+  public void writeReplayable(WriteBatch batch) {
+    replayableWriter.accept(batch);
+  }
+
+  /** Like {@link #failed}, for a read. A corrupt file stops the store. */
+  public DiskFailedException readFailed(String doing, RocksDBException cause) {
+    onReadFailure.accept(cause);
+    return failed(doing, cause);
+  }
+
+  /** Creates the exception for a failure of the disk or the database. No region can continue after it. */
+  public static DiskFailedException failed(String doing, RocksDBException cause) {
+    return new DiskFailedException(doing + " failed: " + cause.getMessage(), cause);
+  }
+
+  /** Estimates the size of the range's versions on disk and in memory, in bytes. */
+  public long approximateBytes(KeyRange range) {
+    return DataRange.bytes(db, data, range);
+  }
+
+  /** Counts deletions that are not compacted yet, see {@link DataRange#removals}. */
+  public long removals(KeyRange range) {
+    return DataRange.removals(db, data, range);
+  }
+
+  @Override
+  public void close() {
+    pointOptions.close();
+  }
+}

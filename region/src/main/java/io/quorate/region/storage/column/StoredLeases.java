@@ -1,0 +1,34 @@
+package io.quorate.region.storage.column;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.region.lease.LeaseRecord;
+import io.quorate.region.lease.LeaseView;
+import io.quorate.region.lease.Registration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The lease records of one region on disk. Thread-safe. */
+public record StoredLeases(StoreDatabase database, RegionId region) implements LeaseView {
+  @Override
+  public @Nullable LeaseRecord home(long lease) {
+    byte[] record = database.read(StoreDatabase.LEASE, LeaseColumnFamily.ownedLease(lease));
+    return record == null ? null : LeaseRecord.decode(record);
+  }
+
+  @Override
+  public @Nullable Registration registration(long lease) {
+    return LeaseColumnFamily.registration(database, region, lease);
+  }
+
+  @Override
+  public List<Bytes> keys(long lease, KeyRange range, int limit) {
+    return LeaseColumnFamily.keys(database, lease, range, limit);
+  }
+
+  @Override
+  public long term() {
+    return 0;
+  }
+}

@@ -1,0 +1,107 @@
+package io.quorate.region.storage.format;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.model.Bytes;
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionId;
+import io.quorate.model.Wire;
+import io.quorate.region.mvcc.ByteReader;
+import io.quorate.region.mvcc.ByteWriter;
+
+/** Encodes the column family {@code meta}: {@code kind ‖ region id → format ‖ fields ‖ checksum}. Stateless. */
+public final class RegionMeta {
+  public static final byte DESCRIPTOR = 'd';
+  public static final byte APPLIED = 'a';
+  public static final byte GC_SAFE_POINT = 'f';
+  public static final byte TOMBSTONE = 't';
+  public static final byte LINEAGE = 'l';
+  public static final byte REPLICA = 'r';
+  public static final byte GC_CHECKPOINT = 'h';
+  public static final byte MERGE = 'm';
+  public static final byte MIN_START = 's';
+
+  /** Exists while the data may contain a file of entries that are not applied, see {@code Ingestion}. */
+  public static final byte INGESTING = 'g';
+
+  /** Exists if every key of the replica is in the {@code HeadIndex}. */
+  public static final byte INDEXED = 'i';
+
+  /** Kinds that are part of the region's replicated state and included in its snapshots. */
+  public static final byte[] STATE = {
+    DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START, INGESTING
+  };
+
+  public static final int FORMAT = 1;
+  private static final int KEY_BYTES = 9;
+
+  private RegionMeta() {}
+
+  /**
+   * Applied position of a region.
+   *
+   * @param index index of the last applied entry
+   * @param term term of this entry
+   * @param lastRevision greatest revision applied so far
+   */
+  public record Position(long index, long term, long lastRevision) {}
+
+  public static byte[] key(byte kind, RegionId region) {
+    return new ByteWriter(KEY_BYTES).putByte(kind).putLong(region.value()).toByteArray();
+  }
+
+  public static RegionId region(byte[] key) {
+    ByteReader in = new ByteReader(key, "meta key");
+    in.takeByte();
+    return new RegionId(in.takeLong());
+  }
+
+  public static byte[] descriptor(RegionDescriptor descriptor) {
+    return new ByteWriter(64)
+        .putByte(FORMAT)
+        .putRaw(Bytes.wrap(Wire.region(descriptor).toByteArray()))
+        .putChecksum(0)
+        .toByteArray();
+  }
+
+  public static RegionDescriptor descriptor(byte[] record) {
+    ByteReader in = open(record, "region descriptor");
+    try {
+      return Wire.region(
+          io.quorate.proto.RegionDescriptor.parseFrom(in.takeRest().unsafeArray()));
+    } catch (InvalidProtocolBufferException e) {
+      throw in.corrupt(String.valueOf(e.getMessage()));
+    }
+  }
+
+  public static byte[] position(Position position) {
+    return new ByteWriter(32)
+        .putByte(FORMAT)
+        .putVarint(position.index())
+        .putVarint(position.term())
+        .putVarint(position.lastRevision())
+        .putChecksum(0)
+        .toByteArray();
+  }
+
+  public static Position position(byte[] record) {
+    ByteReader in = open(record, "applied position");
+    return new Position(in.takeVarint(), in.takeVarint(), in.takeVarint());
+  }
+
+  public static byte[] number(long number) {
+    return new ByteWriter(16).putByte(FORMAT).putVarint(number).putChecksum(0).toByteArray();
+  }
+
+  public static long number(byte[] record, String what) {
+    return open(record, what).takeVarint();
+  }
+
+  public static ByteReader open(byte[] record, String what) {
+    ByteReader in = new ByteReader(record, what).checkWhole();
+    int format = in.takeByte();
+    if (format != FORMAT) {
+      throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
+    }
+    return in;
+  }
+}

@@ -1,0 +1,7 @@
+/** The encodings of stored records. */
+@Internal
+@NullMarked
+package io.quorate.region.storage.format;
+
+import io.quorate.api.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,206 @@
+package io.quorate.store.background;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.QuorateClient;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
+import io.quorate.failure.ClosedException;
+import io.quorate.model.KeyRange;
+import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.lease.LeaseRecord;
+import io.quorate.region.serve.RegionHost;
+import io.quorate.region.serve.lease.LeaseOwnerClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the revocation of leases whose owner regions this store leads. It deletes their keys in all regions that may
+ * have some, then the owner region deletes the lease. A new leader of the owner region starts again, so every step is
+ * idempotent. It reaches other regions through a client, which is opened on first use.
+ * <p>Owner: {@code StoreNode}. Has its own thread. Wake-ups may come from any thread.
+ */
+public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseReaperLoop.class);
+  private static final int CLOSE_SECONDS = 5;
+  /** Maximum number of concurrent revocations. */
+  private static final int MAX_RUNNING = 256;
+  /** Interval of the scans, in addition to those after a wake-up. */
+  private static final Duration SCAN_INTERVAL = Duration.ofMillis(250);
+  /** Delay before a revocation is retried that failed or is still recorded. */
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  /** Timeout of one request to a region. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private final StoreEngine engine;
+  private final Supplier<QuorateClient> opener;
+  private final ScheduledExecutorService thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("lease scan failed", LOG::error);
+  private final AtomicBoolean woken = new AtomicBoolean();
+
+  @GuardedBy("this")
+  private @Nullable QuorateClient client;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  // Confined to the thread.
+  private final Set<Identity> running = new HashSet<>();
+  private final Map<Identity, Long> pausedUntil = new HashMap<>();
+
+  /** Unique identity of a lease, since an id can be granted again. */
+  private record Identity(long id, long grantRevision) {}
+
+  public LeaseReaperLoop(StoreEngine engine, Supplier<QuorateClient> opener) {
+    this.engine = engine;
+    this.opener = opener;
+    this.thread = Executors.newSingleThreadScheduledExecutor(
+        DaemonThreads.named("store-" + engine.self() + "-leases"));
+  }
+
+  public void start() {
+    engine.leases().connect(this, this::wake);
+    var unused = thread.scheduleWithFixedDelay(
+        this::scanOrLog, SCAN_INTERVAL.toNanos(), SCAN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void wake() {
+    if (woken.compareAndSet(false, true)) {
+      run(() -> {
+        woken.set(false);
+        scanOrLog();
+      });
+    }
+  }
+
+  private void run(Runnable task) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("lease revocation task rejected: store is stopping");
+    }
+  }
+
+  /** Returns the client and opens it on first use. Thread-safe. */
+  public synchronized QuorateClient client() {
+    if (closed) {
+      throw new ClosedException("the store is stopping");
+    }
+    QuorateClient open = client;
+    if (open == null) {
+      open = opener.get();
+      client = open;
+    }
+    return open;
+  }
+
+  private void scanOrLog() {
+    try {
+      scan();
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed scan must not stop the loop.
+      failures.failed(e);
+    }
+  }
+
+  private void scan() {
+    long now = System.nanoTime();
+    Set<Identity> seen = new HashSet<>();
+    for (RegionHost region : engine.led()) {
+      for (LeaseRecord lease : region.revoking()) {
+        Identity identity = new Identity(lease.id(), lease.grantRevision());
+        seen.add(identity);
+        Long until = pausedUntil.get(identity);
+        boolean waits = until != null && now - until < 0;
+        if (!waits && !running.contains(identity) && running.size() < MAX_RUNNING) {
+          begin(region, lease, identity);
+        }
+      }
+    }
+    pausedUntil.keySet().retainAll(seen);
+  }
+
+  private void begin(RegionHost ownerRegion, LeaseRecord lease, Identity identity) {
+    running.add(identity);
+    var unused = client()
+        .leasePeers()
+        .strip(lease.id(), lease.grantRevision(), lease.ranges().ranges(), TIMEOUT)
+        .whenComplete((deleted, failure) -> run(() -> {
+          boolean full = running.size() == MAX_RUNNING;
+          running.remove(identity);
+          pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
+          if (failure == null) {
+            ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
+          } else {
+            LOG.info(
+                "deleting the keys of a lease is incomplete, retrying: lease={} cause={}",
+                Long.toHexString(lease.id()),
+                String.valueOf(failure.getMessage()));
+          }
+          if (full) {
+            scanOrLog();
+          }
+        }));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Registered>> register(long lease, KeyRange range) {
+    // Use this loop's thread: the caller is a region's thread, and opening the client takes time.
+    CompletableFuture<Optional<Registered>> done = new CompletableFuture<>();
+    try {
+      thread.execute(() -> register(lease, range, done));
+    } catch (RejectedExecutionException e) {
+      done.completeExceptionally(e);
+    }
+    return done;
+  }
+
+  private void register(long lease, KeyRange range, CompletableFuture<Optional<Registered>> done) {
+    try {
+      var unused = client()
+          .leasePeers()
+          .register(lease, range, TIMEOUT)
+          .whenComplete((found, failure) -> {
+            if (failure == null) {
+              done.complete(found.map(known ->
+                  new Registered(known.grantRevision(), known.homeRevision(), known.range())));
+            } else {
+              done.completeExceptionally(failure);
+            }
+          });
+    } catch (RuntimeException e) {
+      // Report the exception to the caller. This thread must continue.
+      done.completeExceptionally(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    QuorateClient open;
+    synchronized (this) {
+      closed = true;
+      open = client;
+    }
+    if (open != null) {
+      open.close();
+    }
+    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("lease scan is still running: elapsed_s={}", CLOSE_SECONDS);
+    }
+  }
+}

@@ -1,0 +1,323 @@
+package io.quorate.store.background;
+
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
+import io.quorate.model.Bytes;
+import io.quorate.model.Protocol;
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionEpoch;
+import io.quorate.model.RegionId;
+import io.quorate.proto.NewRegionIds;
+import io.quorate.proto.StoreStats;
+import io.quorate.proto.StoreStatus;
+import io.quorate.region.command.Split;
+import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.serve.RegionHost;
+import io.quorate.region.serve.RegionStats;
+import io.quorate.region.split.LoadHistory;
+import io.quorate.region.split.SizeHistory;
+import io.quorate.region.split.SpareProcessors;
+import io.quorate.region.split.SplitKeys;
+import io.quorate.region.split.SplitLimits;
+import io.quorate.region.storage.KeySizeHistogram;
+import io.quorate.store.SplitConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Splits regions that this store leads when they are too large or too hot, own too many leases, or by PD's command. Splits one region at a
+ * time, since it scans the data to find the keys.
+ * <p>Owner: {@code StoreNode}. Has its own thread. Commands may come from any thread.
+ */
+public final class SplitLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SplitLoop.class);
+  private static final int CLOSE_SECONDS = 5;
+  /** A store that PD has not heard from for this long takes no load. */
+  private static final long MAX_SILENCE_MILLIS = 10_000;
+  /** Reason of splits that spread load. */
+  private static final String LOAD = "load";
+
+  /** Maximum number of split commands that wait for the thread. Further ones are dropped, and PD repeats them. */
+  private static final int MAX_ORDERED = 256;
+
+  private final SplitConfig config;
+  private final StoreEngine engine;
+  private final PlacementClient placement;
+  private final ScheduledExecutorService thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("region scan for splits failed", LOG::error);
+  /** Regions with a waiting split command. PD repeats a command long before the scan of a region ends. */
+  private final Set<RegionId> ordered = ConcurrentHashMap.newKeySet();
+
+  /** Regions that were split off to spread load and are not reported to PD yet. */
+  private final Set<RegionId> partsByLoad;
+
+  // Confined to the thread.
+  private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
+  private final Map<RegionId, LoadHistory> loads = new HashMap<>();
+  private final Map<RegionId, Long> busyAt = new HashMap<>();
+  private long loadCheckedAt;
+
+  /**
+   * Creates the loop.
+   *
+   * @param partsByLoad receives the regions that are about to be split off to spread load
+   */
+  public SplitLoop(
+      SplitConfig config,
+      StoreEngine engine,
+      PlacementClient placement,
+      Set<RegionId> partsByLoad) {
+    this.partsByLoad = partsByLoad;
+    this.config = config;
+    this.engine = engine;
+    this.placement = placement;
+    this.thread = Executors.newSingleThreadScheduledExecutor(
+        DaemonThreads.named("store-" + engine.self() + "-splits"));
+  }
+
+  public void start() {
+    long sizes = config.sizeEvery().toNanos();
+    long loadEvery = config.loadEvery().toNanos();
+    loadCheckedAt = System.nanoTime();
+    var unused = thread.scheduleWithFixedDelay(
+        () -> guarded(this::checkSizes), sizes, sizes, TimeUnit.NANOSECONDS);
+    var unusedToo = thread.scheduleWithFixedDelay(
+        () -> guarded(this::checkLoad), loadEvery, loadEvery, TimeUnit.NANOSECONDS);
+  }
+
+  private void guarded(Runnable check) {
+    try {
+      check.run();
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed check must not stop the loop.
+      failures.failed(e);
+    }
+  }
+
+  private void checkSizes() {
+    List<RegionHost> led = engine.led();
+    sizes.keySet().retainAll(ids(led));
+    Optional<Double> replicasPerStore = Optional.empty();
+    for (RegionHost region : led) {
+      RegionDescriptor now = region.descriptor();
+      if (splitByLeases(region, now.epoch())) {
+        continue;
+      }
+      long bytes = region.approximateBytes();
+      SizeHistory history = sizes.computeIfAbsent(now.id(), id -> new SizeHistory());
+      long liveKeys = region.approximateKeys();
+      if (!history.isDue(bytes, liveKeys, config.limits())) {
+        continue;
+      }
+      replicasPerStore = replicasPerStore.or(this::replicasPerStore);
+      if (replicasPerStore.isEmpty()) {
+        return;
+      }
+      SplitLimits limits =
+          config.limits().grownFor(replicasPerStore.get() / now.peers().size());
+      if (history.isDue(bytes, liveKeys, limits)) {
+        KeySizeHistogram size = region.measure(config.maxVersions());
+        history.measured(size, bytes);
+        List<Bytes> keys = SplitKeys.bySize(size, limits);
+        if (!keys.isEmpty()
+            && !split(
+                    region,
+                    now.epoch(),
+                    keys,
+                    "size " + size.bytes() + " B, " + size.keys() + " keys")
+                .isEmpty()) {
+          sizes.remove(now.id());
+        }
+      }
+    }
+  }
+
+  /** Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether it did. */
+  private boolean splitByLeases(RegionHost region, RegionEpoch epoch) {
+    int count = region.leases().count();
+    return count > Protocol.MAX_LEASES_PER_REGION
+        && await(region.leases().ids(), "leases of " + region.descriptor().id())
+            .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION))
+            .filter(keys -> !keys.isEmpty()
+                && !split(region, epoch, keys, count + " leases").isEmpty())
+            .isPresent();
+  }
+
+  /** Returns the mean number of replicas on the live stores that have any; empty if PD does not respond. */
+  private Optional<Double> replicasPerStore() {
+    if (config.limits().maxBytes() == config.limits().bytes()) {
+      return Optional.of(0.0);
+    }
+    return await(placement.listStores(), "sizes of the stores")
+        .map(stores -> stores.stream()
+            .filter(store ->
+                store.getSilenceMs() < MAX_SILENCE_MILLIS && store.getStats().getRegionCount() > 0)
+            .mapToInt(store -> store.getStats().getRegionCount())
+            .average()
+            .orElse(engine.regions().size()));
+  }
+
+  private static Set<RegionId> ids(List<RegionHost> regions) {
+    return regions.stream().map(region -> region.descriptor().id()).collect(Collectors.toSet());
+  }
+
+  private void checkLoad() {
+    long now = System.nanoTime();
+    double seconds = (now - loadCheckedAt) / 1e9;
+    loadCheckedAt = now;
+    // Drops the parts of splits that failed, or that another leader has reported.
+    partsByLoad.retainAll(engine.held().keySet());
+    List<RegionHost> led = engine.led();
+    Set<RegionId> ids = ids(led);
+    loads.keySet().retainAll(ids);
+    busyAt.keySet().retainAll(ids);
+    for (RegionHost region : led) {
+      RegionDescriptor descriptor = region.descriptor();
+      RegionStats stats = region.stats();
+      Long busy = stats.readKeys() + stats.writtenKeys();
+      if (busy.equals(busyAt.put(descriptor.id(), busy))) {
+        // There were no requests since the last check, so the region need not be woken.
+        continue;
+      }
+      LoadHistory history = loads.computeIfAbsent(descriptor.id(), id -> new LoadHistory());
+      Optional<Bytes> key = await(region.takeLoad(), "load of " + descriptor.id())
+          .flatMap(window -> history.look(descriptor.range(), window, seconds, config.limits()));
+      if (key.isPresent() && canSpreadLoad()) {
+        split(region, descriptor.epoch(), List.of(key.get()), LOAD)
+            .forEach(part -> loads.put(part.id(), history.afterSplit()));
+      }
+    }
+  }
+
+  private boolean canSpreadLoad() {
+    return await(placement.listStores(), "processor load of the stores")
+        .filter(stores -> SpareProcessors.exist(stores.stream()
+            .filter(store -> store.getSilenceMs() < MAX_SILENCE_MILLIS)
+            .map(StoreStatus::getStats)
+            .map(SplitLoop::idleProcessors)
+            .toList()))
+        .isPresent();
+  }
+
+  private static OptionalDouble idleProcessors(StoreStats stats) {
+    return stats.getIdleProcessors() == 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of((stats.getIdleProcessors() - 1) / 1000.0);
+  }
+
+  /** Queues a split command. Without keys the region is split in the middle of its data. */
+  public void order(RegionId id, RegionEpoch epoch, List<Bytes> keys) {
+    if (ordered.size() >= MAX_ORDERED || !ordered.add(id)) {
+      return;
+    }
+    boolean taken = false;
+    try {
+      thread.execute(() -> {
+        guarded(() -> engine.region(id).ifPresent(region -> splitByOrder(region, epoch, keys)));
+        ordered.remove(id);
+      });
+      taken = true;
+    } catch (RejectedExecutionException e) {
+      LOG.debug("region not split, store is stopping: region={}", id);
+    } finally {
+      if (!taken) {
+        ordered.remove(id);
+      }
+    }
+  }
+
+  private void splitByOrder(RegionHost region, RegionEpoch epoch, List<Bytes> keys) {
+    RegionDescriptor now = region.descriptor();
+    if (!now.epoch().equals(epoch) || !region.leading()) {
+      LOG.info(
+          "split command ignored, the region changed: region={} epoch={}", now.id(), now.epoch());
+      return;
+    }
+    List<Bytes> at = keys.isEmpty()
+        ? SplitKeys.middle(region.measure(config.maxVersions())).stream().toList()
+        : keys.stream().distinct().sorted().toList();
+    if (at.isEmpty()) {
+      LOG.info("region not split, it has fewer than two keys: region={}", now.id());
+    } else {
+      split(region, epoch, at, "order");
+    }
+  }
+
+  /** Returns the parts; none if the region was not split. */
+  private List<RegionDescriptor> split(
+      RegionHost region, RegionEpoch epoch, List<Bytes> keys, String reason) {
+    RegionDescriptor now = region.descriptor();
+    if (!now.epoch().equals(epoch) || !region.leading()) {
+      LOG.info(
+          "region not split, the region changed: region={} reason={} epoch={}",
+          now.id(),
+          reason,
+          now.epoch());
+      return List.of();
+    }
+    return await(placement.askSplit(now, keys.size()), "ids for region " + now.id())
+        .flatMap(ids -> {
+          LOG.info(
+              "splitting region: region={} epoch={} reason={} split_keys={}",
+              now.id(),
+              epoch,
+              reason,
+              keys.size());
+          if (reason.equals(LOAD)) {
+            // Before the split, since the next heartbeat reports it.
+            ids.forEach(id -> partsByLoad.add(new RegionId(id.getRegionId())));
+          }
+          return await(region.split(entry(epoch, keys, ids)), "split of region " + now.id());
+        })
+        .orElse(List.of());
+  }
+
+  private static Split entry(RegionEpoch epoch, List<Bytes> keys, List<NewRegionIds> ids) {
+    List<Split.NewRegion> newRegions = new ArrayList<>(keys.size());
+    for (int i = 0; i < Math.min(keys.size(), ids.size()); i++) {
+      newRegions.add(new Split.NewRegion(
+          keys.get(i), new RegionId(ids.get(i).getRegionId()), ids.get(i).getReplicaIdsList()));
+    }
+    return new Split(epoch, newRegions);
+  }
+
+  private <T> Optional<T> await(CompletableFuture<T> future, String what) {
+    try {
+      return Optional.of(future.get(config.timeout().toMillis(), TimeUnit.MILLISECONDS));
+    } catch (ExecutionException e) {
+      LOG.info("split step failed: step={} cause={}", what, String.valueOf(e.getCause()));
+    } catch (TimeoutException e) {
+      LOG.info("split step timed out: step={} timeout={}", what, config.timeout());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("region scan for splits is still running: elapsed_s={}", CLOSE_SECONDS);
+    }
+  }
+}

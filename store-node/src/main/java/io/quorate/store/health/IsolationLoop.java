@@ -1,0 +1,198 @@
+package io.quorate.store.health;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.client.transport.ChannelFactory;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.LoopChannel;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
+import io.quorate.model.Peer;
+import io.quorate.model.StoreId;
+import io.quorate.proto.PeerStatusGrpc;
+import io.quorate.proto.PlacementSilenceRequest;
+import io.quorate.proto.PlacementSilenceResponse;
+import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.serve.RegionHost;
+import io.quorate.store.StoreConfig;
+import io.quorate.store.placement.AddressBook;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers leaderships when PD responds to other stores but not to this one. It contacts the other stores only while
+ * PD does not respond.
+ * <p>Owner: {@code StoreNode}. Has its own thread, which waits for the responses.
+ */
+public final class IsolationLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(IsolationLoop.class);
+  private static final int CLOSE_SECONDS = 10;
+  private static final int STORES_REQUESTED_MAX = 16;
+  private static final int HANDOVERS_MAX = 64;
+  private static final long RESPONSE_MILLIS_MAX = 1_000;
+
+  private final StoreId self;
+  private final StoreEngine engine;
+  private final AddressBook addresses;
+  private final ChannelFactory channels;
+  private final Supplier<Duration> placementSilence;
+  private final IsolationRule rule;
+  private final ScheduledExecutorService thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("isolation check failed", LOG::error);
+
+  private IsolationLoop(
+      StoreId self,
+      StoreEngine engine,
+      AddressBook addresses,
+      ChannelFactory channels,
+      Supplier<Duration> placementSilence,
+      IsolationRule rule) {
+    this.self = self;
+    this.engine = engine;
+    this.addresses = addresses;
+    this.channels = channels;
+    this.placementSilence = placementSilence;
+    this.rule = rule;
+    this.thread = Executors.newSingleThreadScheduledExecutor(
+        DaemonThreads.named("store-" + self + "-isolation"));
+  }
+
+  /**
+   * Starts the checks, one per heartbeat interval.
+   *
+   * @param placementSilence returns the time since PD last responded to a heartbeat of this store
+   */
+  public static IsolationLoop start(
+      StoreConfig config,
+      StoreId self,
+      StoreEngine engine,
+      AddressBook addresses,
+      ChannelFactory channels,
+      Supplier<Duration> placementSilence) {
+    IsolationLoop loop = new IsolationLoop(
+        self,
+        engine,
+        addresses,
+        channels,
+        placementSilence,
+        IsolationRule.of(config.keepAlive().timeout(), config.storeBeat()));
+    long interval = config.storeBeat().toNanos();
+    var unused = loop.thread.scheduleWithFixedDelay(
+        loop::checkSafely, interval, interval, TimeUnit.NANOSECONDS);
+    return loop;
+  }
+
+  private void checkSafely() {
+    try {
+      check();
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed check must not stop the loop.
+      failures.failed(e);
+    }
+  }
+
+  private void check() {
+    if (!rule.isIsolated(placementSilence.get())) {
+      return;
+    }
+    List<RegionHost> led = engine.led().stream().limit(HANDOVERS_MAX).toList();
+    Map<StoreId, Duration> others = probePeers(led.stream()
+        .flatMap(region -> region.descriptor().peers().stream())
+        .map(Peer::store)
+        .filter(store -> !store.equals(self))
+        .distinct()
+        .limit(STORES_REQUESTED_MAX)
+        .collect(Collectors.toSet()));
+    // Read again: PD may have responded while the other stores were contacted.
+    Duration silence = placementSilence.get();
+    led.stream()
+        .filter(RegionHost::leading)
+        .forEach(
+            region -> rule.successor(region.descriptor(), region.health(), self, silence, others)
+                .ifPresent(to -> handOver(region, to, silence)));
+  }
+
+  private static void handOver(RegionHost region, Peer to, Duration silence) {
+    LOG.warn(
+        "transferring leadership, PD responds to other stores but not to this one: region={} to_store={} silent_ms={}",
+        region.descriptor().id(),
+        to.store(),
+        silence.toMillis());
+    var unused = region.transferLeadership(to).exceptionally(failure -> {
+      LOG.info(
+          "leadership transfer failed: region={} to_store={} cause={}",
+          region.descriptor().id(),
+          to.store(),
+          failure.getMessage());
+      return null;
+    });
+  }
+
+  /**
+   * Returns the responses that arrived in time. A store of an older version refuses this request and counts as not
+   * responding.
+   */
+  private Map<StoreId, Duration> probePeers(Set<StoreId> stores) {
+    Map<StoreId, Duration> responses = new ConcurrentHashMap<>();
+    List<CompletableFuture<Void>> pending = new ArrayList<>();
+    List<LoopChannel> opened = new ArrayList<>();
+    try {
+      for (StoreId store : stores) {
+        addresses.address(store.value()).ifPresent(address -> {
+          LoopChannel channel = channels.open(Endpoint.parse(address));
+          opened.add(channel);
+          pending.add(probePeers(channel).thenAccept(silence -> responses.put(store, silence)));
+        });
+      }
+      CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+          .handle((done, failure) -> null)
+          .join();
+    } finally {
+      opened.forEach(LoopChannel::close);
+    }
+    return Map.copyOf(responses);
+  }
+
+  private static CompletableFuture<Duration> probePeers(LoopChannel channel) {
+    CompletableFuture<Duration> reply = new CompletableFuture<>();
+    PeerStatusGrpc.newStub(channel.channel())
+        .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .placementSilence(PlacementSilenceRequest.getDefaultInstance(), new StreamObserver<>() {
+          @Override
+          public void onNext(PlacementSilenceResponse response) {
+            reply.complete(Duration.ofMillis(response.getSilentMs()));
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            reply.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {
+            // The response arrived before.
+          }
+        });
+    return reply;
+  }
+
+  @Override
+  public void close() {
+    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+      LOG.warn("isolation check is still running: elapsed_s={}", CLOSE_SECONDS);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.quorate.store.placement;
+
+import io.quorate.model.LostAddress;
+import io.quorate.proto.StoreDescriptor;
+import io.quorate.raft.transport.PeerAddresses;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Addresses and incarnations of the other stores, as last received from PD. Owner: {@code StoreNode}. Thread-safe. */
+public final class AddressBook implements PeerAddresses {
+  private final Map<Long, String> peerAddresses = new ConcurrentHashMap<>();
+  private final Map<Long, Long> incarnations = new ConcurrentHashMap<>();
+
+  @Override
+  public Optional<String> address(long storeId) {
+    return Optional.ofNullable(peerAddresses.get(storeId));
+  }
+
+  @Override
+  public long incarnation(long storeId) {
+    return incarnations.getOrDefault(storeId, 0L);
+  }
+
+  void learn(List<StoreDescriptor> stores) {
+    for (StoreDescriptor store : stores) {
+      if (store.getIncarnation() != 0) {
+        incarnations.put(store.getStoreId(), store.getIncarnation());
+      }
+      if (LostAddress.isLost(store.getPeerAddress())) {
+        peerAddresses.remove(store.getStoreId());
+      } else if (!store.getPeerAddress().isEmpty()) {
+        peerAddresses.put(store.getStoreId(), store.getPeerAddress());
+      }
+    }
+  }
+}

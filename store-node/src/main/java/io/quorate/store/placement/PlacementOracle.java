@@ -1,0 +1,124 @@
+package io.quorate.store.placement;
+
+import io.quorate.client.placement.HistoryClient;
+import io.quorate.client.placement.OracleClient;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.model.Protocol;
+import io.quorate.raft.mailbox.BatchEnd;
+import io.quorate.raft.mailbox.LocalRunQueue;
+import io.quorate.region.oracle.Oracle;
+import io.quorate.region.oracle.OracleException;
+import io.quorate.region.oracle.OracleMemory;
+import io.quorate.region.oracle.OracleState;
+import io.quorate.region.oracle.RevisionAges;
+import io.quorate.region.oracle.RevisionBatch;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gives the store's regions access to PD's revision oracle. All their requests share one stream, and outdated responses
+ * are rejected.
+ * <p>Owner: {@code StoreNode}. Thread-safe. Futures complete on the placement client's loop.
+ */
+public final class PlacementOracle implements Oracle {
+  private final OracleClient client;
+  private final HistoryClient history;
+  private final OracleMemory memory;
+
+  /**
+   * @param highestRevision highest revision in the store's own data
+   */
+  public PlacementOracle(PlacementClient placement, long highestRevision) {
+    this.client = placement.oracle();
+    this.history = placement.history();
+    this.memory = new OracleMemory(highestRevision);
+    client.observe(highestRevision);
+    client.batchWith(BatchEnd::run, LocalRunQueue::handle);
+  }
+
+  @Override
+  public CompletableFuture<RevisionBatch> next(int count) {
+    return next(count, List.of());
+  }
+
+  @Override
+  public CompletableFuture<RevisionBatch> next(int count, List<String> traces) {
+    long seen = memory.newest().revision();
+    CompletableFuture<RevisionBatch> result = new CompletableFuture<>();
+    var unused = client.next(count, traces).whenComplete((block, failure) -> {
+      if (block == null) {
+        result.completeExceptionally(new OracleException(message(failure)));
+        return;
+      }
+      RevisionBatch revisionBatch =
+          new RevisionBatch(block.first(), block.last(), state(block.state()));
+      settle(result, revisionBatch, memory.acceptNext(revisionBatch, seen));
+    });
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<OracleState> current() {
+    return current(List.of());
+  }
+
+  @Override
+  public CompletableFuture<OracleState> current(List<String> traces) {
+    long seen = memory.newest().revision();
+    CompletableFuture<OracleState> result = new CompletableFuture<>();
+    var unused = client.current(traces).whenComplete((response, failure) -> {
+      if (response == null) {
+        result.completeExceptionally(new OracleException(message(failure)));
+        return;
+      }
+      OracleState state = state(response);
+      settle(result, state, memory.acceptCurrent(state, seen));
+    });
+    return result;
+  }
+
+  @Override
+  public CompletableFuture<RevisionAges> ages() {
+    return history
+        .showElapsed()
+        .thenApply(response -> new RevisionAges(
+            response.getElapsedList().stream()
+                .map(age -> new RevisionAges.Age(age.getRevision(), age.getAgeMs()))
+                .toList(),
+            response.getRevision(),
+            response.getBarriersList().stream()
+                .anyMatch(barrier -> barrier.getName().equals(Protocol.RESTORE_BARRIER))));
+  }
+
+  @Override
+  public OracleState newestKnown() {
+    return memory.newest();
+  }
+
+  private static <T> void settle(CompletableFuture<T> result, T response, Optional<String> stale) {
+    if (stale.isPresent()) {
+      result.completeExceptionally(new OracleException(stale.get()));
+    } else {
+      result.complete(response);
+    }
+  }
+
+  private static String message(Throwable failure) {
+    return "the revision oracle did not respond: " + failure.getMessage();
+  }
+
+  private static OracleState state(io.quorate.client.placement.OracleState response) {
+    return new OracleState(
+        response.revision(),
+        response.compacted(),
+        response.authRevision(),
+        response.featureLevel(),
+        response.term());
+  }
+
+  @Override
+  public long lastingRetriesFrom() {
+    return memory.lastingRetriesFrom();
+  }
+}

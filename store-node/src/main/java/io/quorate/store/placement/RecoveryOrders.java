@@ -1,0 +1,99 @@
+package io.quorate.store.placement;
+
+import io.quorate.model.RegionId;
+import io.quorate.model.Wire;
+import io.quorate.proto.HeartbeatRequest;
+import io.quorate.proto.PlacementCommand;
+import io.quorate.proto.PlacementError;
+import io.quorate.proto.ReplicaReport;
+import io.quorate.region.engine.MajorityRecovery;
+import io.quorate.region.engine.StoreEngine;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes PD's commands for regions that lost the majority of their replicas. Thread-safe, never blocks. */
+public final class RecoveryOrders {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryOrders.class);
+
+  /** Maximum number of replicas reported in one heartbeat. Later heartbeats report the rest. */
+  private static final int REPORTED_PER_HEARTBEAT = 500;
+
+  /** Maximum number of regions that wait to be reported. PD requests the others again. */
+  private static final int REQUESTED_MAX = 10_000;
+
+  private final MajorityRecovery recovery;
+  private final Runnable onUnknown;
+  private final Consumer<String> onGivenUp;
+  private final Set<RegionId> requested = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Creates the executor of one store.
+   *
+   * @param onUnknown called when PD does not know this store
+   * @param onGivenUp receives PD's message if an operator has removed this store permanently; the store must stop then
+   */
+  public RecoveryOrders(StoreEngine engine, Runnable onUnknown, Consumer<String> onGivenUp) {
+    this.recovery = new MajorityRecovery(engine);
+    this.onUnknown = onUnknown;
+    this.onGivenUp = onGivenUp;
+  }
+
+  /** Handles a heartbeat that PD refused. */
+  void refused(PlacementError error) {
+    if (error.getCode() == PlacementError.Code.GIVEN_UP) {
+      onGivenUp.accept(error.getMessage());
+    } else if (error.getCode() == PlacementError.Code.UNKNOWN_STORE) {
+      onUnknown.run();
+    }
+  }
+
+  void report(PlacementCommand.ReportReplicas order) {
+    for (long region : order.getRegionIdsList()) {
+      if (requested.size() < REQUESTED_MAX) {
+        requested.add(new RegionId(region));
+      }
+    }
+  }
+
+  void recover(PlacementCommand.RecoverRegion order) {
+    LOG.warn(
+        "region recovery started: region={} survivors={}",
+        order.getRegionId(),
+        order.getSurvivorsList().stream().map(Wire::peer).toList());
+    recovery.recover(
+        new RegionId(order.getRegionId()),
+        order.getReplicaId(),
+        order.getSurvivorsList().stream().map(Wire::peer).toList(),
+        Wire.epoch(order.getExpectedEpoch()),
+        Wire.epoch(order.getLeastEpoch()));
+  }
+
+  /** Adds the reports that PD has requested. */
+  void addReports(HeartbeatRequest.Builder heartbeat) {
+    Iterator<RegionId> regions = requested.iterator();
+    for (int i = 0; i < REPORTED_PER_HEARTBEAT && regions.hasNext(); i++) {
+      RegionId region = regions.next();
+      regions.remove();
+      heartbeat.addReports(report(region));
+    }
+  }
+
+  private ReplicaReport report(RegionId region) {
+    ReplicaReport.Builder report = ReplicaReport.newBuilder().setRegionId(region.value());
+    recovery
+        .report(region)
+        .ifPresent(survivor -> report
+            .setRegion(Wire.region(survivor.region()))
+            .setReplicaId(survivor.replica())
+            .setLogTerm(survivor.log().term())
+            .setLogIndex(survivor.log().index())
+            .setAppliedIndex(survivor.log().applied())
+            .setRevision(survivor.revision())
+            .setLeading(survivor.leading()));
+    return report.build();
+  }
+}

@@ -1,0 +1,304 @@
+package io.quorate.store.serve;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.quorate.auth.AuthError;
+import io.quorate.auth.AuthImage;
+import io.quorate.auth.LeaseAccess;
+import io.quorate.auth.PermissionChecker;
+import io.quorate.auth.Principal;
+import io.quorate.client.placement.AuthView;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionError;
+import io.quorate.model.Wire;
+import io.quorate.proto.Envelope;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import io.quorate.proto.WatchRequest;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the permissions of a stream's user before a request reaches its region. It uses the current users and roles,
+ * so changes apply immediately. The user was authenticated when the stream was opened. Owned by the store. Thread-safe,
+ * never blocks.
+ */
+public final class AccessGuard {
+  private final RegionDispatch regions;
+  /** Null if the cluster has no key. Callers then cannot be authenticated. */
+  private final @Nullable AuthView view;
+
+  private final DataAudit audit;
+
+  private volatile LeaseAccess.KeyFinder leaseKeys = (lease, ranges) ->
+      CompletableFuture.failedFuture(new IllegalStateException("the store is starting"));
+
+  public AccessGuard(RegionDispatch regions, Optional<AuthView> view, DataAudit audit) {
+    this.regions = regions;
+    this.view = view.orElse(null);
+    this.audit = audit;
+  }
+
+  /** Without an audit log. */
+  AccessGuard(RegionDispatch regions, Optional<AuthView> view) {
+    this(regions, view, new DataAudit(/* enabled= */ false, line -> {}));
+  }
+
+  /** Sets the function that finds the keys of a lease in all regions. */
+  public void findLeaseKeysBy(LeaseAccess.KeyFinder finder) {
+    leaseKeys = finder;
+  }
+
+  /** Returns the unchecked dispatch for the store's own requests. */
+  RegionDispatch ofStore() {
+    return regions;
+  }
+
+  /** Returns whether a refusal means a failed authentication, not a missing permission. */
+  static boolean isAuthFailure(Refusal refusal) {
+    return refusal.getMessage().equals(AuthError.USER_EMPTY.text())
+        || refusal.getMessage().equals(AuthError.INVALID_TOKEN.text());
+  }
+
+  /** Passes the current users and roles on, immediately if they are cached. */
+  private static void withPermissions(
+      AuthView view, Consumer<PermissionChecker> then, Consumer<Throwable> unreachable) {
+    Optional<PermissionChecker> known = view.valid();
+    if (known.isPresent()) {
+      then.accept(known.get());
+      return;
+    }
+    var unused = view.fresh().whenComplete((permissionChecker, failure) -> {
+      if (failure == null) {
+        then.accept(permissionChecker);
+      } else {
+        unreachable.accept(failure);
+      }
+    });
+  }
+
+  // ------------------------------------------------------------------ Requests
+
+  /**
+   * Returns the checked dispatch for one stream.
+   *
+   * @param onAuthFailure called when the user of the stream is no longer valid
+   */
+  RegionDispatch of(Principal principal, Consumer<AuthError> onAuthFailure) {
+    AuthView rules = view;
+    return audit.of(
+        principal,
+        rules == null || principal.isSystem()
+            ? regions
+            : (envelope, request, sink) -> withPermissions(
+                rules,
+                permissionChecker -> admit(new GuardedRequest(
+                    envelope, request, sink, permissionChecker, principal, onAuthFailure)),
+                failure -> sink.accept(unreachable(request))));
+  }
+
+  /** A request with everything that its check needs. */
+  private record GuardedRequest(
+      Envelope envelope,
+      Request request,
+      Consumer<Response> sink,
+      PermissionChecker permissionChecker,
+      Principal principal,
+      Consumer<AuthError> onAuthFailure) {
+    RequestRules rules() {
+      return new RequestRules(permissionChecker, principal);
+    }
+  }
+
+  private void admit(GuardedRequest request) {
+    Optional<AuthError> authFailure = request.permissionChecker().refusal(request.principal());
+    Optional<AuthError> refusal =
+        authFailure.isPresent() ? authFailure : request.rules().refusal(request.request());
+    if (refusal.isPresent()) {
+      request.sink().accept(refused(request.request(), refusal.get()));
+      authFailure.ifPresent(request.onAuthFailure());
+    } else if (request
+        .permissionChecker()
+        .refusalToAdminister(request.principal())
+        .isEmpty()) {
+      regions.handle(request.envelope(), request.request(), request.sink());
+    } else if (request.request().hasLeaseKeepAlive()) {
+      keepAlive(request);
+    } else if (request.request().hasLeaseKeys()) {
+      regions.handle(
+          request.envelope(),
+          request.request(),
+          response -> request.sink().accept(shown(request, response)));
+    } else if (request.request().hasLeaseList()) {
+      regions.handle(
+          request.envelope(),
+          request.request(),
+          response -> ifAllowed(
+              request,
+              LeaseAccess.toRead(request.permissionChecker(), request.principal(), leaseKeys)
+                  .refusal(response.getLeaseList().getIdsList()),
+              () -> request.sink().accept(response)));
+    } else {
+      List<Long> leases = RequestRules.changedLeases(request.request());
+      Runnable handle = () -> regions.handle(request.envelope(), request.request(), request.sink());
+      if (leases.isEmpty()) {
+        handle.run();
+      } else {
+        ifAllowed(request, writeAccess(request).refusal(leases), handle);
+      }
+    }
+  }
+
+  private LeaseAccess writeAccess(GuardedRequest request) {
+    return LeaseAccess.toWrite(request.permissionChecker(), request.principal(), leaseKeys);
+  }
+
+  private static void ifAllowed(
+      GuardedRequest request, CompletableFuture<Optional<AuthError>> check, Runnable then) {
+    var unused = check.whenComplete((refusal, failure) -> {
+      if (failure != null) {
+        request.sink().accept(leaseKeysUnknown(request.request()));
+      } else if (refusal.isPresent()) {
+        request.sink().accept(refused(request.request(), refusal.get()));
+      } else {
+        then.run();
+      }
+    });
+  }
+
+  /** One request renews many leases. Those without the permission must not make the others expire. */
+  private void keepAlive(GuardedRequest request) {
+    List<Long> leases = request.request().getLeaseKeepAlive().getIdsList();
+    var unused = writeAccess(request).denied(leases).whenComplete((denied, failure) -> {
+      if (failure != null) {
+        request.sink().accept(leaseKeysUnknown(request.request()));
+      } else if (!leases.isEmpty() && denied.containsAll(leases)) {
+        request.sink().accept(refused(request.request(), AuthError.PERMISSION_DENIED));
+      } else {
+        Request.Builder allowed = request.request().toBuilder();
+        allowed
+            .getLeaseKeepAliveBuilder()
+            .clearIds()
+            .addAllIds(leases.stream().filter(lease -> !denied.contains(lease)).toList());
+        regions.handle(
+            request.envelope(),
+            allowed.build(),
+            response -> request.sink().accept(withUnknown(response, leases, denied)));
+      }
+    });
+  }
+
+  /** Returns the response for all leases of a request, in which the omitted ones have an unknown time to live. */
+  private static Response withUnknown(Response response, List<Long> leases, Set<Long> omitted) {
+    if (!response.hasLeaseKeepAlive()) {
+      return response;
+    }
+    Iterator<Long> renewed = response.getLeaseKeepAlive().getTtlsList().iterator();
+    Response.Builder all = response.toBuilder();
+    all.getLeaseKeepAliveBuilder().clearTtls();
+    leases.forEach(lease ->
+        all.getLeaseKeepAliveBuilder().addTtls(omitted.contains(lease) ? -1 : renewed.next()));
+    return all.build();
+  }
+
+  private static Response shown(GuardedRequest request, Response response) {
+    List<ByteString> keys = response.getLeaseKeys().getKeysList();
+    return request
+        .rules()
+        .refusalToShow(keys.stream().map(Bytes::of).toList())
+        .map(refusal -> refused(request.request(), refusal))
+        .orElse(response);
+  }
+
+  private static Response refused(Request request, AuthError why) {
+    return Response.newBuilder()
+        .setRequestId(request.getRequestId())
+        .setRefusal(
+            Refusal.newBuilder().setCode(RefusalCode.PERMISSION_DENIED).setMessage(why.text()))
+        .build();
+  }
+
+  private static Response unreachable(Request request) {
+    return unavailable(request, "the placement driver did not return users and roles; retry");
+  }
+
+  private static Response leaseKeysUnknown(Request request) {
+    return unavailable(
+        request, "the keys of the lease could not be read for the permission check; retry");
+  }
+
+  private static Response unavailable(Request request, String reason) {
+    return Response.newBuilder()
+        .setRequestId(request.getRequestId())
+        .setRegionError(Wire.error(new RegionError.Unavailable(reason)))
+        .build();
+  }
+
+  // ------------------------------------------------------------------ Watches
+
+  /** Returns the permission check for the watches of one stream. */
+  OfWatches ofWatches(Principal principal) {
+    return new OfWatches(view, principal);
+  }
+
+  /**
+   * Permission check of one stream. Its messages are checked one after the other. Thread-safe. The callbacks run
+   * outside the lock.
+   */
+  static final class OfWatches {
+    private final @Nullable AuthView view;
+    private final Principal principal;
+
+    @GuardedBy("this")
+    private CompletableFuture<Boolean> before = CompletableFuture.completedFuture(true);
+
+    private OfWatches(@Nullable AuthView view, Principal principal) {
+      this.view = view;
+      this.principal = principal;
+    }
+
+    /**
+     * Checks a message after the ones before it. Passes on a function that returns the error if the user may not watch
+     * a range.
+     *
+     * @param unreachable receives the final status of the stream if PD does not respond
+     */
+    void checked(
+        WatchRequest request,
+        Consumer<Function<KeyRange, Optional<AuthError>>> then,
+        Consumer<Status> unreachable) {
+      AuthView rules = view;
+      if (rules == null || principal.isSystem()) {
+        then.accept(range -> Optional.empty());
+        return;
+      }
+      CompletableFuture<PermissionChecker> permissionChecker = request.getCreatesCount() == 0
+          ? CompletableFuture.completedFuture(new PermissionChecker(AuthImage.EMPTY))
+          : rules.valid().map(CompletableFuture::completedFuture).orElseGet(rules::fresh);
+      CompletableFuture<Boolean> own;
+      synchronized (this) {
+        own = before.thenCombine(permissionChecker, (done, known) -> {
+          then.accept(range -> known.refusalToRead(principal, range));
+          return done;
+        });
+        before = own.exceptionally(failure -> false);
+      }
+      var unused = own.whenComplete((done, failure) -> {
+        if (failure != null) {
+          unreachable.accept(Status.UNAVAILABLE.withDescription(
+              "the placement driver did not return users and roles; retry"));
+        }
+      });
+    }
+  }
+}

@@ -1,0 +1,396 @@
+package io.quorate.store.serve;
+
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.gateway.http.ClientConnection;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.UnreadAnswerTimeout;
+import io.quorate.model.Protocol;
+import io.quorate.model.RegionError;
+import io.quorate.model.RegionError.Misdirected;
+import io.quorate.model.Wire;
+import io.quorate.proto.Envelope;
+import io.quorate.proto.RangeRequest;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Request;
+import io.quorate.proto.RequestBatch;
+import io.quorate.proto.Response;
+import io.quorate.proto.ResponseBatch;
+import io.quorate.raft.mailbox.BatchEnd;
+import io.quorate.raft.mailbox.LocalRunQueue;
+import io.quorate.store.StoreIdentity;
+import io.quorate.store.StoreLimits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's stream. It passes requests to their regions and sends the responses in batches.
+ * <p>Owner: {@link StoreService}. Requests arrive on the connection's event loop, and responses leave on it. So a batch
+ * of responses costs one wake-up. Responses may be added on any thread.
+ */
+final class ExchangeStream implements StreamObserver<RequestBatch> {
+  private static final String TOO_LARGE = "etcdserver: request is too large";
+  private static final int BUSY_RETRY_MILLIS = 20;
+
+  /** Maximum expected size of a range response: one page. */
+  private static final long PAGE_BYTES = 1 << 20;
+  /** Expected size of a key with its value, if a limit bounds their number. */
+  private static final long KEY_BYTES = 512;
+
+  private final ServerCallStreamObserver<ResponseBatch> call;
+  private final EnvelopeCheck check;
+  private final RegionDispatch regions;
+  private final RegionDispatch unguarded;
+  private final StoreLimits limits;
+  private final QueuedBytes queuedBytes;
+  private final MemoryPool memory;
+  private final MemoryPool ranges;
+  private final Duration wait;
+  private final Runnable disconnect = ClientConnection.closer();
+  private final ExchangeCounters counters;
+  private final BooleanSupplier storeIsBusy;
+  private final Consumer<ExchangeStream> onEnd;
+  private final Executor loop;
+
+  private final Runnable requestDrain = this::scheduleDrain;
+  private final ConcurrentLinkedQueue<QueuedResponse> ready = new ConcurrentLinkedQueue<>();
+  /** Number of drain requests since the running drain last checked. Above 0, a drain is running or scheduled. */
+  private final AtomicInteger drains = new AtomicInteger();
+
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicLong backlogBytes = new AtomicLong();
+  private final AtomicBoolean readingPaused = new AtomicBoolean();
+  private volatile boolean ended;
+  private volatile boolean halfClosed;
+  private volatile boolean closing;
+  /** Status with which the stream ends when it is idle. New requests are refused meanwhile. */
+  private volatile Status last = Status.OK;
+
+  /** Size of the responses that the transport may still hold in bytes. Accessed only by {@link #drain}. */
+  private long unwritten;
+  /** Set while the client does not read. Accessed only by {@link #drain}. */
+  private @Nullable UnreadAnswerTimeout unread;
+
+  private boolean identitySent;
+  private @Nullable Envelope envelope;
+  private @Nullable Misdirected misdirected;
+
+  private record QueuedResponse(Response response, int requestBytes, int responseBytes) {}
+
+  ExchangeStream(
+      ServerCallStreamObserver<ResponseBatch> call,
+      EnvelopeCheck check,
+      RegionDispatch regions,
+      RegionDispatch unguarded,
+      StoreLimits limits,
+      QueuedBytes queuedBytes,
+      RequestMemory memory,
+      ExchangeCounters counters,
+      BooleanSupplier storeIsBusy,
+      Consumer<ExchangeStream> onEnd) {
+    this.call = call;
+    this.check = check;
+    this.regions = regions;
+    this.unguarded = unguarded;
+    this.limits = limits;
+    this.queuedBytes = queuedBytes;
+    this.memory = memory.pool(Part.REGION_ANSWERS);
+    this.ranges = memory.pool(Part.RANGES);
+    this.wait = memory.patience();
+    this.counters = counters;
+    this.storeIsBusy = storeIsBusy;
+    this.onEnd = onEnd;
+    this.loop = loopOfThisThread();
+    call.disableAutoRequest();
+    call.setOnReadyHandler(this::scheduleDrain);
+    call.setOnCancelHandler(this::end);
+    call.request(1);
+  }
+
+  /**
+   * Returns the connection's event loop, on which streams are opened (direct executor). On other threads, responses are
+   * sent directly.
+   */
+  private static Executor loopOfThisThread() {
+    EventExecutor current = ThreadExecutorMap.currentExecutor();
+    return current == null ? Runnable::run : current;
+  }
+
+  @Override
+  public void onNext(RequestBatch batch) {
+    counters.received().count(batch.getRequestsCount());
+    if (batch.hasEnvelope() || envelope == null) {
+      envelope = batch.getEnvelope();
+      Optional<Misdirected> wrong = check.refuse(envelope);
+      misdirected = wrong.orElse(null);
+    }
+    Envelope from = envelope;
+    LocalRunQueue.handle(() -> {
+      for (Request request : batch.getRequestsList()) {
+        take(from, request);
+      }
+    });
+    readingPaused.set(true);
+    requestNext();
+  }
+
+  /** Requests the client's next message, unless too many responses are waiting. */
+  private void requestNext() {
+    if (backlogBytes.get() < limits.answerBacklogBytes()
+        && readingPaused.compareAndSet(true, false)) {
+      call.request(1);
+    }
+  }
+
+  private void take(Envelope from, Request request) {
+    int bytes = request.getSerializedSize();
+    int waiting = inFlight.incrementAndGet();
+    if (misdirected != null) {
+      refuse(request, misdirected);
+    } else if (closing) {
+      refuse(
+          request,
+          new RegionError.Unavailable(
+              last.isOk()
+                  ? "store " + check.identity().store() + " is shutting down"
+                  : String.valueOf(last.getDescription())));
+    } else if (Protocol.countedBytes(request) > limits.requestBytes()) {
+      Refusal tooLarge = Refusal.newBuilder()
+          .setCode(RefusalCode.REQUEST_TOO_LARGE)
+          .setMessage(TOO_LARGE)
+          .build();
+      finish(responseSink(request).setRefusal(tooLarge).build(), 0);
+    } else if (waiting > limits.streamRequests()) {
+      refuse(
+          request,
+          busy("this stream already has " + limits.streamRequests() + " pending requests"));
+    } else if (!queuedBytes.tryReserve(bytes)) {
+      refuse(
+          request,
+          busy("this store already has " + queuedBytes.limit() + " bytes of pending requests"));
+    } else {
+      begin(from, request, bytes);
+    }
+  }
+
+  /** Reserves the memory of a range response before it is read, then passes the request on. */
+  private void begin(Envelope from, Request request, int bytes) {
+    if (request.hasTxn() || request.hasDeleteRange()) {
+      TouchedRanges touched = new TouchedRanges(unguarded, from, request, ranges);
+      if (!touched.isEmpty()) {
+        touched.reserve(
+            reserved -> regions.handle(from, request, response -> {
+              finish(response, bytes);
+              ranges.release(reserved);
+            }),
+            later -> refuseRanges(request, bytes, later));
+        return;
+      }
+    }
+    long expected = request.hasRange() ? expectedBytes(request.getRange()) : 0;
+    if (expected > 0 && !memory.tryReserve(expected)) {
+      queuedBytes.release(bytes);
+      refuse(
+          request, busy("this store already has " + memory.limit() + " bytes of queued responses"));
+      return;
+    }
+    regions.handle(from, request, response -> {
+      finish(response, bytes);
+      memory.release(expected);
+    });
+  }
+
+  private void refuseRanges(Request request, int bytes, boolean later) {
+    queuedBytes.release(bytes);
+    if (later) {
+      refuse(
+          request, busy("this store has " + ranges.limit() + " bytes of large ranges in progress"));
+      return;
+    }
+    if (request.getRepeated()) {
+      refuse(
+          request,
+          new RegionError.Indeterminate(
+              "too large for this store's memory now, and what became of it before is not known"));
+      return;
+    }
+    Refusal tooMuch = Refusal.newBuilder()
+        .setCode(RefusalCode.INVALID_ARGUMENT)
+        .setMessage("quorate: the request reads or deletes more than the " + ranges.limit()
+            + " bytes of keys that fit into this store's memory (a share of --request-memory);"
+            + " divide the range")
+        .build();
+    finish(responseSink(request).setRefusal(tooMuch).build(), 0);
+  }
+
+  private long expectedBytes(RangeRequest range) {
+    long wanted = range.getPageBytes() == 0 ? PAGE_BYTES : range.getPageBytes();
+    long page = Math.min(Math.min(PAGE_BYTES, wanted), memory.limit());
+    if (range.getCountOnly() || Wire.range(range.getRange()).isSingle()) {
+      return 0;
+    }
+    return range.getLimit() == 0 || range.getLimit() > page / KEY_BYTES
+        ? page
+        : range.getLimit() * KEY_BYTES;
+  }
+
+  private static RegionError busy(String reason) {
+    return new RegionError.ServerBusy(
+        BUSY_RETRY_MILLIS, "etcdserver: too many requests: " + reason);
+  }
+
+  private void refuse(Request request, RegionError error) {
+    finish(responseSink(request).setRegionError(Wire.error(error)).build(), 0);
+  }
+
+  private static Response.Builder responseSink(Request request) {
+    return Response.newBuilder().setRequestId(request.getRequestId());
+  }
+
+  private void finish(Response response, int requestBytes) {
+    int responseBytes = response.getSerializedSize();
+    backlogBytes.addAndGet(responseBytes);
+    memory.add(responseBytes);
+    ready.add(new QueuedResponse(response, requestBytes, responseBytes));
+    BatchEnd.run(requestDrain);
+  }
+
+  private void scheduleDrain() {
+    if (drains.getAndIncrement() == 0) {
+      try {
+        loop.execute(this::drain);
+      } catch (RejectedExecutionException e) {
+        // The event loop and the connection are closed, so only release the memory.
+        ended = true;
+        drain();
+      }
+    }
+  }
+
+  private void drain() {
+    int seen = drains.get();
+    int sent = 0;
+    while (true) {
+      sent += send();
+      seen = drains.addAndGet(-seen);
+      if (seen == 0) {
+        counters.wakeUps().count(sent);
+        return;
+      }
+    }
+  }
+
+  /** Sends the waiting responses and returns their number. Called only by {@link #drain}, which never runs concurrently. */
+  private int send() {
+    int sent = 0;
+    releaseWritten();
+    while (!ready.isEmpty() && (ended || call.isReady())) {
+      ResponseBatch.Builder batch = ResponseBatch.newBuilder();
+      int responseCount = 0;
+      long responseBytes = 0;
+      long requestBytes = 0;
+      while (responseBytes < limits.answerBytes()) {
+        QueuedResponse response = ready.poll();
+        if (response == null) {
+          break;
+        }
+        batch.addResponses(response.response);
+        responseCount++;
+        responseBytes += response.responseBytes;
+        requestBytes += response.requestBytes;
+      }
+      sent += responseCount;
+      inFlight.addAndGet(-responseCount);
+      backlogBytes.addAndGet(-responseBytes);
+      queuedBytes.release(requestBytes);
+      unwritten += responseBytes;
+      if (!ended) {
+        counters.sent().count(responseCount);
+        call.onNext(addIdentity(batch).setBusy(storeIsBusy.getAsBoolean()).build());
+      }
+    }
+    releaseWritten();
+    requestNext();
+    if ((halfClosed || closing) && !ended && inFlight.get() == 0) {
+      end();
+      if (last.isOk()) {
+        call.onCompleted();
+      } else {
+        call.onError(last.asRuntimeException());
+      }
+    }
+    return sent;
+  }
+
+  /** Releases the memory of written responses. The transport is ready again after it has written everything. */
+  private void releaseWritten() {
+    if (ended || call.isReady()) {
+      memory.release(unwritten);
+      unwritten = 0;
+      if (unread != null) {
+        unread.close();
+        unread = null;
+      }
+    } else if (unread == null && unwritten > 0) {
+      unread = UnreadAnswerTimeout.start(unwritten, wait, memory::isContended, disconnect);
+    }
+  }
+
+  /** Adds the store's identity to the first response of the stream. */
+  private ResponseBatch.Builder addIdentity(ResponseBatch.Builder batch) {
+    if (!identitySent) {
+      identitySent = true;
+      StoreIdentity self = check.identity();
+      batch.setEnvelope(Envelope.newBuilder()
+          .setClusterId(self.clusterId())
+          .setProtocolVersion(Protocol.VERSION)
+          .setFromStore(self.store().value())
+          .setFromIncarnation(self.incarnation()));
+    }
+    return batch;
+  }
+
+  @Override
+  public void onError(Throwable failure) {
+    end();
+  }
+
+  @Override
+  public void onCompleted() {
+    halfClosed = true;
+    scheduleDrain();
+  }
+
+  /** Refuses new requests, and ends the stream when all pending ones have a response. */
+  void closeWhenIdle() {
+    closing = true;
+    scheduleDrain();
+  }
+
+  /** Same as {@link #closeWhenIdle}, with an error status, so that the client can authenticate again. */
+  void endWhenIdle(Status why) {
+    last = why;
+    closeWhenIdle();
+  }
+
+  private void end() {
+    ended = true;
+    onEnd.accept(this);
+    scheduleDrain();
+  }
+}

@@ -1,0 +1,87 @@
+package io.quorate.store.serve;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.Callers;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.Spool;
+import io.quorate.proto.RequestBatch;
+import io.quorate.proto.ResponseBatch;
+import io.quorate.proto.StoreServiceGrpc;
+import io.quorate.store.StoreLimits;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Serves the SDK's requests. One stream per client carries the requests to all regions.
+ * <p>Owner: {@code StoreNode}. Runs on gRPC's transport threads and never blocks.
+ */
+public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
+  private final EnvelopeCheck check;
+  private final AccessGuard guard;
+  private final StoreLimits limits;
+  private final QueuedBytes queuedBytes;
+  private final RequestMemory memory;
+  private final BooleanSupplier busy;
+  private final ExchangeCounters counters = new ExchangeCounters();
+  private final Set<ExchangeStream> streams = ConcurrentHashMap.newKeySet();
+
+  StoreService(EnvelopeCheck check, AccessGuard guard, StoreLimits limits) {
+    this(check, guard, limits, limits.memory(Spool.temporary()), () -> false);
+  }
+
+  /** @param busy returns whether the store is short of processor time */
+  public StoreService(
+      EnvelopeCheck check,
+      AccessGuard guard,
+      StoreLimits limits,
+      RequestMemory memory,
+      BooleanSupplier busy) {
+    this.busy = busy;
+    this.check = check;
+    this.guard = guard;
+    this.limits = limits;
+    this.queuedBytes = new QueuedBytes(limits.queuedBytes(), memory.pool(Part.REGION_REQUESTS));
+    this.memory = memory;
+  }
+
+  @Override
+  public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
+    var call = (ServerCallStreamObserver<ResponseBatch>) responseObserver;
+    ExchangeStream[] created = new ExchangeStream[1];
+    RegionDispatch regions =
+        guard.of(Callers.current(), why -> created[0].endWhenIdle(why.status()));
+    created[0] = new ExchangeStream(
+        call,
+        check,
+        regions,
+        guard.ofStore(),
+        limits,
+        queuedBytes,
+        memory,
+        counters,
+        busy,
+        streams::remove);
+    streams.add(created[0]);
+    return created[0];
+  }
+
+  /** Refuses new requests. Each stream ends when its pending requests have a response. */
+  public void closeWhenIdle() {
+    streams.forEach(ExchangeStream::closeWhenIdle);
+  }
+
+  public ExchangeCounters counters() {
+    return counters;
+  }
+
+  public int openStreams() {
+    return streams.size();
+  }
+
+  public long queuedRequestBytes() {
+    return queuedBytes.used();
+  }
+}

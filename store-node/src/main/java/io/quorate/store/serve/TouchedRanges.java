@@ -1,0 +1,179 @@
+package io.quorate.store.serve;
+
+import com.google.protobuf.ByteString;
+import io.quorate.memory.MemoryPool;
+import io.quorate.model.Wire;
+import io.quorate.proto.DeleteRangeRequest;
+import io.quorate.proto.Envelope;
+import io.quorate.proto.KeyRange;
+import io.quorate.proto.KeyValue;
+import io.quorate.proto.Operation;
+import io.quorate.proto.RangeRequest;
+import io.quorate.proto.RangeResponse;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import io.quorate.proto.SortOrder;
+import io.quorate.proto.SortTarget;
+import io.quorate.proto.TxnRequest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Reserves memory for a transaction or deletion of key ranges. A region holds all keys that such a request reads or
+ * deletes in memory, and cannot stop halfway. So the ranges are first read page by page, and a request that needs too
+ * much memory is refused before it writes anything. Created for one request. Its steps run one after the other, on any
+ * thread.
+ */
+final class TouchedRanges {
+  private static final long PAGE_BYTES = 512 << 10;
+
+  /** Estimated bytes of the objects around a key that is read, or around a deleted key with its tombstone. */
+  private static final long KEY_BYTES = 256;
+
+  /** Length of a deleted key that {@link #KEY_BYTES} includes. */
+  private static final long SHORT_KEY_BYTES = 128;
+
+  /** A deleted key is in its mutation, its tombstone and its entry of the change index. */
+  private static final long KEY_COPIES = 3;
+
+  private static final int SAMPLE_KEYS = 256;
+
+  private final RegionDispatch regions;
+  private final Envelope from;
+  private final Request request;
+  private final MemoryPool memory;
+  private final Deque<RangeRequest> left = new ArrayDeque<>();
+  private long reserved;
+
+  /**
+   * Collects the ranges of a request.
+   *
+   * @param memory pool for the reservations
+   */
+  TouchedRanges(RegionDispatch regions, Envelope from, Request request, MemoryPool memory) {
+    this.regions = regions;
+    this.from = from;
+    this.request = request;
+    this.memory = memory;
+    if (request.hasDeleteRange()) {
+      add(request.getDeleteRange());
+    } else if (request.hasTxn()) {
+      add(request.getTxn());
+    }
+  }
+
+  /** Returns whether the request accesses only single keys and needs no reservation. */
+  boolean isEmpty() {
+    return left.isEmpty();
+  }
+
+  /** Adds the ranges of both branches, since it is not known which one will run. */
+  private void add(TxnRequest txn) {
+    for (List<Operation> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+      for (Operation operation : branch) {
+        switch (operation.getKindCase()) {
+          case RANGE -> add(operation.getRange());
+          case DELETE_RANGE -> add(operation.getDeleteRange());
+          case TXN -> add(operation.getTxn());
+          case PUT, UPDATE, KIND_NOT_SET -> {
+            // Included in the size of the request itself.
+          }
+        }
+      }
+    }
+  }
+
+  private void add(DeleteRangeRequest delete) {
+    RangeRequest.Builder keys = RangeRequest.newBuilder().setRange(delete.getRange());
+    if (delete.getPrevious()) {
+      add(keys.build());
+    } else if (!Wire.range(delete.getRange()).isSingle()) {
+      // The only read that counts the keys. Its first keys stand for the length of all.
+      left.add(
+          keys.setKeysOnly(true).setLimit(SAMPLE_KEYS).setSerializable(true).build());
+    }
+  }
+
+  private void add(RangeRequest range) {
+    if (Wire.range(range.getRange()).isSingle()) {
+      return;
+    }
+    boolean sorted = range.getSortTarget() != SortTarget.SORT_KEY
+        || range.getSortOrder() == SortOrder.SORT_DESCEND;
+    RangeRequest.Builder page =
+        range.toBuilder().setPageBytes(PAGE_BYTES).setSkipCount(true).setSerializable(true);
+    if (sorted) {
+      // Key order allows pages. The limit is removed, since with another order any key can be among
+      // the first ones.
+      page.clearSortTarget().clearSortOrder().clearLimit();
+    }
+    left.add(page.build());
+  }
+
+  /**
+   * Reads all ranges.
+   *
+   * @param fits receives the number of reserved bytes, which the caller must release
+   * @param refused receives whether the memory is only in use at the moment; if false, the request never fits
+   */
+  void reserve(Consumer<Long> fits, Consumer<Boolean> refused) {
+    RangeRequest next = left.poll();
+    if (next == null) {
+      fits.accept(reserved);
+      return;
+    }
+    Request read = request.toBuilder()
+        .clearSequence()
+        .clearNewestKnown()
+        .clearRepeated()
+        .setRange(next)
+        .build();
+    regions.handle(from, read, response -> {
+      long bytes = bytes(response, next);
+      if (memory.tryGrow(bytes)) {
+        reserved += bytes;
+        rest(response, next);
+        reserve(fits, refused);
+      } else {
+        boolean later = reserved + bytes <= memory.limit();
+        memory.release(reserved);
+        refused.accept(later);
+      }
+    });
+  }
+
+  /** Returns the size of a page. A failed read counts as 0, since the request itself will fail in the same way. */
+  private static long bytes(Response response, RangeRequest range) {
+    RangeResponse found = response.getRange();
+    if (!range.getSkipCount()) {
+      double length = found.getKvsList().stream()
+          .mapToInt(kv -> kv.getKey().size())
+          .average()
+          .orElse(0);
+      return found.getCount()
+          * (KEY_BYTES + KEY_COPIES * Math.max(0, (long) length - SHORT_KEY_BYTES));
+    }
+    return range.getCountOnly()
+        ? found.getCount() * KEY_BYTES
+        : found.getSerializedSize() + found.getKvsCount() * KEY_BYTES;
+  }
+
+  private void rest(Response response, RangeRequest range) {
+    RangeResponse page = response.getRange();
+    long limit = range.getLimit();
+    if (!range.getSkipCount()
+        || !page.getMore()
+        || page.getKvsCount() == 0
+        || (limit > 0 && page.getKvsCount() >= limit)) {
+      return;
+    }
+    KeyValue last = page.getKvs(page.getKvsCount() - 1);
+    ByteString next = last.getKey().concat(ByteString.copyFrom(new byte[1]));
+    left.push(range.toBuilder()
+        .setRange(KeyRange.newBuilder(range.getRange()).setStart(next))
+        .setLimit(limit == 0 ? 0 : limit - page.getKvsCount())
+        .build());
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.store.serve;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.Callers;
+import io.quorate.proto.WatchRequest;
+import io.quorate.proto.WatchResponseBatch;
+import io.quorate.proto.WatchServiceGrpc;
+import io.quorate.region.watch.WatchConnection;
+import io.quorate.region.watch.WatchSink;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Serves the SDK's watches. One stream per client carries all its watches on this store.
+ * <p>Owner: {@code StoreNode}. Runs on gRPC's transport threads and never blocks.
+ */
+public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
+  /** Maximum number of open streams. Further ones are refused. */
+  static final int MAX_STREAMS = 16_384;
+
+  private final EnvelopeCheck check;
+  private final AccessGuard guard;
+  private final Function<WatchSink, WatchConnection> regions;
+  private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  /**
+   * @param regions opens a connection to the store's regions
+   */
+  public WatchService(
+      EnvelopeCheck check, AccessGuard guard, Function<WatchSink, WatchConnection> regions) {
+    this.check = check;
+    this.guard = guard;
+    this.regions = regions;
+  }
+
+  @Override
+  public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponseBatch> responseObserver) {
+    var call = (ServerCallStreamObserver<WatchResponseBatch>) responseObserver;
+    WatchStream stream =
+        new WatchStream(call, check, guard.ofWatches(Callers.current()), regions, streams::remove);
+    streams.add(stream);
+    if (closed) {
+      stream.end(stopping());
+    } else if (streams.size() > MAX_STREAMS) {
+      stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
+          "this store already has " + MAX_STREAMS + " watch streams"));
+    }
+    return stream;
+  }
+
+  private Status stopping() {
+    return Status.UNAVAILABLE.withDescription(
+        "store " + check.identity().store() + " is shutting down");
+  }
+
+  public int openStreams() {
+    return streams.size();
+  }
+
+  /** Ends all streams. Their clients continue at other stores. */
+  public void close() {
+    closed = true;
+    streams.forEach(stream -> stream.end(stopping()));
+  }
+}

@@ -1,0 +1,217 @@
+package io.quorate.store.serve;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AuthError;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
+import io.quorate.model.RegionError.Misdirected;
+import io.quorate.model.RegionId;
+import io.quorate.model.Wire;
+import io.quorate.proto.Envelope;
+import io.quorate.proto.GroupProgress;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.WatchCreate;
+import io.quorate.proto.WatchRequest;
+import io.quorate.proto.WatchResponse;
+import io.quorate.proto.WatchResponseBatch;
+import io.quorate.region.watch.WatchConnection;
+import io.quorate.region.watch.WatchSink;
+import io.quorate.region.watch.WatchSpec;
+import io.quorate.store.StoreIdentity;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One client's stream of watches. It passes requests to the regions, and sends their events while the transport is
+ * ready.
+ * <p>Owner: {@link WatchService}. Requests arrive on the connection's event loop. Messages are sent on the regions'
+ * watch threads, one at a time. Any thread may end the stream.
+ */
+final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
+  private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
+
+  /** Size at which a message is sent. */
+  private static final int MESSAGE_BYTES = 256 << 10;
+
+  private final ServerCallStreamObserver<WatchResponseBatch> call;
+  private final EnvelopeCheck check;
+  private final AccessGuard.OfWatches guard;
+  private final Consumer<WatchStream> onEnd;
+  private final WatchConnection connection;
+  private final WatchGroups groups = new WatchGroups();
+  private final AtomicBoolean ended = new AtomicBoolean();
+  private boolean known;
+
+  // Accessed by one watch thread at a time.
+  private WatchResponseBatch.Builder batch = WatchResponseBatch.newBuilder();
+  private int batchBytes;
+  private boolean envelopeSent;
+  /** Error message if the client's authentication is no longer valid; otherwise empty. */
+  private String authFailure = "";
+
+  WatchStream(
+      ServerCallStreamObserver<WatchResponseBatch> call,
+      EnvelopeCheck check,
+      AccessGuard.OfWatches guard,
+      Function<WatchSink, WatchConnection> regions,
+      Consumer<WatchStream> onEnd) {
+    this.call = call;
+    this.check = check;
+    this.guard = guard;
+    this.onEnd = onEnd;
+    this.connection = regions.apply(this);
+    call.setOnReadyHandler(connection::wake);
+    call.setOnCancelHandler(this::onCancelled);
+  }
+
+  @Override
+  public void onNext(WatchRequest request) {
+    if (!known) {
+      Optional<Misdirected> wrong = check.refuse(request.getEnvelope());
+      if (wrong.isPresent()) {
+        end(Status.FAILED_PRECONDITION.withDescription(wrong.get().message()));
+        return;
+      }
+      known = true;
+    }
+    guard.checked(request, evaluated -> execute(request, evaluated), this::end);
+  }
+
+  /** Executes a message. The guard calls this in the order of arrival, even if a permission check had to wait. */
+  private void execute(WatchRequest request, Function<KeyRange, Optional<AuthError>> refusal) {
+    for (WatchCreate create : request.getCreatesList()) {
+      Optional<AuthError> denied = refusal.apply(Wire.range(create.getRange()));
+      if (denied.isPresent()) {
+        connection.refuse(
+            create.getWatchId(), RefusalCode.PERMISSION_DENIED, denied.get().text());
+      } else {
+        create(create);
+      }
+    }
+    for (long id : request.getCancelsList()) {
+      connection.cancel(id);
+    }
+    for (long id : request.getProgressList()) {
+      connection.progress(id);
+    }
+    for (GroupProgress progress : request.getGroupProgressList()) {
+      groups.request(progress).forEach(connection::progress);
+    }
+  }
+
+  private void create(WatchCreate create) {
+    KeyRange range = Wire.range(create.getRange());
+    groups.add(create.getWatchId(), create.getGroup());
+    connection.create(
+        new WatchSpec(
+            create.getWatchId(),
+            range,
+            create.getStartRevision(),
+            create.getNoPut(),
+            create.getNoDelete(),
+            create.getPrevious(),
+            create.getResumed(),
+            create.getAnyReplica(),
+            create.getBelowCompacted()),
+        Math.max(0, create.getStartSub()),
+        new RegionId(create.getRegionId()),
+        create.getEpoch().getVersion());
+  }
+
+  @Override
+  public boolean ready() {
+    return call.isReady() && !ended.get();
+  }
+
+  @Override
+  public void send(WatchResponse message) {
+    groups.filter(message).forEach(this::add);
+  }
+
+  private void add(WatchResponse message) {
+    if (message.hasRefused() && AccessGuard.isAuthFailure(message.getRefused())) {
+      authFailure = message.getRefused().getMessage();
+    }
+    batch.addResponses(message);
+    batchBytes += message.getSerializedSize();
+    if (batchBytes >= MESSAGE_BYTES) {
+      flush();
+    }
+  }
+
+  @Override
+  public void flush() {
+    if (batch.getResponsesCount() == 0) {
+      return;
+    }
+    if (!envelopeSent) {
+      envelopeSent = true;
+      StoreIdentity self = check.identity();
+      batch.setEnvelope(Envelope.newBuilder()
+          .setClusterId(self.clusterId())
+          .setProtocolVersion(Protocol.VERSION)
+          .setFromStore(self.store().value())
+          .setFromIncarnation(self.incarnation()));
+    }
+    WatchResponseBatch full = batch.build();
+    batch = WatchResponseBatch.newBuilder();
+    batchBytes = 0;
+    try {
+      synchronized (ended) {
+        if (!ended.get()) {
+          call.onNext(full);
+        }
+      }
+    } catch (RuntimeException e) {
+      // A transport error concerns only this stream. It must not reach the threads of the regions.
+      LOG.warn("watch stream failed: cause={}", e.toString());
+      onCancelled();
+    }
+    if (!authFailure.isEmpty()) {
+      // End the stream, so that the client can authenticate again.
+      end(Status.UNAUTHENTICATED.withDescription(authFailure));
+    }
+  }
+
+  @Override
+  public void onError(Throwable failure) {
+    onCancelled();
+  }
+
+  @Override
+  public void onCompleted() {
+    end(Status.OK);
+  }
+
+  private void onCancelled() {
+    if (ended.compareAndSet(false, true)) {
+      leave();
+    }
+  }
+
+  private void leave() {
+    onEnd.accept(this);
+    connection.close();
+  }
+
+  /** Ends the stream. Idempotent and thread-safe. */
+  void end(Status why) {
+    synchronized (ended) {
+      if (!ended.compareAndSet(false, true)) {
+        return;
+      }
+      if (why.isOk()) {
+        call.onCompleted();
+      } else {
+        call.onError(why.asRuntimeException());
+      }
+    }
+    leave();
+  }
+}
