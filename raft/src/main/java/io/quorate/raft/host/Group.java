@@ -24,6 +24,7 @@ import io.quorate.raft.host.read.QuorumCache;
 import io.quorate.raft.host.read.ReadIndexService;
 import io.quorate.raft.host.snapshot.GroupSnapshots;
 import io.quorate.raft.host.snapshot.RangeReader;
+import io.quorate.raft.host.snapshot.SnapshotMetas;
 import io.quorate.raft.host.timer.GroupTimers;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.storage.PeerIds;
@@ -181,14 +182,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         // Entries between the two indexes do not concern the state machine.
         return truncationPoint;
       }
-      ConfigurationEntry then = started().log().getConfiguration(pinned.index());
-      return new SnapshotMetadata(
-          pinned.index(),
-          pinned.term(),
-          host.peers().toMembership(then.getConf()),
-          then.getOldConf().isEmpty()
-              ? Optional.empty()
-              : Optional.of(host.peers().toMembership(then.getOldConf())));
+      return SnapshotMetas.of(
+          pinned, started().log().getConfiguration(pinned.index()), host.peers());
     }
 
     @Override
@@ -231,9 +226,9 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     if (now.equals(membership)) {
       return;
     }
-    boolean risen = membership.learners().contains(self) && now.voters().contains(self);
+    boolean promoted = membership.learners().contains(self) && now.voters().contains(self);
     membership = now;
-    if (risen) {
+    if (promoted) {
       host.elections().execute(node::watchLeader);
     }
     Optional<LogEntry> recovery = RecoveryEntry.read(entries, id);

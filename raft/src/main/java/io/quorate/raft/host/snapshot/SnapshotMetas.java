@@ -1,16 +1,18 @@
 package io.quorate.raft.host.snapshot;
 
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.SnapshotMetadata;
 import java.util.List;
 import java.util.Optional;
 
 /** Converts snapshot metadata to jraft's format and back. */
-final class SnapshotMetas {
+public final class SnapshotMetas {
   private SnapshotMetas() {}
 
   static SnapshotMeta toMeta(SnapshotMetadata snapshot, PeerIds peers) {
@@ -53,5 +55,17 @@ final class SnapshotMetas {
       throw new IllegalStateException("snapshot contains an invalid peer: " + name);
     }
     return peer;
+  }
+
+  /** Returns the metadata of a pinned state, with the configuration at its index. */
+  public static SnapshotMetadata of(
+      RangeSnapshots.Pinned pinned, ConfigurationEntry configuration, PeerIds peers) {
+    return new SnapshotMetadata(
+        pinned.index(),
+        pinned.term(),
+        peers.toMembership(configuration.getConf()),
+        configuration.getOldConf().isEmpty()
+            ? Optional.empty()
+            : Optional.of(peers.toMembership(configuration.getOldConf())));
   }
 }

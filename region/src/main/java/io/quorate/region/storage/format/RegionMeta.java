@@ -7,6 +7,7 @@ import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
+import java.util.List;
 
 /** Encodes the column family {@code meta}: {@code kind ‖ region id → format ‖ fields ‖ checksum}. Stateless. */
 public final class RegionMeta {
@@ -27,9 +28,8 @@ public final class RegionMeta {
   public static final byte INDEXED = 'i';
 
   /** Kinds that are part of the region's replicated state and included in its snapshots. */
-  public static final byte[] STATE = {
-    DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START, INGESTING
-  };
+  public static final List<Byte> STATE = List.of(
+      DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START, INGESTING);
 
   public static final int FORMAT = 1;
   private static final int KEY_BYTES = 9;
