@@ -40,8 +40,8 @@
         <configuration>
           <!-- The released artifact contains the gateway. Its users receive those classes through the dependency. -->
           <newVersions>
-            <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
-            <newVersion><file><path>${project.basedir}/../gateway/target/quorate-gateway-${project.version}.jar</path></file></newVersion>
+            <configurationFile><path>${project.build.directory}/${project.build.finalName}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../gateway/target/quorate-gateway-${project.version}.jar</path></configurationFile>
           </newVersions>
         </configuration>
       </plugin>
