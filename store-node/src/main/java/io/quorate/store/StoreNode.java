@@ -1,5 +1,4 @@
 package io.quorate.store;
-import io.quorate.store.placement.RegionReporter;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,7 +29,6 @@ import io.quorate.region.engine.EngineParts;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
-import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.LeaseReaperLoop;
 import io.quorate.store.background.LockReaperLoop;
@@ -50,6 +48,7 @@ import io.quorate.store.placement.IdleProcessors;
 import io.quorate.store.placement.PlacementCommandLoop;
 import io.quorate.store.placement.PlacementOracle;
 import io.quorate.store.placement.RecoveryOrders;
+import io.quorate.store.placement.RegionReporter;
 import io.quorate.store.placement.StoreSpace;
 import io.quorate.store.serve.AccessGuard;
 import io.quorate.store.serve.DataAudit;
@@ -65,7 +64,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
