@@ -72,6 +72,8 @@
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- JDK 24 and later warn of native access unless it is enabled. -->
     <jvm.native.access></jvm.native.access>
+    <!-- The launcher turns this off: a warning that a newer JDK adds must not stop a user's first start. -->
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <!-- These checks take most of the compilation time. -Dcompiler.checks=-Xdiags:compact disables them, as the launcher does.
          InlineMeSuggester is off: its annotation would be a dependency of every user.
          InvalidBlockTag is off: it rejects Javadoc's standard tag hidden. -->
@@ -261,7 +263,6 @@
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-options</arg>
-              <arg>-Werror</arg>
               <arg>${compiler.checks}</arg>
             </compilerArgs>
             <annotationProcessorPaths>

@@ -14,13 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Keeps every main source file under 500 lines and every method under 60, in all modules. */
+/** Checks rules for the sources of all modules: main files stay under 500 lines, and methods under 60. */
 class HouseRulesTest {
   private static final int FILE_LINES_MAX = 500;
   private static final int METHOD_LINES_MAX = 60;
@@ -38,6 +39,22 @@ class HouseRulesTest {
       }
     }
     offences.addAll(longMethods(root, sources));
+    assertThat(offences).isEmpty();
+  }
+
+  /** JDK 23 and later warn of a Javadoc comment without a declaration. This finds it on every JDK. */
+  @Test
+  void noJavadocCommentFollowsAnother() throws IOException {
+    Pattern twoComments = Pattern.compile("\\*/\\s*\\n\\s*/\\*\\*");
+    List<Path> sources = Sources.in("src/main/java");
+    sources.addAll(Sources.in("src/test/java"));
+
+    List<Path> offences = new ArrayList<>();
+    for (Path source : sources) {
+      if (twoComments.matcher(Files.readString(source)).find()) {
+        offences.add(source);
+      }
+    }
     assertThat(offences).isEmpty();
   }
 

@@ -57,7 +57,6 @@ public final class SplitKeys {
     return keys;
   }
 
-  /** Returns the number of parts: one below the limit, otherwise parts of about two thirds of the limit. */
   /** Returns keys that divide the leases into parts of at most half the limit, or into as many as one split allows. */
   public static List<Bytes> byLeases(long[] ids, int limit) {
     if (ids.length <= limit) {
@@ -70,6 +69,7 @@ public final class SplitKeys {
         .toList();
   }
 
+  /** Returns the number of parts: one below the limit, otherwise parts of about two thirds of the limit. */
   private static long parts(long has, long limit) {
     return has < limit ? 1 : Math.max(2, ceilDiv(3 * has, 2 * limit));
   }
