@@ -262,6 +262,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
    */
   boolean stop() {
     ready = false;
+    timers.pause();
     CountDownLatch down = new CountDownLatch(1);
     node.shutdown(status -> down.countDown());
     boolean isDown = false;

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot that is offered to other replicas. The state is pinned when a replica needs it, and the files are written
- * at the first download. {@link RangeSnapshotTransfer} owns it and guards {@link #users}, {@link #fetched} and {@link
- * #lastUsedNanos}.
+ * at the first download. {@link RangeSnapshotTransfer} owns it and guards the fields that are not private.
  */
 final class OutgoingSnapshot {
   private final GroupId group;
@@ -40,6 +39,8 @@ final class OutgoingSnapshot {
   private volatile boolean failed;
   int users;
   boolean fetched;
+  boolean written;
+  boolean evicted;
   long lastUsedNanos;
 
   OutgoingSnapshot(

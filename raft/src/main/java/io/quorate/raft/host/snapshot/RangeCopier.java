@@ -7,10 +7,12 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.transport.SnapshotFetching;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Downloads one range snapshot from the leader's store for jraft. It runs on the first thread that joins it; the thread
@@ -49,7 +51,8 @@ final class RangeCopier extends SnapshotCopier {
       reader = exchange.fetch(group, uri, ranges, fetching);
     } catch (RuntimeException e) {
       // Report a temporary error in every case, so that the leader retries.
-      LOG.info("receiving a snapshot failed: group={} cause={}", group, e.getMessage());
+      LOG.atLevel(e instanceof RejectedExecutionException ? Level.DEBUG : Level.INFO)
+          .log("receiving a snapshot failed: group={} cause={}", group, e.getMessage());
       setError(RaftError.EAGAIN, "%s", e.getMessage());
     } finally {
       ended.countDown();

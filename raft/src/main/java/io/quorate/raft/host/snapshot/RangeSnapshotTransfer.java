@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,12 +45,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A group's offered snapshot is kept during a download and for some time afterwards, and its log is not truncated
  * above it. A retry with a newer index would cancel the running download, and this could repeat forever.
+ *
+ * <p>Every group can have an offer, so replicas on a store that is down delay no others. Only few offers keep their files.
  */
 public final class RangeSnapshotTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(RangeSnapshotTransfer.class);
   private static final String SCHEME = "quorate-range://";
-  /** Maximum number of offered snapshots, as a multiple of those that can be sent concurrently. */
-  private static final int OFFERS_PER_SENDING = 2;
+  /** Maximum number of snapshots with files, as a multiple of those that can be sent concurrently. */
+  private static final int WRITTEN_PER_SENDING = 2;
 
   private final long store;
   private final SnapshotConfig config;
@@ -125,7 +128,9 @@ public final class RangeSnapshotTransfer {
       boolean reaches =
           kept != null && (kept.index() >= firstIndex || kept.index() == newest.index());
       boolean suffices = kept == null || kept.suffices(ranges);
-      if (kept != null && kept.users == 0 && (!reaches || !suffices || kept.failed())) {
+      if (kept != null
+          && kept.users == 0
+          && (!reaches || !suffices || kept.failed() || kept.evicted)) {
         offers.remove(group);
         useless = kept;
         kept = null;
@@ -134,12 +139,10 @@ public final class RangeSnapshotTransfer {
         // created when the download has ended.
         return nothing(newest, peers);
       }
-      if (kept == null && offers.size() < OFFERS_PER_SENDING * config.maxSending()) {
+      if (kept == null) {
         kept = pin(group, ranges, peers, asOf);
       }
-      if (kept != null) {
-        return RangeReader.offered(kept.meta(), uri(kept.number()));
-      }
+      return RangeReader.offered(kept.meta(), uri(kept.number()));
     } catch (RuntimeException e) {
       LOG.error("creating a snapshot failed: group={} cause={}", group, e.getMessage(), e);
     } finally {
@@ -257,7 +260,7 @@ public final class RangeSnapshotTransfer {
     lock.lock();
     try {
       OutgoingSnapshot offer = offers.get(new GroupId(request.getGroupId()));
-      if (offer == null || offer.number() != request.getNumber()) {
+      if (offer == null || offer.evicted || offer.number() != request.getNumber()) {
         return null;
       }
       offer.users++;
@@ -281,6 +284,7 @@ public final class RangeSnapshotTransfer {
   private void sendOrReportFailure(OutgoingSnapshot offer, SnapshotOutput out) {
     long startedAt = System.nanoTime();
     try {
+      makeRoom(offer).forEach(OutgoingSnapshot::close);
       long bytes = send(offer, out);
       LOG.info(
           "snapshot sent: group={} index={} bytes={} elapsed_ms={}",
@@ -301,6 +305,26 @@ public final class RangeSnapshotTransfer {
     } finally {
       sending.release();
       end(offer);
+    }
+  }
+
+  /** Returns the least recently used offers whose files must be deleted. They keep holding their logs until they expire. */
+  private List<OutgoingSnapshot> makeRoom(OutgoingSnapshot next) {
+    lock.lock();
+    try {
+      next.written = true;
+      List<OutgoingSnapshot> written = offers.values().stream()
+          .filter(offer -> offer.written && !offer.evicted)
+          .toList();
+      List<OutgoingSnapshot> evicted = written.stream()
+          .filter(offer -> offer.users == 0)
+          .sorted(Comparator.comparingLong(offer -> offer.lastUsedNanos - next.lastUsedNanos))
+          .limit(Math.max(0, written.size() - WRITTEN_PER_SENDING * config.maxSending()))
+          .toList();
+      evicted.forEach(offer -> offer.evicted = true);
+      return evicted;
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -339,6 +363,7 @@ public final class RangeSnapshotTransfer {
    * Downloads a snapshot from another store. Blocks.
    *
    * @throws IllegalStateException with the reason if the transfer fails or the snapshot is rejected
+   * @throws RejectedExecutionException if this store is receiving the maximum number of snapshots
    */
   RangeReader fetch(GroupId group, String uri, RangeSnapshots ranges, SnapshotFetching fetching) {
     String[] parts = uri.substring(Math.min(SCHEME.length(), uri.length())).split("/", -1);
@@ -346,7 +371,7 @@ public final class RangeSnapshotTransfer {
       throw new IllegalStateException("invalid snapshot address: " + uri);
     }
     if (!receiving.tryAcquire()) {
-      throw new IllegalStateException(
+      throw new RejectedExecutionException(
           "store " + store + " is already receiving " + config.maxReceiving() + " snapshots");
     }
     Path files = directory.resolve("in").resolve(group + "-" + numbers.incrementAndGet());

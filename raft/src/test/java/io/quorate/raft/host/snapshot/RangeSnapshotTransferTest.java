@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
@@ -123,10 +124,7 @@ class RangeSnapshotTransferTest {
   void oneThatCouldNotBeWrittenIsFollowedByAnother() {
     Machine machine = new Machine();
     machine.failures = 1;
-    RangeSnapshotTransfer exchange =
-        new RangeSnapshotTransfer(1, SnapshotConfig.defaults(), directory, Runnable::run, () -> {
-          throw new IllegalStateException("nothing is fetched here");
-        });
+    RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
     String first = offer(exchange, machine);
     assertThat(fetch(exchange, first).end).contains("disk full");
 
@@ -145,10 +143,7 @@ class RangeSnapshotTransferTest {
   @Test
   void oneThatIsOfNoUseToANewMemberIsFollowedByAnother() {
     Machine machine = new Machine();
-    RangeSnapshotTransfer exchange =
-        new RangeSnapshotTransfer(1, SnapshotConfig.defaults(), directory, Runnable::run, () -> {
-          throw new IllegalStateException("nothing is fetched here");
-        });
+    RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
     String first = offer(exchange, machine);
     assertThat(fetch(exchange, first).end).isEqualTo("whole");
     machine.suffices = false;
@@ -163,10 +158,7 @@ class RangeSnapshotTransferTest {
   void snapshotBeingFetchedKeepsItsSlotAndANewMemberRetries() {
     Machine machine = new Machine();
     List<String> meanwhile = new ArrayList<>();
-    RangeSnapshotTransfer exchange =
-        new RangeSnapshotTransfer(1, SnapshotConfig.defaults(), directory, Runnable::run, () -> {
-          throw new IllegalStateException("nothing is fetched here");
-        });
+    RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
     String first = offer(exchange, machine);
     Output out = new Output() {
       @Override
@@ -176,7 +168,7 @@ class RangeSnapshotTransferTest {
         meanwhile.add(offer(exchange, machine));
       }
     };
-    fetch(exchange, first, out);
+    fetch(exchange, GROUP, first, out);
     assertThat(out.end).isEqualTo("whole");
     assertThat(meanwhile).isNotEmpty().allSatisfy(uri -> {
       assertThat(uri).isNotEqualTo(first);
@@ -191,25 +183,56 @@ class RangeSnapshotTransferTest {
   void otherGroupsGoOnWhileFilesAreDeleted() {
     Machine machine = new Machine();
     SnapshotConfig defaults = SnapshotConfig.defaults();
-    RangeSnapshotTransfer exchange = new RangeSnapshotTransfer(
-        1,
-        new SnapshotConfig(
-            4,
-            4,
-            defaults.bytesPerSecond(),
-            defaults.pieceBytes(),
-            Duration.ZERO,
-            defaults.installTimeout()),
-        directory,
-        Runnable::run,
-        () -> {
-          throw new IllegalStateException("nothing is fetched here");
-        });
+    RangeSnapshotTransfer exchange = transfer(new SnapshotConfig(
+        4,
+        4,
+        defaults.bytesPerSecond(),
+        defaults.pieceBytes(),
+        Duration.ZERO,
+        defaults.installTimeout()));
     offer(exchange, machine);
     List<Boolean> free = new ArrayList<>();
     machine.onClose = () -> free.add(isFree(exchange));
     exchange.expire();
     assertThat(free).as("the lock is free while a snapshot is deleted").containsExactly(true);
+  }
+
+  @Test
+  void offersToAStoreThatIsDownDoNotDelayOtherSnapshots() {
+    Machine machine = new Machine();
+    RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
+    for (long group = 100; group < 200; group++) {
+      offer(exchange, new GroupId(group), machine);
+    }
+
+    assertThat(fetch(exchange, offer(exchange, machine)).end).isEqualTo("whole");
+  }
+
+  @Test
+  void theFilesOfSentSnapshotsMakeRoomForNewOnes() throws IOException {
+    Machine machine = new Machine();
+    RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
+    String first = offer(exchange, machine);
+    fetch(exchange, first);
+
+    for (long group = 100; group < 200; group++) {
+      Output out = new Output();
+      fetch(exchange, new GroupId(group), offer(exchange, new GroupId(group), machine), out);
+      assertThat(out.end).as("group %d", group).isEqualTo("whole");
+    }
+
+    try (Stream<Path> written = Files.list(directory.resolve("out"))) {
+      assertThat(written).hasSize(2 * SnapshotConfig.defaults().maxSending());
+    }
+    assertThat(exchange.held(GROUP)).as("its receiver still needs the log").contains(5L);
+    assertThat(fetch(exchange, first).end).contains("no longer available; request a new one");
+    assertThat(fetch(exchange, offer(exchange, machine)).end).isEqualTo("whole");
+  }
+
+  private RangeSnapshotTransfer transfer(SnapshotConfig config) {
+    return new RangeSnapshotTransfer(1, config, directory, Runnable::run, () -> {
+      throw new IllegalStateException("nothing is fetched here");
+    });
   }
 
   /** Returns whether another group's replicator can take the lock. */
@@ -225,18 +248,22 @@ class RangeSnapshotTransferTest {
   }
 
   private static String offer(RangeSnapshotTransfer exchange, Machine machine) {
-    return exchange.offer(GROUP, machine, PEERS, NOTE, pinned -> NOTE, 1).generateURIForCopy();
+    return offer(exchange, GROUP, machine);
+  }
+
+  private static String offer(RangeSnapshotTransfer exchange, GroupId group, Machine machine) {
+    return exchange.offer(group, machine, PEERS, NOTE, pinned -> NOTE, 1).generateURIForCopy();
   }
 
   private static Output fetch(RangeSnapshotTransfer exchange, String uri) {
     Output out = new Output();
-    fetch(exchange, uri, out);
+    fetch(exchange, GROUP, uri, out);
     return out;
   }
 
-  private static void fetch(RangeSnapshotTransfer exchange, String uri, Output out) {
+  private static void fetch(RangeSnapshotTransfer exchange, GroupId group, String uri, Output out) {
     long number = Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1));
     exchange.serve(
-        SnapshotFetch.newBuilder().setGroupId(GROUP.value()).setNumber(number).build(), out);
+        SnapshotFetch.newBuilder().setGroupId(group.value()).setNumber(number).build(), out);
   }
 }
