@@ -16,7 +16,6 @@ import io.quorate.raft.LogEntry;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.StateMachine;
-import io.quorate.raft.host.election.CampaignOrder;
 import io.quorate.raft.host.election.LeadershipView;
 import io.quorate.raft.host.read.AppliedWait;
 import io.quorate.raft.host.read.Quorum;
@@ -70,6 +69,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private final UnappliedEntries unapplied;
   private final Proposals proposals;
   private final Followers followers;
+  private final GroupTimeouts timeouts;
   private final GroupTimers timers;
   private final GroupSleep sleep;
 
@@ -78,8 +78,6 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private volatile Membership membership = Membership.ofVoters(List.of());
   private volatile @Nullable String ended;
   private volatile boolean ready;
-  /** The term of the last known leader, or the term at the start. */
-  private volatile long lastLeaderTerm = Long.MAX_VALUE;
   /** Written only by the apply stage. */
   private long membershipsReported;
 
@@ -116,8 +114,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         host.pendingProposals(),
         host.metrics());
     this.followers = new Followers(this, host);
-    this.timers = new GroupTimers(
-        host.timers(), () -> CampaignOrder.backoff(meta.promisedTerm() - lastLeaderTerm));
+    this.timeouts = new GroupTimeouts(this, meta, host);
+    this.timers = new GroupTimers(host.timers(), timeouts);
     this.sleep = new GroupSleep(this, meta, timers, host);
     this.campaignTrigger = new CampaignTrigger(this, meta, timers, host);
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
@@ -136,7 +134,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     stages.started(started);
     followers.begin(started.replicators());
     snapshots.serve(new Offers());
-    lastLeaderTerm = meta.promisedTerm();
+    timeouts.reset();
     ready = true;
   }
 
@@ -386,7 +384,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   @Override
   public void onLeaderKnown() {
-    lastLeaderTerm = meta.promisedTerm();
+    timeouts.reset();
     campaignTrigger.onLeaderKnown();
   }
 

@@ -28,7 +28,7 @@ public final class QuorateTimerFactory implements RaftTimerFactory {
 
   @Override
   public Timer getStepDownTimer(boolean shared, String name) {
-    return createTimer(name);
+    return GroupTimers.starting().newQuorumTimer();
   }
 
   @Override

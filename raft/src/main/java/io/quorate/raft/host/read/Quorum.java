@@ -6,6 +6,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Determines majorities of one set of voters, or of both sets during a joint configuration (Raft paper, 6).
@@ -21,6 +23,13 @@ public record Quorum(List<List<ReplicaId>> sets) {
       }
     }
     return !sets.isEmpty();
+  }
+
+  /** Returns whether a replica and the voters that pass the test are a majority. */
+  public boolean reachedWith(ReplicaId self, Predicate<ReplicaId> counts) {
+    return reachedBy(voters().stream()
+        .filter(voter -> voter.equals(self) || counts.test(voter))
+        .collect(Collectors.toSet()));
   }
 
   /** Returns whether a majority is impossible after these rejections. */

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The timers of one jraft node, on the host's timer thread. They can be paused while the replica sleeps. Thread-safe. */
@@ -19,8 +19,19 @@ public final class GroupTimers {
   /** jraft requests timers without a reference to the node, so they are stored here while it starts on this thread. */
   private static final ThreadLocal<@Nullable GroupTimers> STARTING = new ThreadLocal<>();
 
+  private static final long POSTPONE_MILLIS = 200;
+
+  /** Lengthens timeouts. Thread-safe. */
+  public interface Policy {
+    /** Returns the factor for the timeouts of elections. */
+    long backoff();
+
+    /** Returns whether a leader's check of its majority, which is due, waits a little longer. */
+    boolean postponesQuorumCheck(long postponedMillis);
+  }
+
   private final HostTimers host;
-  private final LongSupplier backoff;
+  private final Policy policy;
   private final List<NodeTimer> timers = new CopyOnWriteArrayList<>();
 
   /** Tasks that came due during the pause: one for each timer and two for each replicator. */
@@ -28,7 +39,7 @@ public final class GroupTimers {
   private final List<Runnable> heldHeartbeats = new ArrayList<>();
 
   @GuardedBy("this")
-  private final List<OneShot> heldTimeouts = new ArrayList<>();
+  private final List<NodeTimeout> heldTimeouts = new ArrayList<>();
 
   @GuardedBy("this")
   private boolean paused = true;
@@ -36,13 +47,9 @@ public final class GroupTimers {
   @GuardedBy("this")
   private long timeoutsFromNanos = System.nanoTime();
 
-  /**
-   * Creates timers that are paused.
-   *
-   * @param backoff returns the factor for the timeouts of elections
-   */
-  public GroupTimers(HostTimers host, LongSupplier backoff) {
-    this.backoff = backoff;
+  /** Creates timers that are paused. */
+  public GroupTimers(HostTimers host, Policy policy) {
+    this.policy = policy;
     this.host = host;
   }
 
@@ -66,9 +73,14 @@ public final class GroupTimers {
   }
 
   public Timer newTimer() {
-    NodeTimer timer = new NodeTimer();
+    NodeTimer timer = new NodeTimer(postponedMillis -> false);
     timers.add(timer);
     return timer;
+  }
+
+  /** Returns the timer at which a leader steps down without a majority. */
+  public Timer newQuorumTimer() {
+    return new NodeTimer(policy::postponesQuorumCheck);
   }
 
   public Scheduler newScheduler() {
@@ -99,18 +111,27 @@ public final class GroupTimers {
     }
   }
 
-  private synchronized void onTimeout(OneShot task) {
-    if (task.isDone()) {
+  private synchronized void onTimeout(NodeTimeout timeout) {
+    if (timeout.shot.isDone()) {
       return;
     }
     long earlyNanos = timeoutsFromNanos - System.nanoTime();
     if (paused) {
-      heldTimeouts.removeIf(OneShot::isDone);
-      heldTimeouts.add(task);
+      heldTimeouts.removeIf(held -> held.shot.isDone());
+      heldTimeouts.add(timeout);
     } else if (earlyNanos > 0) {
-      host.later(TimeUnit.NANOSECONDS.toMillis(earlyNanos) + 1, () -> onTimeout(task));
+      host.later(TimeUnit.NANOSECONDS.toMillis(earlyNanos) + 1, () -> onTimeout(timeout));
     } else {
-      host.runElection(task);
+      host.runElection(() -> runOrPostpone(timeout));
+    }
+  }
+
+  private void runOrPostpone(NodeTimeout timeout) {
+    if (!timeout.shot.isDone() && timeout.timer.postpones.test(timeout.postponedMillis)) {
+      timeout.postponedMillis += POSTPONE_MILLIS;
+      host.later(POSTPONE_MILLIS, () -> onTimeout(timeout));
+    } else {
+      timeout.shot.run();
     }
   }
 
@@ -124,14 +145,19 @@ public final class GroupTimers {
 
   /** One of jraft's timers for elections, votes and step-downs. It has at most one timeout at a time. */
   private final class NodeTimer implements Timer {
+    private final LongPredicate postpones;
     private volatile @Nullable OneShot latest;
+
+    NodeTimer(LongPredicate postpones) {
+      this.postpones = postpones;
+    }
 
     @Override
     public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
       NodeTimeout timeout = new NodeTimeout(this, task);
       latest = timeout.shot;
       timeout.shot.arm(
-          host.after(unit.toNanos(delay) * backoff.getAsLong(), () -> onTimeout(timeout.shot)));
+          host.after(unit.toNanos(delay) * policy.backoff(), () -> onTimeout(timeout)));
       return timeout;
     }
 
@@ -144,11 +170,14 @@ public final class GroupTimers {
 
   /** A timeout that can be cancelled until it runs, also while it is held. */
   private static final class NodeTimeout implements Timeout {
-    private final Timer timer;
+    private final NodeTimer timer;
     private final TimerTask task;
     private final OneShot shot = new OneShot(this::run);
 
-    NodeTimeout(Timer timer, TimerTask task) {
+    /** Used by one task at a time. */
+    private long postponedMillis;
+
+    NodeTimeout(NodeTimer timer, TimerTask task) {
       this.timer = timer;
       this.task = task;
     }
