@@ -59,15 +59,24 @@ final class SimulatedStore implements HeartbeatListener {
         .map(Located::region)
         .filter(region -> region.peers().get(0).store().value() == id)
         .toList();
+    HeartbeatRequest.Builder replicas = heartbeat().setFull(true);
+    for (Located each : regions) {
+      each.region().peerOn(new StoreId(id)).ifPresent(peer -> replicas.addHeldRegions(each.region().id().value()).addHeldReplicas(peer.replica()));
+    }
+    stream.send(replicas);
   }
 
-  /** Called once per second. */
-  void sendHeartbeat() {
-    HeartbeatRequest.Builder heartbeat = HeartbeatRequest.newBuilder()
+  private HeartbeatRequest.Builder heartbeat() {
+    return HeartbeatRequest.newBuilder()
         .setStore(StoreStats.newBuilder()
             .setCapacityBytes(DISK_BYTES)
             .setAvailableBytes(DISK_BYTES / 2)
             .setLeaderCount(led.size()));
+  }
+
+  /** Called once per second. */
+  void sendHeartbeat() {
+    HeartbeatRequest.Builder heartbeat = heartbeat();
     int first = (int) (seconds++ % REGION_HEARTBEAT_SECONDS);
     for (int i = first; i < led.size(); i += REGION_HEARTBEAT_SECONDS) {
       heartbeat.addRegions(RegionHeartbeat.newBuilder()

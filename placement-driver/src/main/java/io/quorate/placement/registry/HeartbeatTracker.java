@@ -1,4 +1,5 @@
 package io.quorate.placement.registry;
+import io.quorate.model.Peer;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -88,6 +89,9 @@ public final class HeartbeatTracker {
   /** Regions that were merged into others, as those reported. Region ids are never reused. */
   private final Set<RegionId> ended = new HashSet<>();
 
+  private final Map<StoreId, List<BootstrapRegion>> foundingByStore = new HashMap<>();
+  private List<BootstrapRegion> founding = List.of();
+
   /**
    * @param image initial cluster state
    * @param nowNanos start of the leader's term; stores without a heartbeat count as silent since then
@@ -119,7 +123,7 @@ public final class HeartbeatTracker {
     ended.remove(region);
   }
 
-  /** Notes regions that ended in another, by that one's word. Where too many are remembered, it begins anew: they are told again. */
+  /** Records regions that another region reports as merged into it. A full set is cleared: they are reported again. */
   public void ended(Collection<Long> regions) {
     if (ended.size() + regions.size() > MAX_ENDED) {
       ended.clear();
@@ -318,8 +322,8 @@ public final class HeartbeatTracker {
   }
 
   /**
-   * Regions that stores hold and of which no leader told: a split may have made them, or a merge ended them that only lost stores have
-   * applied.
+   * Returns regions that stores hold and no leader has reported. A split may have created them, or only lost stores have applied
+   * their merge.
    */
   public Map<StoreId, List<RegionId>> unlisted(int max) {
     Map<StoreId, List<RegionId>> unlisted = new HashMap<>();
@@ -353,11 +357,25 @@ public final class HeartbeatTracker {
   public List<BootstrapRegion> missing(ClusterImage image, StoreId store, int max) {
     StoreReport reported = stores.get(store);
     Set<RegionId> held = reported == null ? Set.of() : reported.held().keySet();
-    return image.founding().stream()
+    return foundedOn(image, store).stream()
         .filter(region -> !held.contains(region.descriptor().id()))
         .filter(region -> stillPeer(image, region, store))
         .limit(max)
         .toList();
+  }
+
+  /** Without the index, every heartbeat would scan the first regions of all stores. */
+  private List<BootstrapRegion> foundedOn(ClusterImage image, StoreId store) {
+    if (!image.founding().equals(founding)) {
+      founding = image.founding();
+      foundingByStore.clear();
+      for (BootstrapRegion region : founding) {
+        for (Peer peer : region.descriptor().peers()) {
+          foundingByStore.computeIfAbsent(peer.store(), any -> new ArrayList<>()).add(region);
+        }
+      }
+    }
+    return foundingByStore.getOrDefault(store, List.of());
   }
 
   /**
