@@ -9,6 +9,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.file.Directories;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
@@ -22,14 +23,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,7 +195,7 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   private void startAll() {
-    Together.run(pdAddresses.keySet(), this::startPd);
+    inParallel(pdAddresses.keySet(), this::startPd);
     for (int store = 1; store <= plan.stores; store++) {
       startStore(store);
     }
@@ -311,23 +314,25 @@ public final class EmbeddedCluster implements AutoCloseable {
     // All stores stop, so there is none that could take over the leaderships.
     List<StoreNode> running = List.copyOf(stores.values());
     stores.clear();
-    Together.run(running, StoreNode::kill);
+    inParallel(running, StoreNode::kill);
     List<PlacementNode> drivers = List.copyOf(pds.values());
     pds.clear();
-    Together.run(drivers, PlacementNode::close);
+    inParallel(drivers, PlacementNode::close);
     if (temporary) {
-      delete(directory);
+      Directories.delete(directory);
     }
   }
 
-  private static void delete(Path directory) {
-    try (var files = Files.walk(directory)) {
-      List<Path> all = new ArrayList<>(files.collect(Collectors.toList()));
-      for (int i = all.size() - 1; i >= 0; i--) {
-        Files.deleteIfExists(all.get(i));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Returns when all tasks have ended, also if one has failed. */
+  private static <T> void inParallel(Collection<T> items, Consumer<T> work) {
+    CompletableFuture<?>[] tasks = items.stream()
+        .map(item ->
+            CompletableFuture.runAsync(() -> work.accept(item), task -> new Thread(task).start()))
+        .toArray(CompletableFuture<?>[]::new);
+    try {
+      CompletableFuture.allOf(tasks).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 }

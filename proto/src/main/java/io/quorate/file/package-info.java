@@ -1,4 +1,4 @@
-/** Files that survive a crash. */
+/** Files and directories: durable writes, checksums and deletion. */
 @Internal
 @NullMarked
 package io.quorate.file;

@@ -1,11 +1,10 @@
 package io.quorate.store;
 
 import io.quorate.api.Internal;
+import io.quorate.file.Checksums;
 import io.quorate.model.StoreId;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.zip.CRC32C;
 
 /**
  * Identity of a store, which is bound to its data directory. A store with a wiped directory is a new store.
@@ -43,7 +42,7 @@ public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
         + "cluster=" + Long.toHexString(clusterId) + "\n"
         + "store=" + store + "\n"
         + "incarnation=" + Long.toHexString(incarnation) + "\n";
-    return body + "checksum=" + checksum(body) + "\n";
+    return body + "checksum=" + Checksums.hex(body) + "\n";
   }
 
   /**
@@ -67,7 +66,7 @@ public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
           + ", not to a store: set --data-dir to the directory of a store");
     }
     int end = text.indexOf("checksum=");
-    if (end < 0 || !checksum(text.substring(0, end)).equals(fields.get("checksum"))) {
+    if (end < 0 || !Checksums.hex(text.substring(0, end)).equals(fields.get("checksum"))) {
       throw corruption(file);
     }
     try {
@@ -84,11 +83,5 @@ public record StoreIdentity(long clusterId, StoreId store, long incarnation) {
     return new StoreStartException(
         file
             + " is corrupt (checksum mismatch): retire this store and start a new one with an empty directory");
-  }
-
-  private static String checksum(String body) {
-    CRC32C crc = new CRC32C();
-    crc.update(body.getBytes(StandardCharsets.UTF_8));
-    return Long.toHexString(crc.getValue());
   }
 }

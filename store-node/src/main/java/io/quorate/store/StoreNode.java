@@ -16,6 +16,7 @@ import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.concurrent.Termination;
 import io.quorate.gateway.EtcdGateway;
 import io.quorate.gateway.http.LateHttp;
 import io.quorate.memory.RequestMemory;
@@ -122,7 +123,7 @@ public final class StoreNode implements AutoCloseable {
     try {
       return new StoreNode(config, metrics, opened);
     } catch (RuntimeException e) {
-      closeAll(opened);
+      Termination.closeAll(opened);
       throw e instanceof DataLossException
           ? new StoreStartException(String.valueOf(e.getMessage()))
           : e;
@@ -442,7 +443,7 @@ public final class StoreNode implements AutoCloseable {
     } else {
       endGracefully();
     }
-    closeAll(parts);
+    Termination.closeAll(parts);
     LOG.info(
         "store stopped: store={} elapsed_ms={}",
         identity.store(),
@@ -472,18 +473,7 @@ public final class StoreNode implements AutoCloseable {
       closed = true;
       disconnectPeers();
       clients.close();
-      closeAll(parts);
-    }
-  }
-
-  private static void closeAll(Deque<AutoCloseable> parts) {
-    while (!parts.isEmpty()) {
-      try {
-        parts.pop().close();
-      } catch (Exception e) {
-        // The remaining components must still be closed.
-        LOG.warn("closing a component failed", e);
-      }
+      Termination.closeAll(parts);
     }
   }
 }

@@ -61,7 +61,10 @@ final class SimulatedStore implements HeartbeatListener {
         .toList();
     HeartbeatRequest.Builder replicas = heartbeat().setFull(true);
     for (Located each : regions) {
-      each.region().peerOn(new StoreId(id)).ifPresent(peer -> replicas.addHeldRegions(each.region().id().value()).addHeldReplicas(peer.replica()));
+      each.region()
+          .peerOn(new StoreId(id))
+          .ifPresent(peer ->
+              replicas.addHeldRegions(each.region().id().value()).addHeldReplicas(peer.replica()));
     }
     stream.send(replicas);
   }

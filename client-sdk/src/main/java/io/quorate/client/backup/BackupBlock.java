@@ -2,12 +2,12 @@ package io.quorate.client.backup;
 
 import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
+import io.quorate.file.Checksums;
 import io.quorate.model.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * File format for keys in backups. A file is a sequence of blocks {@code length ‖ keys ‖ CRC-32C of both}. A key is
@@ -61,7 +61,7 @@ public final class BackupBlock {
         out.putLong(kv.ttlMillis());
       }
     }
-    out.putInt(checksum(out.array(), bytes + 4));
+    out.putInt(Checksums.of(out.array(), 0, bytes + 4));
     return out.array();
   }
 
@@ -76,7 +76,7 @@ public final class BackupBlock {
     try {
       int bytes = in.getInt();
       if (bytes != block.length - FRAME_BYTES
-          || in.getInt(4 + bytes) != checksum(block, 4 + bytes)) {
+          || in.getInt(4 + bytes) != Checksums.of(block, 0, 4 + bytes)) {
         throw new BackupException("a backup block is corrupt: checksum mismatch");
       }
       List<KeyValue> kvs = new ArrayList<>();
@@ -103,11 +103,5 @@ public final class BackupBlock {
     byte[] taken = new byte[Math.min(length, in.remaining())];
     in.get(taken);
     return Bytes.wrap(taken);
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C sum = new CRC32C();
-    sum.update(bytes, 0, length);
-    return (int) sum.getValue();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.client.watch;
 
 import io.quorate.api.Api;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Options of a watch. Start from {@link #DEFAULT} and change what is needed.
@@ -99,17 +100,10 @@ public record WatchOptions(
    * also after a fragment.
    */
   public WatchOptions from(long revision, int sub) {
-    return new WatchOptions(
-        revision,
-        previous,
-        noPut,
-        noDelete,
-        immediate,
-        anyReplica,
-        progressEvery,
-        belowCompacted,
-        fragments,
-        sub);
+    return with(builder -> {
+      builder.start = revision;
+      builder.startSub = sub;
+    });
   }
 
   /**
@@ -117,101 +111,31 @@ public record WatchOptions(
    * revisions and have little memory.
    */
   public WatchOptions withFragments() {
-    return new WatchOptions(
-        start,
-        previous,
-        noPut,
-        noDelete,
-        immediate,
-        anyReplica,
-        progressEvery,
-        belowCompacted,
-        true,
-        startSub);
+    return with(builder -> builder.fragments = true);
   }
 
   public WatchOptions withPrevious() {
-    return new WatchOptions(
-        start,
-        true,
-        noPut,
-        noDelete,
-        immediate,
-        anyReplica,
-        progressEvery,
-        belowCompacted,
-        fragments,
-        startSub);
+    return with(builder -> builder.previous = true);
   }
 
   public WatchOptions withoutPuts() {
-    return new WatchOptions(
-        start,
-        previous,
-        true,
-        noDelete,
-        immediate,
-        anyReplica,
-        progressEvery,
-        belowCompacted,
-        fragments,
-        startSub);
+    return with(builder -> builder.noPut = true);
   }
 
   public WatchOptions withoutDeletes() {
-    return new WatchOptions(
-        start,
-        previous,
-        noPut,
-        true,
-        immediate,
-        anyReplica,
-        progressEvery,
-        belowCompacted,
-        fragments,
-        startSub);
+    return with(builder -> builder.noDelete = true);
   }
 
   public WatchOptions withImmediate() {
-    return new WatchOptions(
-        start,
-        previous,
-        noPut,
-        noDelete,
-        true,
-        anyReplica,
-        progressEvery,
-        belowCompacted,
-        fragments,
-        startSub);
+    return with(builder -> builder.immediate = true);
   }
 
   public WatchOptions withAnyReplica() {
-    return new WatchOptions(
-        start,
-        previous,
-        noPut,
-        noDelete,
-        immediate,
-        true,
-        progressEvery,
-        belowCompacted,
-        fragments,
-        startSub);
+    return with(builder -> builder.anyReplica = true);
   }
 
   public WatchOptions withProgressEvery(Duration pause) {
-    return new WatchOptions(
-        start,
-        previous,
-        noPut,
-        noDelete,
-        immediate,
-        anyReplica,
-        pause,
-        belowCompacted,
-        fragments,
-        startSub);
+    return with(builder -> builder.progressEvery = pause);
   }
 
   /**
@@ -219,16 +143,40 @@ public record WatchOptions(
    * holds, keeps them.
    */
   public WatchOptions withBelowCompacted() {
-    return new WatchOptions(
-        start,
-        previous,
-        noPut,
-        noDelete,
-        immediate,
-        anyReplica,
-        progressEvery,
-        true,
-        fragments,
-        startSub);
+    return with(builder -> builder.belowCompacted = true);
+  }
+
+  private WatchOptions with(Consumer<Builder> change) {
+    Builder builder = new Builder();
+    change.accept(builder);
+    return builder.finish();
+  }
+
+  /** Mutable copy of the options. Not thread-safe; used within one call. */
+  private final class Builder {
+    private long start = WatchOptions.this.start;
+    private boolean previous = WatchOptions.this.previous;
+    private boolean noPut = WatchOptions.this.noPut;
+    private boolean noDelete = WatchOptions.this.noDelete;
+    private boolean immediate = WatchOptions.this.immediate;
+    private boolean anyReplica = WatchOptions.this.anyReplica;
+    private Duration progressEvery = WatchOptions.this.progressEvery;
+    private boolean belowCompacted = WatchOptions.this.belowCompacted;
+    private boolean fragments = WatchOptions.this.fragments;
+    private int startSub = WatchOptions.this.startSub;
+
+    WatchOptions finish() {
+      return new WatchOptions(
+          start,
+          previous,
+          noPut,
+          noDelete,
+          immediate,
+          anyReplica,
+          progressEvery,
+          belowCompacted,
+          fragments,
+          startSub);
+    }
   }
 }

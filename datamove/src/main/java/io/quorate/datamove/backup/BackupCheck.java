@@ -37,6 +37,6 @@ public final class BackupCheck {
           source.verify(file);
           return file.name();
         }));
-    var unused = Together.run(parallel, checks, () -> progress.accept("verifying checksums"));
+    var unused = ParallelJobs.run(parallel, checks, () -> progress.accept("verifying checksums"));
   }
 }

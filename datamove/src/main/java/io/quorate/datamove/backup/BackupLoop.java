@@ -11,6 +11,7 @@ import io.quorate.client.backup.BackupException;
 import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
+import io.quorate.concurrent.ByteRate;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.Progress;
@@ -42,7 +43,7 @@ public final class BackupLoop {
   private final QuorateClient client;
   private final BackupStore store;
   private final int parallel;
-  private final RateLimiter rateLimiter;
+  private final ByteRate rate;
   private final Consumer<String> progress;
   private final Retries retries;
   private final AtomicLong keys = new AtomicLong();
@@ -83,7 +84,7 @@ public final class BackupLoop {
     this.client = client;
     this.store = BackupStore.create(storage);
     this.parallel = parallel;
-    this.rateLimiter = new RateLimiter(bytesPerSecond, System::nanoTime);
+    this.rate = new ByteRate(bytesPerSecond);
     this.progress = progress;
     this.retries = new Retries(progress);
   }
@@ -108,7 +109,7 @@ public final class BackupLoop {
       Progress done = new Progress(() ->
           client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count));
       List<Manifest.BackupFile> files = new ArrayList<>(
-          Together.run(parallel, jobs, () -> progress.accept(done.report(keys.get()))));
+          ParallelJobs.run(parallel, jobs, () -> progress.accept(done.report(keys.get()))));
       files.add(store.writeAuth(auth));
       barrier.check();
       // The time to live of a lease that ended meanwhile is unknown.
@@ -179,7 +180,7 @@ public final class BackupLoop {
         kvs.stream().map(KeyValue::lease).filter(lease -> lease != 0).forEach(named::add);
         keys.addAndGet(kvs.size());
         bytes.addAndGet(written);
-        LockSupport.parkNanos(rateLimiter.done(written));
+        LockSupport.parkNanos(rate.take(written, System.nanoTime()));
       }
     }
   }

@@ -5,15 +5,14 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.transfer.Batcher;
+import io.quorate.file.Directories;
 import io.quorate.model.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -115,12 +114,6 @@ public final class LatestChanges implements AutoCloseable {
     database.close();
     writes.close();
     options.close();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new BackupException("cannot delete " + directory + ": " + e, e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -4,9 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.api.Api;
 import io.quorate.client.backup.BackupException;
-import java.nio.charset.StandardCharsets;
+import io.quorate.file.Checksums;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Description of a backup. It is written last: a backup without a manifest, or with a wrong checksum, is invalid. Pure.
@@ -69,7 +68,7 @@ public record Manifest(
   String encode() {
     try {
       String json = MAPPER.writeValueAsString(this);
-      return json + "\n" + checksum(json) + "\n";
+      return json + "\n" + Checksums.hex(json) + "\n";
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }
@@ -77,7 +76,7 @@ public record Manifest(
 
   static Manifest decode(String text) {
     String[] lines = text.split("\n", -1);
-    if (lines.length < 2 || !lines[1].strip().equals(checksum(lines[0]))) {
+    if (lines.length < 2 || !lines[1].strip().equals(Checksums.hex(lines[0]))) {
       throw new BackupException("the manifest is corrupt: checksum mismatch");
     }
     try {
@@ -90,11 +89,5 @@ public record Manifest(
     } catch (JsonProcessingException e) {
       throw new BackupException("the manifest is corrupt: " + e.getOriginalMessage(), e);
     }
-  }
-
-  private static String checksum(String json) {
-    CRC32C sum = new CRC32C();
-    sum.update(json.getBytes(StandardCharsets.UTF_8));
-    return Long.toHexString(sum.getValue());
   }
 }

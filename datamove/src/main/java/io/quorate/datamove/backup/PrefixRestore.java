@@ -6,6 +6,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
+import io.quorate.concurrent.ByteRate;
 import io.quorate.concurrent.Futures;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.transfer.Batcher;
@@ -43,7 +44,7 @@ public final class PrefixRestore {
   private final RestoreOptions options;
   private final Consumer<String> progress;
   private final Retries retries;
-  private final RateLimiter rateLimiter;
+  private final ByteRate rate;
   private final AtomicLong keys = new AtomicLong();
 
   /** Time to live of the backup's leases that no restored key has named yet. */
@@ -80,7 +81,7 @@ public final class PrefixRestore {
     this.options = options;
     this.progress = progress;
     this.retries = new Retries(progress);
-    this.rateLimiter = new RateLimiter(options.bytesPerSecond(), System::nanoTime);
+    this.rate = new ByteRate(options.bytesPerSecond());
   }
 
   /** Returns the number of restored keys. Throws {@link BackupException} if the target prefix already has keys. */
@@ -99,7 +100,7 @@ public final class PrefixRestore {
     source.manifest().leases().forEach(lease -> unnamed.put(lease.id(), lease.ttlSeconds()));
     // The number of keys with the prefix is not known in advance.
     Progress done = new Progress(() -> CompletableFuture.completedFuture(0L));
-    Together.run(
+    ParallelJobs.run(
         1, List.<Callable<Long>>of(this::putAll), () -> progress.accept(done.report(keys.get())));
     retries.run(() -> LeaseGrants.forEach(
         held.entrySet(),
@@ -130,7 +131,7 @@ public final class PrefixRestore {
     retries.run(() -> kvs.stream().map(this::put).toList().forEach(CompletableFuture::join));
     keys.addAndGet(kvs.size());
     LockSupport.parkNanos(
-        rateLimiter.done(kvs.stream().mapToLong(Batcher::bytes).sum()));
+        rate.take(kvs.stream().mapToLong(Batcher::bytes).sum(), System.nanoTime()));
   }
 
   /** Grants a lease again, unless its owner still keeps it alive. */

@@ -7,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.RegionSpread;
+import io.quorate.concurrent.ByteRate;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.transfer.Batcher;
@@ -48,7 +49,7 @@ public final class RestoreLoop {
   private final RegionSpread spread;
   private final BackupSource source;
   private final RestoreOptions options;
-  private final RateLimiter rateLimiter;
+  private final ByteRate rate;
   private final Consumer<String> progress;
   private final Retries retries;
   private final AuthTarget target;
@@ -96,7 +97,7 @@ public final class RestoreLoop {
     this.spread = new RegionSpread(client.placement());
     this.source = from;
     this.options = options;
-    this.rateLimiter = new RateLimiter(options.bytesPerSecond(), System::nanoTime);
+    this.rate = new ByteRate(options.bytesPerSecond());
     this.progress = progress;
     this.retries = new Retries(progress);
     this.target = new AuthTarget(client);
@@ -164,7 +165,7 @@ public final class RestoreLoop {
     List<Callable<Long>> jobs = new ArrayList<>();
     manifest.files().forEach(file -> jobs.add(() -> restore(barrier, file)));
     Progress done = new Progress(() -> CompletableFuture.completedFuture(manifest.keys()));
-    Together.run(options.parallel(), jobs, () -> progress.accept(done.report(keys.get())));
+    ParallelJobs.run(options.parallel(), jobs, () -> progress.accept(done.report(keys.get())));
     long here = retries.join(() -> client.count(KeyRange.ALL));
     if (here != manifest.keys()) {
       throw new BackupException("the backup has " + manifest.keys() + " keys, the cluster has "
@@ -209,6 +210,6 @@ public final class RestoreLoop {
     }
     keys.addAndGet(batch.size());
     LockSupport.parkNanos(
-        rateLimiter.done(batch.stream().mapToLong(Batcher::bytes).sum()));
+        rate.take(batch.stream().mapToLong(Batcher::bytes).sum(), System.nanoTime()));
   }
 }

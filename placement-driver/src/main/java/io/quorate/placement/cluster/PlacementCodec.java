@@ -2,6 +2,7 @@ package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthImage;
 import io.quorate.failure.CorruptDataException;
+import io.quorate.file.Checksums;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes log records and snapshots of the cluster state: format number, type, body, and a CRC-32C of everything before
@@ -251,7 +251,7 @@ public final class PlacementCodec {
       out.writeByte(FORMAT);
       out.writeByte(type);
       body.write(out);
-      out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+      out.writeInt(Checksums.of(bytes.toByteArray(), 0, bytes.size()));
       return bytes.toByteArray();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -266,7 +266,7 @@ public final class PlacementCodec {
           "a placement record of " + bytes.length + " bytes is too short");
     }
     int stored = ByteBuffer.wrap(bytes, length, CHECKSUM_BYTES).getInt();
-    if (stored != checksum(bytes, length)) {
+    if (stored != Checksums.of(bytes, 0, length)) {
       throw new CorruptDataException("a placement record of " + bytes.length
           + " bytes is corrupt (checksum mismatch): replace this member by a new one");
     }
@@ -275,12 +275,6 @@ public final class PlacementCodec {
           + ", this version reads " + FORMAT + ": run the version that wrote it");
     }
     return new DataInputStream(new ByteArrayInputStream(bytes, 1, length - 1));
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    CRC32C sum = new CRC32C();
-    sum.update(bytes, 0, length);
-    return (int) sum.getValue();
   }
 
   private static void requireEnd(DataInputStream in, byte type) throws IOException {

@@ -2,6 +2,7 @@ package io.quorate.placement.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
+import io.quorate.concurrent.Termination;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.UpdateSchedulerOverrides;
@@ -107,7 +108,7 @@ public final class PlacementNode implements AutoCloseable {
     try {
       return new PlacementNodeAssembly(config, parts, open).start();
     } catch (RuntimeException e) {
-      closeAll(open);
+      Termination.closeAll(open);
       throw e;
     }
   }
@@ -172,18 +173,7 @@ public final class PlacementNode implements AutoCloseable {
           "PD stops before its leadership was transferred, the others will elect a leader: pd={}",
           config.memberId());
     }
-    closeAll(parts);
+    Termination.closeAll(parts);
     LOG.info("PD stopped: pd={}", config.memberId());
-  }
-
-  private static void closeAll(Deque<AutoCloseable> parts) {
-    while (!parts.isEmpty()) {
-      try {
-        parts.pop().close();
-      } catch (Exception e) {
-        // Catch all exceptions: the remaining parts must still be closed.
-        LOG.warn("closing a PD component failed", e);
-      }
-    }
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.placement.registry;
-import io.quorate.model.Peer;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -371,7 +371,9 @@ public final class HeartbeatTracker {
       foundingByStore.clear();
       for (BootstrapRegion region : founding) {
         for (Peer peer : region.descriptor().peers()) {
-          foundingByStore.computeIfAbsent(peer.store(), any -> new ArrayList<>()).add(region);
+          foundingByStore
+              .computeIfAbsent(peer.store(), any -> new ArrayList<>())
+              .add(region);
         }
       }
     }

@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.quorate.api.Internal;
+import io.quorate.concurrent.Termination;
 import io.quorate.model.Bytes;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.Membership;
@@ -108,7 +109,7 @@ public final class DatabaseReader implements AutoCloseable {
       throw new IllegalStateException("database in " + directory + " cannot be read: " + e, e);
     } finally {
       if (!complete) {
-        RaftDatabase.closeAll(opened);
+        Termination.closeAll(opened);
       }
     }
   }
@@ -281,6 +282,6 @@ public final class DatabaseReader implements AutoCloseable {
 
   @Override
   public void close() {
-    RaftDatabase.closeAll(opened);
+    Termination.closeAll(opened);
   }
 }

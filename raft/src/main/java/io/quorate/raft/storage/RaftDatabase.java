@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import io.quorate.api.Api;
+import io.quorate.concurrent.Termination;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.DiskFailedException;
 import java.io.IOException;
@@ -111,7 +112,7 @@ public final class RaftDatabase implements AutoCloseable {
       return database;
     } finally {
       if (!complete) {
-        closeAll(opened);
+        Termination.closeAll(opened);
       }
     }
   }
@@ -415,7 +416,7 @@ public final class RaftDatabase implements AutoCloseable {
     } catch (RocksDBException | IOException e) {
       log.error("database sync failed at close: cause={}", e.getMessage());
     } finally {
-      closeAll(opened);
+      Termination.closeAll(opened);
       gate.writeLock().unlock();
     }
   }
@@ -479,17 +480,6 @@ public final class RaftDatabase implements AutoCloseable {
     if (failure.compareAndSet(null, reason)) {
       log.error("{}", reason);
       onFailure.accept(reason);
-    }
-  }
-
-  static void closeAll(Deque<AutoCloseable> opened) {
-    while (!opened.isEmpty()) {
-      AutoCloseable next = opened.pop();
-      try {
-        next.close();
-      } catch (Exception e) {
-        log.error("closing a resource failed: resource={}", next, e);
-      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.file.Checksums;
 import io.quorate.file.DurableFile;
 import io.quorate.raft.segment.SegmentedLog;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A file beside the directory of the segments that records which of them must exist. A segment is recorded before its first
@@ -81,7 +81,7 @@ final class SegmentInventory implements AutoCloseable {
   private static ByteBuffer read(Path database) throws IOException {
     byte[] bytes = Files.readAllBytes(database.resolve(FILE));
     ByteBuffer recorded = ByteBuffer.wrap(bytes);
-    if (bytes.length != BYTES || recorded.getInt(12) != crc(bytes, 12)) {
+    if (bytes.length != BYTES || recorded.getInt(12) != Checksums.of(bytes, 0, 12)) {
       throw new DataLossException(database, "the file " + FILE + " is corrupt");
     }
     return recorded;
@@ -113,18 +113,12 @@ final class SegmentInventory implements AutoCloseable {
   private byte[] encode(int from, int to) throws IOException {
     ByteBuffer bytes =
         ByteBuffer.allocate(BYTES).putInt(from).putInt(to).putInt(manifest(database));
-    return bytes.putInt(crc(bytes.array(), 12)).array();
+    return bytes.putInt(Checksums.of(bytes.array(), 0, 12)).array();
   }
 
   private static int manifest(Path database) throws IOException {
     byte[] name = RocksFiles.manifest(database).getBytes(StandardCharsets.ISO_8859_1);
-    return crc(name, name.length);
-  }
-
-  private static int crc(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
+    return Checksums.of(name, 0, name.length);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.concurrent.Termination;
 import io.quorate.file.DurableFile;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.segment.GroupEntries;
@@ -104,7 +105,7 @@ final class SegmentStore implements AutoCloseable {
       throw new UncheckedIOException(
           "the Raft log in " + directory + " cannot be opened: " + e.getMessage(), e);
     } finally {
-      RaftDatabase.closeAll(opened);
+      Termination.closeAll(opened);
     }
   }
 

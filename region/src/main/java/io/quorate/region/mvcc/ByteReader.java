@@ -1,6 +1,7 @@
 package io.quorate.region.mvcc;
 
 import io.quorate.failure.CorruptDataException;
+import io.quorate.file.Checksums;
 import io.quorate.model.Bytes;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -54,7 +55,7 @@ public final class ByteReader {
     need(4);
     end -= 4;
     int expected = BigEndian.getInt(buffer, end);
-    if (ByteWriter.checksum(buffer, 0, end) != expected) {
+    if (Checksums.of(buffer, 0, end) != expected) {
       throw corrupt("checksum mismatch");
     }
     return this;
@@ -63,7 +64,7 @@ public final class ByteReader {
   /** Reads the checksum at the current position and verifies it over the bytes from {@code from} to there. */
   public void checkFrom(int from) {
     int here = at;
-    if (takeInt() != ByteWriter.checksum(buffer, from, here)) {
+    if (takeInt() != Checksums.of(buffer, from, here)) {
       throw corrupt("checksum mismatch");
     }
   }

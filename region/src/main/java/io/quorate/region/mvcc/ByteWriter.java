@@ -1,8 +1,8 @@
 package io.quorate.region.mvcc;
 
+import io.quorate.file.Checksums;
 import io.quorate.model.Bytes;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * Appends numbers and bytes to a growing array. Storage records and log entries are encoded with it. Not thread-safe.
@@ -70,13 +70,7 @@ public final class ByteWriter {
 
   /** Appends the CRC-32C checksum of the bytes from the given position to the current one. */
   public ByteWriter putChecksum(int from) {
-    return putInt(checksum(buffer, from, length));
-  }
-
-  static int checksum(byte[] of, int from, int to) {
-    CRC32C crc = new CRC32C();
-    crc.update(of, from, to - from);
-    return (int) crc.getValue();
+    return putInt(Checksums.of(buffer, from, length));
   }
 
   public int length() {

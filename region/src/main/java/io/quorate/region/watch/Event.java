@@ -2,11 +2,11 @@ package io.quorate.region.watch;
 
 import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
-import io.quorate.proto.KeyValue;
 import io.quorate.proto.WatchEvent;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.ChangeRevision;
+import io.quorate.region.wire.Responses;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +92,7 @@ final class Event {
     if (known == null) {
       Version previous = versions.at(key, position.revision() - 1);
       known = previous.isLive() && gcSafePoint.getAsLong() < position.revision()
-          ? message().setPrevious(keyValue(key, previous)).build().toByteString()
+          ? message().setPrevious(Responses.keyValue(key, previous)).build().toByteString()
           : bytes();
       // Queues of other watchers may keep a shared event, and count only its weight.
       if (!shared || known.size() <= KEPT_WEIGHTS * weight()) {
@@ -105,19 +105,7 @@ final class Event {
   private WatchEvent.Builder message() {
     return WatchEvent.newBuilder()
         .setDelete(delete())
-        .setKv(keyValue(key, version))
+        .setKv(Responses.keyValue(key, version))
         .setSub(position.sub());
-  }
-
-  private static KeyValue keyValue(Bytes key, Version version) {
-    return KeyValue.newBuilder()
-        .setKey(key.toByteString())
-        .setValue(version.value().toByteString())
-        .setCreateRevision(version.createRevision())
-        .setModRevision(version.modRevision())
-        .setVersion(version.version())
-        .setLease(version.lease())
-        .setTtlMs(version.ttlMillis())
-        .build();
   }
 }

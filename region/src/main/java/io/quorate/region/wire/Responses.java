@@ -149,7 +149,8 @@ public final class Responses {
     return keyValue(item.key(), item.version());
   }
 
-  private static KeyValue keyValue(Bytes key, Version version) {
+  /** Returns the message for a version of a key. */
+  public static KeyValue keyValue(Bytes key, Version version) {
     return KeyValue.newBuilder()
         .setKey(key.toByteString())
         .setValue(version.value().toByteString())

@@ -1,5 +1,6 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.file.Checksums;
 import io.quorate.placement.node.PlacementStartException;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * Identity of a PD member's data directory.
@@ -172,10 +172,9 @@ public record Identity(
   }
 
   private static String checksum(Properties properties) {
-    CRC32C sum = new CRC32C();
-    new TreeSet<>(properties.stringPropertyNames())
-        .forEach(name -> sum.update((name + "=" + properties.getProperty(name) + "\n")
-            .getBytes(java.nio.charset.StandardCharsets.UTF_8)));
-    return Long.toHexString(sum.getValue());
+    return Checksums.hex(properties.stringPropertyNames().stream()
+        .sorted()
+        .map(name -> name + "=" + properties.getProperty(name) + "\n")
+        .collect(Collectors.joining()));
   }
 }

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.quorate.file.Directories;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.host.Snapshots;
@@ -187,7 +188,7 @@ public final class GroupSnapshots implements SnapshotStorage {
               fetched.description(),
               batch -> records.put(batch, group, snapshot));
     } finally {
-      SnapshotReceiver.delete(fetched.files());
+      Directories.delete(fetched.files());
     }
     newest = snapshot;
     return snapshot;

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.quorate.failure.ClosedException;
+import io.quorate.file.Directories;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotFiles;
 import io.quorate.raft.GroupId;
@@ -136,7 +137,7 @@ final class OutgoingSnapshot {
   synchronized void close() {
     closed = true;
     release();
-    SnapshotReceiver.delete(directory);
+    Directories.delete(directory);
   }
 
   static long bytes(SnapshotFiles files) {

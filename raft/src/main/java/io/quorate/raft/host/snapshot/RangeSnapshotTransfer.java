@@ -4,6 +4,8 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.concurrent.ByteRate;
+import io.quorate.file.Directories;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotFiles;
@@ -88,7 +90,7 @@ public final class RangeSnapshotTransfer {
 
   /** Deletes files of an earlier process. */
   public void begin() {
-    SnapshotReceiver.delete(directory);
+    Directories.delete(directory);
   }
 
   public void bind(MeterRegistry metrics) {
@@ -387,7 +389,7 @@ public final class RangeSnapshotTransfer {
       receiving.release();
       if (!whole) {
         ranges.abandon();
-        SnapshotReceiver.delete(files);
+        Directories.delete(files);
       }
     }
   }

@@ -7,17 +7,13 @@ import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotPiece;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -158,20 +154,5 @@ final class SnapshotReceiver implements AutoCloseable {
       }
     }
     return (int) crc.getValue();
-  }
-
-  /** Deletes a directory with its content if it exists. */
-  static void delete(Path directory) {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> walk = Files.walk(directory)) {
-      List<Path> all = new ArrayList<>(walk.collect(Collectors.toList()));
-      for (int i = all.size() - 1; i >= 0; i--) {
-        Files.deleteIfExists(all.get(i));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("snapshot files " + directory + " could not be deleted", e);
-    }
   }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.quorate.failure.CorruptDataException;
+import io.quorate.file.Checksums;
 import io.quorate.model.Bytes;
 import io.quorate.raft.transport.RaftTransport;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 
 /**
  * Transfers the whole state of small state machines between stores, in pieces of jraft's file messages. One per host.
@@ -160,9 +160,6 @@ public final class StateSnapshotTransfer {
   }
 
   private static int crc(byte[] packed) {
-    CRC32C crc = new CRC32C();
-    int covered = 1 + Integer.BYTES;
-    crc.update(packed, covered, packed.length - covered);
-    return (int) crc.getValue();
+    return Checksums.of(packed, 1 + Integer.BYTES, packed.length);
   }
 }

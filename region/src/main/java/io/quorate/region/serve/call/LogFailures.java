@@ -1,8 +1,8 @@
 package io.quorate.region.serve.call;
 
+import io.quorate.concurrent.Futures;
 import io.quorate.raft.LogException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets failures of log operations. Stateless. */
@@ -27,7 +27,7 @@ public final class LogFailures {
 
   /** Returns the log's own exception. Any other failure counts as an unknown outcome. */
   public static LogException unwrap(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Futures.cause(failure);
     return cause instanceof LogException known
         ? known
         : new LogException(LogException.Kind.INDETERMINATE, String.valueOf(cause));

@@ -1,6 +1,7 @@
 package io.quorate.region.serve.read;
 
 import io.quorate.concurrent.BatchCounter;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
@@ -17,7 +18,6 @@ import io.quorate.region.serve.write.InFlightWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -323,7 +323,7 @@ public final class ReadLoop {
   }
 
   private RegionError error(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    Throwable cause = failure == null ? null : Futures.cause(failure);
     return cause instanceof LogException refusal
         ? context.errors().of(refusal.kind(), String.valueOf(refusal.getMessage()), false)
         : context.errors().noOracle(String.valueOf(cause));

@@ -16,6 +16,7 @@ import io.quorate.region.order.GroupCommitPolicy;
 import io.quorate.region.order.InFlightBatch;
 import io.quorate.region.serve.call.Alarm;
 import io.quorate.region.serve.call.Call;
+import io.quorate.region.serve.call.LogFailures;
 import io.quorate.region.serve.call.OutcomeHandler;
 import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
@@ -25,7 +26,6 @@ import io.quorate.region.serve.call.WriteQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -286,7 +286,7 @@ public final class WriteLoop implements WriteQueue {
       inFlight.dropSuperseded(term);
       return;
     }
-    LogException.Kind kind = kind(failure);
+    LogException.Kind kind = LogFailures.unwrap(failure).kind();
     if (kind == LogException.Kind.INDETERMINATE) {
       inFlight.outcomeUnknown(batch);
       inFlight.dropSuperseded(term);
@@ -295,11 +295,6 @@ public final class WriteLoop implements WriteQueue {
     }
     RegionError error = context.errors().of(kind, String.valueOf(failure), true);
     batch.proposed.forEach(call -> call.fail(error));
-  }
-
-  static LogException.Kind kind(@Nullable Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof LogException refusal ? refusal.kind() : LogException.Kind.INDETERMINATE;
   }
 
   private void respond(List<Call> calls, List<Outcome> outcomes) {

@@ -2,6 +2,8 @@ package io.quorate.datamove.backup;
 
 import io.quorate.client.backup.BackupException;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Termination;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -13,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs jobs in parallel on temporary threads. */
-final class Together {
+final class ParallelJobs {
   private static final long REPORT_SECONDS = 5;
   private static final long STOP_SECONDS = 120;
 
-  private Together() {}
+  private ParallelJobs() {}
 
   /** Returns the results in the order of the jobs. Throws the first failure and interrupts the other jobs. */
   static <T> List<T> run(int parallel, List<Callable<T>> jobs, Runnable everyFewSeconds) {
@@ -32,21 +34,8 @@ final class Together {
       }
       return results;
     } finally {
-      threads.shutdownNow();
-      awaitEnd(threads);
-    }
-  }
-
-  /** The caller closes what the jobs read, which may be native memory. */
-  private static void awaitEnd(ExecutorService threads) {
-    boolean interrupted = Thread.interrupted();
-    try {
-      var unused = threads.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      interrupted = true;
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      // The caller closes what the jobs read, which may be native memory.
+      Termination.interrupt(threads, Duration.ofSeconds(STOP_SECONDS));
     }
   }
 
