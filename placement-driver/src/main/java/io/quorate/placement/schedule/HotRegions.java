@@ -2,6 +2,7 @@ package io.quorate.placement.schedule;
 
 import io.quorate.model.Peer;
 import io.quorate.placement.registry.RegionInfo;
+import io.quorate.placement.registry.RegionLoad;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +17,11 @@ import java.util.stream.IntStream;
 public final class HotRegions implements Scheduler {
   public static final String NAME = "balance-hot-region-scheduler";
 
-  /** Number of consecutive heartbeats with a high load. A single burst does not make a region hot. */
+  /** Number of heartbeats that a region needs to count as hot, and of consecutive hot ones before its leader is transferred. */
   private static final int SAMPLES_MIN = 3;
+
+  /** Number of consecutive hot heartbeats before a replica moves. A burst would be over before the move. */
+  private static final int REPLICA_SAMPLES_MIN = RegionLoad.RECENT;
 
   /** Maximum number of hot regions of a store that are checked, the hottest first (as in TiKV's PD, TopN). */
   private static final int TOP = 60;
@@ -34,6 +38,9 @@ public final class HotRegions implements Scheduler {
   /** Regions with less than this share of min-hot-byte-rate count as without load. */
   private static final double WARM = 0.125;
 
+  private static final String NOT_SUSTAINED =
+      "it has not been hot for long enough since its last change";
+
   @Override
   public String name() {
     return NAME;
@@ -42,6 +49,11 @@ public final class HotRegions implements Scheduler {
   static boolean isHot(RegionInfo region, ScheduleConfig scheduleConfig) {
     return region.load().samples() >= SAMPLES_MIN
         && region.load().bytes() >= scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE);
+  }
+
+  private static boolean isSustained(
+      RegionInfo region, ScheduleConfig scheduleConfig, int heartbeats) {
+    return region.load().isSustained(scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE), heartbeats);
   }
 
   /**
@@ -131,6 +143,9 @@ public final class HotRegions implements Scheduler {
           scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE),
           SAMPLES_MIN));
     }
+    if (!isSustained(region, scheduleConfig, SAMPLES_MIN)) {
+      return SchedulingDecision.nothing(NOT_SUSTAINED);
+    }
     int from = schedulingPlan.leader(region);
     if (from < 0) {
       return SchedulingDecision.nothing("no heartbeat was received from a leader on a live store");
@@ -179,6 +194,9 @@ public final class HotRegions implements Scheduler {
         || schedulingPlan.leader(region) < 0) {
       return SchedulingDecision.nothing(
           busy == null ? "its replicas must be repaired first" : busy);
+    }
+    if (!isSustained(region, scheduleConfig, REPLICA_SAMPLES_MIN)) {
+      return SchedulingDecision.nothing(NOT_SUSTAINED);
     }
     if (StoreFilterReason.ofSource(schedulingPlan.store(from), scheduleConfig) != null) {
       return SchedulingDecision.nothing(

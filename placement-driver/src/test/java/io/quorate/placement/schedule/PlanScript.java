@@ -8,6 +8,7 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.ScriptRunner;
+import io.quorate.placement.registry.RegionLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,7 +77,7 @@ class PlanScript {
             Long.parseLong(words[1]),
             Double.parseDouble(words[2]),
             Double.parseDouble(words[3]),
-            5);
+            words.length > 4 ? Integer.parseInt(words[4]) : RegionLoad.RECENT);
       case "scatter" -> scattered = List.of(KeyRange.of(key(words[1]), key(words[2])));
       case "busy" -> busy(Long.parseLong(words[1]));
       case "plan" -> {

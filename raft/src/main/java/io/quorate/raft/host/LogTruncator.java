@@ -99,7 +99,7 @@ final class LogTruncator {
       if (status.isOk()) {
         bytesAtTruncation = before;
         warnedBytes = 0;
-        LOG.info("raft log truncated: group={} bytes={}", group.id(), grown);
+        LOG.debug("raft log truncated: group={} bytes={}", group.id(), grown);
       } else {
         LOG.debug("raft log not truncated: group={} cause={}", group.id(), status);
       }

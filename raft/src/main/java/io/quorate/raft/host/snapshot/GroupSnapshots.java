@@ -18,6 +18,7 @@ import io.quorate.raft.storage.SnapshotMetadata;
 import io.quorate.raft.storage.SnapshotMetadataStore;
 import io.quorate.raft.storage.SnapshotStates;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ public final class GroupSnapshots implements SnapshotStorage {
   private final RangeSnapshotTransfer outgoing;
   private final Snapshots kind;
   private final boolean small;
+  private final AtomicReference<String> lastFailure = new AtomicReference<>("");
   private volatile @Nullable Offers offers;
 
   /**
@@ -160,7 +162,7 @@ public final class GroupSnapshots implements SnapshotStorage {
   public SnapshotCopier startToCopyFrom(String uri, SnapshotCopierOptions options) {
     Optional<RangeSnapshots> ranges = ranges();
     return ranges.isPresent()
-        ? new RangeCopier(group, uri, outgoing, ranges.get())
+        ? new RangeCopier(group, uri, outgoing, ranges.get(), lastFailure)
         : new StateCopier(group, uri, exchange, this::received);
   }
 

@@ -8,7 +8,10 @@ import io.quorate.file.Directories;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotFiles;
 import io.quorate.raft.GroupId;
+import io.quorate.raft.Membership;
 import io.quorate.raft.host.RangeSnapshots;
+import io.quorate.raft.storage.PeerIds;
+import io.quorate.raft.storage.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingSnapshot {
   private final GroupId group;
   private final long number;
+  private final Membership members;
   private final SnapshotMeta meta;
   private final byte[] description;
   private final RangeSnapshots.Pinned pinned;
@@ -42,13 +46,20 @@ final class OutgoingSnapshot {
   boolean fetched;
   boolean written;
   boolean evicted;
+  boolean outdated;
   long lastUsedNanos;
 
   OutgoingSnapshot(
-      GroupId group, long number, SnapshotMeta meta, RangeSnapshots.Pinned pinned, Path directory) {
+      GroupId group,
+      long number,
+      SnapshotMetadata metadata,
+      PeerIds peers,
+      RangeSnapshots.Pinned pinned,
+      Path directory) {
     this.group = group;
     this.number = number;
-    this.meta = meta;
+    this.members = metadata.membership();
+    this.meta = SnapshotMetas.toMeta(metadata, peers);
     this.description = pinned.description();
     this.pinned = pinned;
     this.directory = directory;
@@ -76,6 +87,11 @@ final class OutgoingSnapshot {
    */
   boolean suffices(RangeSnapshots ranges) {
     return ranges.suffices(description);
+  }
+
+  boolean hasMemberOn(long store) {
+    return Stream.concat(members.voters().stream(), members.learners().stream())
+        .anyMatch(member -> member.store() == store);
   }
 
   ByteString description() {

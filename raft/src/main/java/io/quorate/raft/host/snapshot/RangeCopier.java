@@ -7,8 +7,8 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.host.RangeSnapshots;
 import io.quorate.raft.transport.SnapshotFetching;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +26,20 @@ final class RangeCopier extends SnapshotCopier {
   private final String uri;
   private final RangeSnapshotTransfer exchange;
   private final RangeSnapshots ranges;
+  private final AtomicReference<String> lastFailure;
   private final SnapshotFetching fetching = new SnapshotFetching();
   private final AtomicBoolean started = new AtomicBoolean();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable SnapshotReader reader;
 
-  RangeCopier(GroupId group, String uri, RangeSnapshotTransfer exchange, RangeSnapshots ranges) {
+  /** @param lastFailure shared by the downloads of a group */
+  RangeCopier(
+      GroupId group,
+      String uri,
+      RangeSnapshotTransfer exchange,
+      RangeSnapshots ranges,
+      AtomicReference<String> lastFailure) {
+    this.lastFailure = lastFailure;
     this.group = group;
     this.uri = uri;
     this.exchange = exchange;
@@ -51,8 +59,10 @@ final class RangeCopier extends SnapshotCopier {
       reader = exchange.fetch(group, uri, ranges, fetching);
     } catch (RuntimeException e) {
       // Report a temporary error in every case, so that the leader retries.
-      LOG.atLevel(e instanceof RejectedExecutionException ? Level.DEBUG : Level.INFO)
-          .log("receiving a snapshot failed: group={} cause={}", group, e.getMessage());
+      String cause = String.valueOf(e.getMessage());
+      // The leader retries several times a second.
+      LOG.atLevel(cause.equals(lastFailure.getAndSet(cause)) ? Level.DEBUG : Level.INFO)
+          .log("receiving a snapshot failed: group={} cause={}", group, cause);
       setError(RaftError.EAGAIN, "%s", e.getMessage());
     } finally {
       ended.countDown();

@@ -132,7 +132,7 @@ public final class RangeSnapshotTransfer {
       boolean suffices = kept == null || kept.suffices(ranges);
       if (kept != null
           && kept.users == 0
-          && (!reaches || !suffices || kept.failed() || kept.evicted)) {
+          && (!reaches || !suffices || kept.failed() || kept.evicted || kept.outdated)) {
         offers.remove(group);
         useless = kept;
         kept = null;
@@ -171,9 +171,13 @@ public final class RangeSnapshotTransfer {
     boolean offered = false;
     try {
       long number = numbers.incrementAndGet();
-      SnapshotMeta meta = SnapshotMetas.toMeta(asOf.apply(pinned), peers);
       OutgoingSnapshot snapshot = new OutgoingSnapshot(
-          group, number, meta, pinned, directory.resolve("out").resolve(group + "-" + number));
+          group,
+          number,
+          asOf.apply(pinned),
+          peers,
+          pinned,
+          directory.resolve("out").resolve(group + "-" + number));
       snapshot.lastUsedNanos = System.nanoTime();
       offers.put(group, snapshot);
       offered = true;
@@ -263,6 +267,11 @@ public final class RangeSnapshotTransfer {
     try {
       OutgoingSnapshot offer = offers.get(new GroupId(request.getGroupId()));
       if (offer == null || offer.evicted || offer.number() != request.getNumber()) {
+        return null;
+      }
+      if (!offer.hasMemberOn(request.getEnvelope().getFromStore())) {
+        // The receiver would refuse it, but only after the writing of its files has begun.
+        offer.outdated = true;
         return null;
       }
       offer.users++;
@@ -365,7 +374,6 @@ public final class RangeSnapshotTransfer {
    * Downloads a snapshot from another store. Blocks.
    *
    * @throws IllegalStateException with the reason if the transfer fails or the snapshot is rejected
-   * @throws RejectedExecutionException if this store is receiving the maximum number of snapshots
    */
   RangeReader fetch(GroupId group, String uri, RangeSnapshots ranges, SnapshotFetching fetching) {
     String[] parts = uri.substring(Math.min(SCHEME.length(), uri.length())).split("/", -1);
@@ -373,7 +381,7 @@ public final class RangeSnapshotTransfer {
       throw new IllegalStateException("invalid snapshot address: " + uri);
     }
     if (!receiving.tryAcquire()) {
-      throw new RejectedExecutionException(
+      throw new IllegalStateException(
           "store " + store + " is already receiving " + config.maxReceiving() + " snapshots");
     }
     Path files = directory.resolve("in").resolve(group + "-" + numbers.incrementAndGet());

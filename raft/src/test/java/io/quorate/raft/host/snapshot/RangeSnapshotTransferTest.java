@@ -2,6 +2,7 @@ package io.quorate.raft.host.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.Envelope;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotPiece;
 import io.quorate.raft.GroupId;
@@ -34,7 +35,10 @@ class RangeSnapshotTransferTest {
   private static final GroupId GROUP = new GroupId(7);
   private static final PeerIds PEERS = new PeerIds(1);
   private static final SnapshotMetadata NOTE = new SnapshotMetadata(
-      5, 2, Membership.ofVoters(List.of(new ReplicaId(1, 11))), Optional.empty());
+      5,
+      2,
+      Membership.ofVoters(List.of(new ReplicaId(1, 11), new ReplicaId(2, 12))),
+      Optional.empty());
 
   @TempDir
   Path directory;
@@ -229,6 +233,20 @@ class RangeSnapshotTransferTest {
     assertThat(fetch(exchange, offer(exchange, machine)).end).isEqualTo("whole");
   }
 
+  @Test
+  void noFilesAreWrittenForAStoreThatIsNoMemberInTheSnapshot() {
+    Machine machine = new Machine();
+    RangeSnapshotTransfer exchange = transfer(SnapshotConfig.defaults());
+    String first = offer(exchange, machine);
+    Output out = new Output();
+
+    exchange.serve(request(3, GROUP, first), out);
+
+    assertThat(out.end).contains("no longer available; request a new one");
+    assertThat(directory).isEmptyDirectory();
+    assertThat(offer(exchange, machine)).isNotEqualTo(first);
+  }
+
   private RangeSnapshotTransfer transfer(SnapshotConfig config) {
     return new RangeSnapshotTransfer(1, config, directory, Runnable::run, () -> {
       throw new IllegalStateException("nothing is fetched here");
@@ -262,8 +280,14 @@ class RangeSnapshotTransferTest {
   }
 
   private static void fetch(RangeSnapshotTransfer exchange, GroupId group, String uri, Output out) {
-    long number = Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1));
-    exchange.serve(
-        SnapshotFetch.newBuilder().setGroupId(group.value()).setNumber(number).build(), out);
+    exchange.serve(request(2, group, uri), out);
+  }
+
+  private static SnapshotFetch request(long store, GroupId group, String uri) {
+    return SnapshotFetch.newBuilder()
+        .setEnvelope(Envelope.newBuilder().setFromStore(store))
+        .setGroupId(group.value())
+        .setNumber(Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1)))
+        .build();
   }
 }
