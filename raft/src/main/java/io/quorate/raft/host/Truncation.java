@@ -23,7 +23,7 @@ final class Truncation {
 
   /**
    * Decides for one replica. jraft keeps the entries of one interval: a truncation at the applied index deletes the
-   * entries up to the previous truncation. So every replica that is waited for must have reached that index.
+   * entries up to the previous truncation. So every replica that is waited for must have passed that index.
    *
    * @param grown bytes written since the last truncation
    * @param lastTruncation index of the last truncation
@@ -39,8 +39,9 @@ final class Truncation {
     if (grown < limits.truncateBytes() || applied <= lastTruncation) {
       return Step.NOTHING;
     }
-    boolean waited = lastTruncation > bound && grown < limits.maxBytes();
-    // The entry at the snapshot's index must stay, too: jraft sends its term with the next entries.
+    // The last entry of a replica or a snapshot must stay, too: jraft sends its term with the next
+    // entries.
+    boolean waited = lastTruncation >= bound && grown < limits.maxBytes();
     return waited || lastTruncation >= held ? Step.HELD_BACK : Step.TRUNCATE;
   }
 }

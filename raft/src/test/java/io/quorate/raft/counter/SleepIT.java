@@ -3,6 +3,7 @@ package io.quorate.raft.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.raft.LogException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,14 @@ class SleepIT {
 
       // No connection closes and no request arrives: only the silence of the store wakes them.
       cluster.partition().isolate(1);
+      assertThat(GROUPS.stream()
+              .map(group -> cluster.store(1).log(group).readIndex())
+              .toList())
+          .as("reads on the isolated store")
+          .allSatisfy(read -> assertThat(read)
+              .failsWithin(TIMEOUT)
+              .withThrowableThat()
+              .withCauseInstanceOf(LogException.class));
       await()
           .atMost(TIMEOUT)
           .until(() -> GROUPS.stream()

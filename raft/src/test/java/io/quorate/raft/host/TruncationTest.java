@@ -17,8 +17,13 @@ class TruncationTest {
 
   @Test
   void longLogIsTruncatedOnceEveryReplicaPassedTheLastTruncation() {
-    assertThat(decide(100, 10, 50, 10)).isEqualTo(TRUNCATE);
+    assertThat(decide(100, 10, 50, 11)).isEqualTo(TRUNCATE);
     assertThat(decide(100, 10, 50, 9)).isEqualTo(HELD_BACK);
+  }
+
+  @Test
+  void theLastEntryOfASlowReplicaIsKept() {
+    assertThat(decide(100, 10, 50, 10)).isEqualTo(HELD_BACK);
   }
 
   @Test
