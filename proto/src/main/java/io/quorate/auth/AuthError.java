@@ -29,6 +29,7 @@ public enum AuthError {
   INVALID_MANAGEMENT(Status.INVALID_ARGUMENT, "invalid auth management"),
   TOO_MANY_REQUESTS(Status.RESOURCE_EXHAUSTED, "too many requests");
 
+  @SuppressWarnings("ImmutableEnumChecker") // Status is immutable.
   private final Status status;
 
   AuthError(Status code, String text) {

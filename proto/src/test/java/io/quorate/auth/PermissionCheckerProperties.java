@@ -1,5 +1,6 @@
 package io.quorate.auth;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -94,8 +95,8 @@ class PermissionCheckerProperties {
   }
 
   private static boolean mayByModel(AuthImage image, String user, int key, boolean writes) {
-    return image.users().get(user).roles().stream()
-        .flatMap(role -> image.roles().get(role).permissions().stream())
+    return requireNonNull(image.users().get(user)).roles().stream()
+        .flatMap(role -> requireNonNull(image.roles().get(role)).permissions().stream())
         .anyMatch(permission -> grants(permission, key(key), writes));
   }
 
@@ -110,7 +111,7 @@ class PermissionCheckerProperties {
       image = result.image();
       if (!result.refusal().isEmpty()) {
         assertThat(image).isSameAs(before);
-      } else if (image != before) {
+      } else if (!image.equals(before)) {
         assertThat(image.revision()).isEqualTo(before.revision() + 1);
       }
       assertThat(AuthImage.of(image.message(true))).isEqualTo(image);

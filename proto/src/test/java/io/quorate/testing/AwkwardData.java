@@ -137,7 +137,7 @@ public final class AwkwardData {
         kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(text("small/3")).build());
     long lease = grant(3_000, 0);
     long negative = grant(4_000, -7);
-    var withoutKeys = grant(5_000, 0);
+    grant(5_000, 0);
     putAll(10, i -> put(text("leased/" + i), bytes(8)).setLease(i % 2 == 0 ? lease : negative));
     return this;
   }
@@ -185,15 +185,15 @@ public final class AwkwardData {
 
   /** Adds the users {@code root} and {@link #USER}, and a user without a password, all without roles. */
   public AwkwardData addUsers() {
-    var root = auth()
+    auth()
         .userAdd(AuthUserAddRequest.newBuilder()
             .setName("root")
             .setPassword(ROOT_PASSWORD)
             .build());
-    var user = auth()
+    auth()
         .userAdd(
             AuthUserAddRequest.newBuilder().setName(USER).setPassword(PASSWORD).build());
-    var certified = auth()
+    auth()
         .userAdd(AuthUserAddRequest.newBuilder()
             .setName("certified")
             .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
@@ -216,8 +216,8 @@ public final class AwkwardData {
 
   private void addRole(
       String role, Permission.Type type, ByteString key, ByteString end, String user) {
-    var added = auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(role).build());
-    var permitted = auth()
+    auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(role).build());
+    auth()
         .roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
             .setName(role)
             .setPerm(Permission.newBuilder().setPermType(type).setKey(key).setRangeEnd(end))

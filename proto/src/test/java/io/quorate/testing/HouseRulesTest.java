@@ -77,7 +77,7 @@ class HouseRulesTest {
               offences.add(
                   root.relativize(file) + " " + method.getName() + " has " + (last - first + 1));
             }
-            return super.visitMethod(method, unused);
+            return super.visitMethod(method, null);
           }
         }.scan(unit, null);
       }

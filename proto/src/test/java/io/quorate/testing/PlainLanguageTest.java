@@ -59,7 +59,7 @@ class PlainLanguageTest {
               && PRIVATE_PHRASES.matcher(text).find()) {
             offences.add(Sources.path(unit).getFileName() + ": " + text);
           }
-          return super.visitLiteral(literal, unused);
+          return super.visitLiteral(literal, null);
         }
       }.scan(unit, null);
     }
@@ -93,7 +93,7 @@ class PlainLanguageTest {
       @Override
       public @Nullable Void visitClass(ClassTree type, @Nullable Void unused) {
         names.add(type.getSimpleName());
-        return super.visitClass(type, unused);
+        return super.visitClass(type, null);
       }
 
       @Override
@@ -103,13 +103,13 @@ class PlainLanguageTest {
                 annotation -> annotation.getAnnotationType().toString().equals("Override"))) {
           names.add(method.getName());
         }
-        return super.visitMethod(method, unused);
+        return super.visitMethod(method, null);
       }
 
       @Override
       public @Nullable Void visitVariable(VariableTree variable, @Nullable Void unused) {
         names.add(variable.getName());
-        return super.visitVariable(variable, unused);
+        return super.visitVariable(variable, null);
       }
     }.scan(unit, null);
     return names;
