@@ -53,7 +53,9 @@ public final class HotRegions implements Scheduler {
 
   private static boolean isSustained(
       RegionInfo region, ScheduleConfig scheduleConfig, int heartbeats) {
-    return region.load().isSustained(scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE), heartbeats);
+    return region
+        .load()
+        .isSustained((double) scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE), heartbeats);
   }
 
   /**
