@@ -282,13 +282,16 @@
               <include>**/*Test.java</include>
               <include>**/*Script.java</include>
               <include>**/*Properties.java</include>
-              <include>**/*Simulation.java</include>
             </includes>
           </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
           <configuration>
+            <includes>
+              <include>**/*IT.java</include>
+              <include>**/*Simulation.java</include>
+            </includes>
             <forkCount>${cluster.test.forks}</forkCount>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
             <systemPropertyVariables><quorate.process.options>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quorate.process.options></systemPropertyVariables>
