@@ -44,7 +44,8 @@ public final class AuthChange {
   private AuthChange() {}
 
   /** Applies the call of a request. A retry of the last change, recognized by its nonce, changes nothing. */
-  @SuppressWarnings("ReferenceEquality") // A call without effect returns the image that it was given.
+  @SuppressWarnings(
+      "ReferenceEquality") // A call without effect returns the image that it was given.
   public static Result apply(AuthImage image, AdministerRequest request) {
     if (request.getNonce() != 0 && request.getNonce() == image.nonce()) {
       return done(image);
@@ -236,6 +237,8 @@ public final class AuthChange {
       return refused(image, AuthError.ROLE_NOT_FOUND);
     }
     Role left = role.revoked(revoke.getKey(), revoke.getRangeEnd());
-    return left.equals(role) ? refused(image, AuthError.PERMISSION_NOT_GRANTED) : done(image.with(left));
+    return left.equals(role)
+        ? refused(image, AuthError.PERMISSION_NOT_GRANTED)
+        : done(image.with(left));
   }
 }
