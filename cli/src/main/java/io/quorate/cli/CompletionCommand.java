@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;

@@ -1,7 +1,7 @@
 package io.quorate.cli;
 
-import io.quorate.cli.common.ConfigLine;
-import io.quorate.cli.common.RawText;
+import io.quorate.cli.text.ConfigLine;
+import io.quorate.cli.text.RawText;
 import io.quorate.model.Bytes;
 import java.io.File;
 import java.io.FileInputStream;

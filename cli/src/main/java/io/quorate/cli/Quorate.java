@@ -2,13 +2,13 @@ package io.quorate.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Failure;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.Quantities;
-import io.quorate.cli.common.RawText;
-import io.quorate.cli.common.StandardOutput;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
 import io.quorate.cli.local.DevCommand;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.option.StandardOutput;
+import io.quorate.cli.text.Quantities;
+import io.quorate.cli.text.RawText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

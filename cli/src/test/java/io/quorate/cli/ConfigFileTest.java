@@ -3,9 +3,9 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cli.common.ConfigLine;
 import io.quorate.cli.server.ClusterShape;
 import io.quorate.cli.server.PdRunCommand;
+import io.quorate.cli.text.ConfigLine;
 import io.quorate.placement.node.PlacementConfig;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import java.io.FilterWriter;

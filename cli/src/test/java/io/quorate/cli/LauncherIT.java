@@ -2,7 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.memory.MemoryBudget;
 import java.io.BufferedReader;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.auth.ClusterKey;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import java.io.IOException;

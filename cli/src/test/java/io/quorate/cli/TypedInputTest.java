@@ -3,10 +3,10 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Passwords;
-import io.quorate.cli.common.Quantities;
-import io.quorate.cli.common.RawText;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.Passwords;
+import io.quorate.cli.text.Quantities;
+import io.quorate.cli.text.RawText;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;

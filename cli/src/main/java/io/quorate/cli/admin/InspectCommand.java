@@ -1,10 +1,10 @@
 package io.quorate.cli.admin;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.CommandFailedException;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Failure;
-import io.quorate.cli.common.Output;
+import io.quorate.cli.exit.CommandFailedException;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionId;

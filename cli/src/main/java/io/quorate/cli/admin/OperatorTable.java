@@ -1,6 +1,6 @@
 package io.quorate.cli.admin;
 
-import io.quorate.cli.common.Output;
+import io.quorate.cli.option.Output;
 import io.quorate.console.json.OperatorJson;
 import io.quorate.proto.OperatorStatus;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.cli.admin;
 
-import io.quorate.cli.common.ClientOptions;
+import io.quorate.cli.option.ClientOptions;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
 import io.quorate.proto.RecoveryResponse;

@@ -1,8 +1,8 @@
 package io.quorate.cli.admin;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.placement.PlacementClient;

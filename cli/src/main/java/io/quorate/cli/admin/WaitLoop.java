@@ -1,7 +1,7 @@
 package io.quorate.cli.admin;
 
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Failure;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.model.StoreId;

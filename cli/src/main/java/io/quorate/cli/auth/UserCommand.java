@@ -1,9 +1,9 @@
 package io.quorate.cli.auth;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.Passwords;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.option.Passwords;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserChangePasswordRequest;

@@ -1,8 +1,8 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.StandardOutput;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.option.StandardOutput;
 import io.quorate.client.KeyValue;
 import io.quorate.client.changes.ChangeBatch;
 import io.quorate.client.changes.ChangeSink;

@@ -1,9 +1,9 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.RangeOfKeys;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.option.RangeOfKeys;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.changes.ChangeFeedOptions;
 import io.quorate.client.changes.ChangeSinkOptions;

@@ -1,6 +1,6 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.common.Passwords;
+import io.quorate.cli.option.Passwords;
 import io.quorate.cli.server.EtcdTlsOptions;
 import io.quorate.client.migration.EtcdChannel;
 import io.quorate.client.transport.Endpoint;

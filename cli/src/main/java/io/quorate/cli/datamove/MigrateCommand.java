@@ -1,7 +1,7 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.ClientOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.migration.MigrationKeys;

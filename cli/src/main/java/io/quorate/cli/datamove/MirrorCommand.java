@@ -1,8 +1,8 @@
 package io.quorate.cli.datamove;
 
 import io.micrometer.core.instrument.Gauge;
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.server.MetricsOptions;
 import io.quorate.cli.server.Observed;
 import io.quorate.client.QuorateClient;

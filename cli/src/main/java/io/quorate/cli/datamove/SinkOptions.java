@@ -1,6 +1,6 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.datamove.sink.ChangeJson;
 import io.quorate.datamove.sink.ChangeTarget;
 import io.quorate.datamove.sink.FileTarget;

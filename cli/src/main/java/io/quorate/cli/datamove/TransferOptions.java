@@ -1,6 +1,6 @@
 package io.quorate.cli.datamove;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import picocli.CommandLine.Option;
 
 /** Options that limit the speed of a backup or restore. Filled in by picocli. */

@@ -1,8 +1,8 @@
 package io.quorate.cli.datamove;
 
 import io.quorate.auth.AuthImage;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.Output;
 import io.quorate.datamove.archive.ArchiveCheck;
 import io.quorate.datamove.backup.BackupCheck;
 import io.quorate.datamove.backup.BackupSource;

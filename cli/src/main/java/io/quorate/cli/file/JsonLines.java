@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import io.quorate.cli.common.Output;
+import io.quorate.cli.option.Output;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.model.Bytes;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Interruption;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.Quantities;
-import io.quorate.cli.common.RawText;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Interruption;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.text.Quantities;
+import io.quorate.cli.text.RawText;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.client.recipe.FairLock;

@@ -1,10 +1,10 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.RangeOfKeys;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.file.KeyFormat;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.option.RangeOfKeys;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;

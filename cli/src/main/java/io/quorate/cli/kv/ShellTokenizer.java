@@ -1,6 +1,6 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.common.RawText;
+import io.quorate.cli.text.RawText;
 import io.quorate.model.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.common.ClientOptions;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
-import io.quorate.cli.common.RawText;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.text.RawText;
 import io.quorate.client.AppendResult;
 import io.quorate.client.Compare;
 import io.quorate.client.DeleteResult;

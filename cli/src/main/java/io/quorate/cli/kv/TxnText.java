@@ -1,6 +1,6 @@
 package io.quorate.cli.kv;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.Compare.Target;

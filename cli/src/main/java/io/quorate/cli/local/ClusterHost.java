@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
-import io.quorate.cli.common.ConfigLine;
 import io.quorate.cli.server.ProcessMemory;
+import io.quorate.cli.text.ConfigLine;
 import io.quorate.embedded.NotServingException;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;

@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
-import io.quorate.cli.common.ConfigLine;
 import io.quorate.cli.server.ClusterShape;
+import io.quorate.cli.text.ConfigLine;
 import io.quorate.embedded.PortPlan;
 import java.io.IOException;
 import java.io.StringReader;

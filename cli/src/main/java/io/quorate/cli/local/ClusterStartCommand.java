@@ -1,7 +1,7 @@
 package io.quorate.cli.local;
 
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Output;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.option.Output;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.common.RawText;
+import io.quorate.cli.text.RawText;
 import io.quorate.embedded.SplitKeys;
 import io.quorate.model.Bytes;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.client.transport.Endpoint;

@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
 import java.util.LinkedHashMap;

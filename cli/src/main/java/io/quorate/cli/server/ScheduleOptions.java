@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import java.util.HashMap;

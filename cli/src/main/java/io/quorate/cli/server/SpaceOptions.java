@@ -1,6 +1,6 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.raft.storage.SpaceConfig;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;

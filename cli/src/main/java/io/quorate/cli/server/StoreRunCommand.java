@@ -1,7 +1,7 @@
 package io.quorate.cli.server;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.text.Quantities;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.model.HostPort;

@@ -1,9 +1,9 @@
 package io.quorate.cli.soak;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.common.ExitCode;
-import io.quorate.cli.common.Quantities;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.local.LocalClusterHost;
+import io.quorate.cli.text.Quantities;
 import io.quorate.soak.RoundReport;
 import io.quorate.soak.SoakLoop;
 import io.quorate.soak.fault.Fault;

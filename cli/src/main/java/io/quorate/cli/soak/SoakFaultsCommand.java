@@ -2,7 +2,7 @@ package io.quorate.cli.soak;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.outage.OutageReport;

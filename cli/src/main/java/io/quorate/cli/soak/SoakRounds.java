@@ -1,7 +1,7 @@
 package io.quorate.cli.soak;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.Change;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.Quorate;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.raft.storage.RaftDatabase;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.cli.Quorate;
-import io.quorate.cli.common.ExitCode;
+import io.quorate.cli.exit.ExitCode;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.model.Bytes;

@@ -1,7 +1,10 @@
-package io.quorate.cli.common;
+package io.quorate.cli.option;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.exit.CommandFailedException;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
 import io.quorate.model.Bytes;
 import java.io.PrintWriter;
 import java.util.function.Consumer;

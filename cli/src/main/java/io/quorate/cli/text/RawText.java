@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.text;
 
 import io.quorate.model.Bytes;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.exit;
 
 /** Ends a command with the message and exit code of a {@link Failure}. */
 public final class CommandFailedException extends RuntimeException {

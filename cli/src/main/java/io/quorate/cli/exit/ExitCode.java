@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.exit;
 
 /** Exit codes of the command, for scripts. */
 public final class ExitCode {

@@ -1,6 +1,10 @@
-package io.quorate.cli.common;
+package io.quorate.cli.option;
 
 import io.quorate.bench.setup.ClientTlsOptions;
+import io.quorate.cli.exit.CommandFailedException;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
+import io.quorate.cli.text.RawText;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.KeyValue;

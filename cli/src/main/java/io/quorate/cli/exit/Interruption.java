@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.exit;
 
 import io.quorate.client.lease.Session;
 import java.util.concurrent.CompletionException;

@@ -1,5 +1,6 @@
-package io.quorate.cli.common;
+package io.quorate.cli.option;
 
+import io.quorate.cli.text.RawText;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.option;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.text;
 
 import java.io.IOException;
 import java.io.StringReader;

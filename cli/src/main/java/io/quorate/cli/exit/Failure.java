@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.exit;
 
 import io.quorate.auth.AuthError;
 import io.quorate.client.OutcomeUnknownException;

@@ -1,4 +1,4 @@
-package io.quorate.cli.common;
+package io.quorate.cli.option;
 
 import io.quorate.model.KeyRange;
 import org.jspecify.annotations.Nullable;
