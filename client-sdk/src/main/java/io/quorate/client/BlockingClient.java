@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionId;

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.lease.Lease;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeaseStatus;

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.CallResults;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;

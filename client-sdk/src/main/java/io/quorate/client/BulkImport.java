@@ -1,6 +1,9 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.bulk.ImportBatches;
+import io.quorate.client.bulk.ImportSender;
+import io.quorate.client.bulk.SortedEntries;
 import io.quorate.client.placement.RegionSpread;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.Bytes;
@@ -164,7 +167,7 @@ public final class BulkImport implements AutoCloseable {
       Consumer<Progress> progress)
       throws IOException, InterruptedException {
     long total = order.stream().mapToLong(ImportBatches.Batch::keys).sum();
-    ImportSender sender = new ImportSender(client);
+    ImportSender sender = new ImportSender(client, client.regions());
     ExecutorService threads =
         Executors.newFixedThreadPool(options.parallel(), DaemonThreads.numbered("quorate-import"));
     try {

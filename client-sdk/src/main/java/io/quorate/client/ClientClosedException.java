@@ -19,7 +19,7 @@ public final class ClientClosedException extends QuorateException {
   }
 
   @Override
-  ClientClosedException rethrown() {
+  public ClientClosedException rethrown() {
     return new ClientClosedException(this);
   }
 }

@@ -163,7 +163,7 @@ public record ClientConfig(
   }
 
   /** Returns the user name for messages. Permissions depend on the token, not on this name. */
-  String user() {
+  public String user() {
     return credentials
         .filter(Credentials.User.class::isInstance)
         .map(user -> ((Credentials.User) user).name())

@@ -3,9 +3,6 @@ package io.quorate.client;
 import io.quorate.api.Api;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Wire;
-import io.quorate.proto.CompareResult;
-import io.quorate.proto.CompareTarget;
 
 /**
  * A condition of a transaction on one key, or on every key of a range. The version, revisions and lease of an absent
@@ -21,31 +18,19 @@ import io.quorate.proto.CompareTarget;
 public record Compare(KeyRange range, Target target, Relation relation, long number, Bytes value) {
   /** The field of a key that is compared. */
   public enum Target {
-    VERSION(CompareTarget.COMPARE_VERSION),
-    CREATE_REVISION(CompareTarget.COMPARE_CREATE),
-    MOD_REVISION(CompareTarget.COMPARE_MOD),
-    VALUE(CompareTarget.COMPARE_VALUE),
-    LEASE(CompareTarget.COMPARE_LEASE);
-
-    private final CompareTarget message;
-
-    Target(CompareTarget message) {
-      this.message = message;
-    }
+    VERSION,
+    CREATE_REVISION,
+    MOD_REVISION,
+    VALUE,
+    LEASE
   }
 
   /** The required relation between the field and the given operand. */
   public enum Relation {
-    EQUAL(CompareResult.EQUAL),
-    GREATER(CompareResult.GREATER),
-    LESS(CompareResult.LESS),
-    NOT_EQUAL(CompareResult.NOT_EQUAL);
-
-    private final CompareResult message;
-
-    Relation(CompareResult message) {
-      this.message = message;
-    }
+    EQUAL,
+    GREATER,
+    LESS,
+    NOT_EQUAL
   }
 
   public static Compare version(Bytes key, Relation relation, long version) {
@@ -82,15 +67,5 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
   /** Returns the same condition for every key of a range. */
   public Compare onEvery(KeyRange keys) {
     return new Compare(keys, target, relation, number, value);
-  }
-
-  io.quorate.proto.Compare message() {
-    return io.quorate.proto.Compare.newBuilder()
-        .setRange(Wire.range(range))
-        .setTarget(target.message)
-        .setResult(relation.message)
-        .setNumber(number)
-        .setValue(value.toByteString())
-        .build();
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.proto.DeleteRangeResponse;
 import java.util.List;
 
 /**
@@ -16,12 +15,5 @@ public record DeleteResult(long revision, long deleted, List<KeyValue> previous)
     implements OpResult {
   public DeleteResult {
     previous = List.copyOf(previous);
-  }
-
-  static DeleteResult of(long revision, DeleteRangeResponse message) {
-    return new DeleteResult(
-        revision,
-        message.getDeleted(),
-        message.getPreviousList().stream().map(KeyValue::of).toList());
   }
 }

@@ -41,18 +41,6 @@ public record KeyValue(
         message.getTtlMs());
   }
 
-  io.quorate.proto.KeyValue message() {
-    return io.quorate.proto.KeyValue.newBuilder()
-        .setKey(key.toByteString())
-        .setValue(value.toByteString())
-        .setCreateRevision(createRevision)
-        .setModRevision(modRevision)
-        .setVersion(version)
-        .setLease(lease)
-        .setTtlMs(ttlMillis)
-        .build();
-  }
-
   /** Returns a copy with another lease. */
   public KeyValue withLease(long other) {
     return new KeyValue(key, value, createRevision, modRevision, version, other, ttlMillis);

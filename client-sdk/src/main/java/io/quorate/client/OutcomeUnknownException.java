@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class OutcomeUnknownException extends QuorateException {
   private final transient @Nullable TransactionId transaction;
 
-  OutcomeUnknownException(String message) {
+  /** Creates the exception, for example in a test double. */
+  public OutcomeUnknownException(String message) {
     super(message);
     this.transaction = null;
   }
@@ -41,7 +42,7 @@ public final class OutcomeUnknownException extends QuorateException {
   }
 
   @Override
-  OutcomeUnknownException rethrown() {
+  public OutcomeUnknownException rethrown() {
     return new OutcomeUnknownException(this);
   }
 }

@@ -1,11 +1,14 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.CallResults;
+import io.quorate.client.call.Messages;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Wire;
 import io.quorate.proto.RefusalCode;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +113,7 @@ public final class PageReader {
     return regions
         .execute(
             new RegionOperation.RangePart(
-                part, how.request(Wire.range(part)).build(), /* respectsLocks= */ true),
+                part, Messages.range(part, how).build(), /* respectsLocks= */ true),
             deadlineNanos,
             /* direct= */ true)
         .thenApply(page -> advance(part, page));

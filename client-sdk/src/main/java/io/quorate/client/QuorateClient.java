@@ -1,11 +1,27 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.CallbackPool;
+import io.quorate.client.call.ClientMetrics;
+import io.quorate.client.call.OneRegionFirst;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.call.RegionLeaseCalls;
+import io.quorate.client.call.RegionOperation;
+import io.quorate.client.kv.Compaction;
+import io.quorate.client.kv.Deletions;
+import io.quorate.client.kv.KeyOperations;
+import io.quorate.client.kv.LockScan;
+import io.quorate.client.kv.PagePublisher;
+import io.quorate.client.kv.RangeScan;
+import io.quorate.client.kv.RemovalWait;
+import io.quorate.client.kv.Restoring;
 import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePeers;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementClientConfig;
+import io.quorate.client.setup.ClientParts;
+import io.quorate.client.setup.LibraryVersions;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.ForeignLock;
@@ -73,7 +89,7 @@ public final class QuorateClient implements AutoCloseable {
         .ifPresent(proof -> channels.authenticate(ClientParts.tokens(proof, placement.auth())));
     this.regions = new RegionClient(
         config, placement, channels, callbacks, new ClientMetrics(config.metrics()), clientId);
-    this.keys = new KeyOperations(this, regions);
+    this.keys = new KeyOperations(regions);
     this.leaseCalls =
         new RegionLeaseCalls(regions, channels.loop(), callbacks, config.requestTimeout());
     this.leases = new LeaseClient(leaseCalls);
@@ -256,7 +272,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Publishes the keys of a range in key order at one revision. Holds one page in memory. */
   public Flow.Publisher<KeyValue> stream(KeyRange range, RangeOptions options) {
-    return new PagePublisher(() -> pages(range, options), callbacks);
+    return new PagePublisher(() -> pages(range, options)::nextDirect, callbacks);
   }
 
   /**
@@ -420,21 +436,15 @@ public final class QuorateClient implements AutoCloseable {
   CompletableFuture<TxnResult> commit(
       Txn txn, Optional<Duration> timeout, boolean direct, AnswerMemory memory) {
     long deadline = regions.deadlineNanos(timeout);
-    if (txn.anyMatch(TxnOp.Append.class::isInstance)) {
+    Supplier<CompletableFuture<TxnResult>> overRegions = () -> {
       CompletableFuture<TxnResult> committed = transactions.commit(txn, deadline, memory);
       return direct ? committed : callbacks.publish(committed);
+    };
+    if (txn.anyMatch(TxnOp.Append.class::isInstance)) {
+      return overRegions.get();
     }
-    return elseOverRegions(
-        regions.execute(RegionOperation.Commit.of(txn), deadline, direct),
-        () -> transactions.commit(txn, deadline, memory),
-        direct);
-  }
-
-  /** Returns the result of the single-region operation, or runs the other one if the keys span regions. */
-  private <T> CompletableFuture<T> elseOverRegions(
-      CompletableFuture<T> one, Supplier<CompletableFuture<T>> several, boolean direct) {
     return OneRegionFirst.orElse(
-        one, () -> direct ? several.get() : callbacks.publish(several.get()));
+        regions.execute(RegionOperation.Commit.of(txn), deadline, direct), overRegions);
   }
 
   /** Returns the result of the future, or fails after the request timeout. */

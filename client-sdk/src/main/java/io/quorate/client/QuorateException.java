@@ -19,6 +19,6 @@ public abstract sealed class QuorateException extends RuntimeException
     super(original.getMessage(), original, true, true);
   }
 
-  /** Returns a copy with the stack trace of the thread that waited for the result. */
-  abstract QuorateException rethrown();
+  /** Returns a copy with the stack trace of the calling thread, to throw after waiting for a future. */
+  public abstract QuorateException rethrown();
 }

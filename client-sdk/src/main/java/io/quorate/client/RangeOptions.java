@@ -1,8 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.proto.KeyRange;
-import io.quorate.proto.RangeRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -120,7 +118,8 @@ public record RangeOptions(
     return with(builder -> builder.stale = false);
   }
 
-  boolean inKeyOrder() {
+  /** Returns whether the keys are requested in ascending key order. */
+  public boolean inKeyOrder() {
     return target == SortTarget.KEY && order == SortOrder.ASCENDING;
   }
 
@@ -128,28 +127,6 @@ public record RangeOptions(
   public Comparator<KeyValue> comparator() {
     Comparator<KeyValue> by = target.ascending();
     return (order == SortOrder.ASCENDING ? by : by.reversed()).thenComparing(KeyValue::key);
-  }
-
-  /** Creates the request for a part of the range. */
-  RangeRequest.Builder request(KeyRange range) {
-    RangeRequest.Builder request = RangeRequest.newBuilder()
-        .setRange(range)
-        .setLimit(limit)
-        .setRevision(revision)
-        .setKeysOnly(keysOnly)
-        .setCountOnly(countOnly)
-        .setSkipCount(!count)
-        .setBelowCompacted(belowCompacted)
-        .setSerializable(stale)
-        .setMinModRevision(filter.minMod())
-        .setMaxModRevision(filter.maxMod())
-        .setMinCreateRevision(filter.minCreate())
-        .setMaxCreateRevision(filter.maxCreate());
-    if (!inKeyOrder()) {
-      request.setSortTarget(target.message());
-      request.setSortOrder(order.message());
-    }
-    return request;
   }
 
   private RangeOptions with(Consumer<Builder> change) {

@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.proto.RangeResponse;
 import java.util.List;
 
 /**
@@ -17,13 +16,5 @@ public record RangeResult(long revision, List<KeyValue> kvs, boolean more, long 
     implements OpResult {
   public RangeResult {
     kvs = List.copyOf(kvs);
-  }
-
-  static RangeResult of(long revision, RangeResponse message) {
-    return new RangeResult(
-        revision,
-        message.getKvsList().stream().map(KeyValue::of).toList(),
-        message.getMore(),
-        message.getCount());
   }
 }

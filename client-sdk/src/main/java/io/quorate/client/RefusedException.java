@@ -9,11 +9,13 @@ import io.quorate.proto.RefusalCode;
 public final class RefusedException extends QuorateException {
   private final transient Refusal refusal;
 
-  RefusedException(RefusalCode code, String message) {
+  /** Creates the exception, for example in a test double. */
+  public RefusedException(RefusalCode code, String message) {
     this(code, message, 0);
   }
 
-  RefusedException(RefusalCode code, String message, long compacted) {
+  /** Creates the exception with the oldest readable revision. */
+  public RefusedException(RefusalCode code, String message, long compacted) {
     this(
         message,
         Refusal.newBuilder()
@@ -56,13 +58,17 @@ public final class RefusedException extends QuorateException {
     return refusal.getCompacted();
   }
 
-  /** Returns the complete refusal from the store. */
-  Refusal refusal() {
+  /**
+   * Returns the complete refusal from the store.
+   *
+   * @hidden
+   */
+  public Refusal refusal() {
     return refusal;
   }
 
   @Override
-  RefusedException rethrown() {
+  public RefusedException rethrown() {
     return new RefusedException(this);
   }
 }

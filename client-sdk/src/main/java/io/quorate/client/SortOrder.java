@@ -7,10 +7,4 @@ import io.quorate.api.Api;
 public enum SortOrder {
   ASCENDING,
   DESCENDING;
-
-  io.quorate.proto.SortOrder message() {
-    return this == ASCENDING
-        ? io.quorate.proto.SortOrder.SORT_ASCEND
-        : io.quorate.proto.SortOrder.SORT_DESCEND;
-  }
 }

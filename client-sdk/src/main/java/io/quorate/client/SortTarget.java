@@ -21,14 +21,4 @@ public enum SortTarget {
       case VALUE -> Comparator.comparing(KeyValue::value);
     };
   }
-
-  io.quorate.proto.SortTarget message() {
-    return switch (this) {
-      case KEY -> io.quorate.proto.SortTarget.SORT_KEY;
-      case VERSION -> io.quorate.proto.SortTarget.SORT_VERSION;
-      case CREATE -> io.quorate.proto.SortTarget.SORT_CREATE;
-      case MOD -> io.quorate.proto.SortTarget.SORT_MOD;
-      case VALUE -> io.quorate.proto.SortTarget.SORT_VALUE;
-    };
-  }
 }

@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.TxnRequest;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,23 +29,16 @@ public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failu
   }
 
   /** Returns whether the test holds for an operation of any branch, at any depth. */
-  boolean anyMatch(Predicate<TxnOp> test) {
+  public boolean anyMatch(Predicate<TxnOp> test) {
     return Stream.concat(success.stream(), failure.stream())
         .anyMatch(
             op -> op instanceof TxnOp.Nested nested ? nested.txn().anyMatch(test) : test.test(op));
   }
 
-  void ranges(Consumer<KeyRange> to) {
+  /** Passes every key range that a condition or an operation reads or writes to the consumer. */
+  public void ranges(Consumer<KeyRange> to) {
     compares.forEach(compare -> to.accept(compare.range()));
     success.forEach(op -> op.ranges(to));
     failure.forEach(op -> op.ranges(to));
-  }
-
-  TxnRequest message() {
-    TxnRequest.Builder request = TxnRequest.newBuilder();
-    compares.forEach(compare -> request.addCompares(compare.message()));
-    success.forEach(op -> request.addSuccess(op.message()));
-    failure.forEach(op -> request.addFailure(op.message()));
-    return request.build();
   }
 }

@@ -1,15 +1,12 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.Messages;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
 import io.quorate.model.SequentialKeys;
-import io.quorate.model.Wire;
-import io.quorate.proto.AppendRequest;
-import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.Operation;
-import io.quorate.proto.PutRequest;
 import io.quorate.proto.UpdateRequest;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -82,7 +79,7 @@ public sealed interface TxnOp {
   record Put(Bytes key, Bytes value, PutOptions options) implements TxnOp {
     @Override
     public Operation message() {
-      return Operation.newBuilder().setPut(request(key, value, options)).build();
+      return Operation.newBuilder().setPut(Messages.put(key, value, options)).build();
     }
 
     @Override
@@ -93,18 +90,6 @@ public sealed interface TxnOp {
     @Override
     public void ranges(Consumer<KeyRange> to) {
       to.accept(KeyRange.single(key));
-    }
-
-    static PutRequest request(Bytes key, Bytes value, PutOptions options) {
-      PutRequest.Builder request =
-          PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString());
-      return request
-          .setLease(options.lease())
-          .setTtlMs(options.ttlMillis())
-          .setPrevious(options.previous())
-          .setIgnoreValue(options.ignoreValue())
-          .setIgnoreLease(options.ignoreLease())
-          .build();
     }
   }
 
@@ -151,20 +136,13 @@ public sealed interface TxnOp {
     public void ranges(Consumer<KeyRange> to) {
       to.accept(SequentialKeys.after(prefix, 0));
     }
-
-    AppendRequest.Builder request() {
-      return AppendRequest.newBuilder()
-          .setPrefix(prefix.toByteString())
-          .setValue(value.toByteString())
-          .setTtlMs(ttlMillis);
-    }
   }
 
   /** Reads keys, including the writes of earlier operations in the branch. */
   record Range(KeyRange range, RangeOptions options) implements TxnOp {
     @Override
     public Operation message() {
-      return Operation.newBuilder().setRange(options.request(Wire.range(range))).build();
+      return Operation.newBuilder().setRange(Messages.range(range, options)).build();
     }
 
     @Override
@@ -182,7 +160,9 @@ public sealed interface TxnOp {
   record Delete(KeyRange range, DeleteOptions options) implements TxnOp {
     @Override
     public Operation message() {
-      return Operation.newBuilder().setDeleteRange(request(range, options)).build();
+      return Operation.newBuilder()
+          .setDeleteRange(Messages.delete(range, options))
+          .build();
     }
 
     @Override
@@ -194,20 +174,13 @@ public sealed interface TxnOp {
     public void ranges(Consumer<KeyRange> to) {
       to.accept(range);
     }
-
-    static DeleteRangeRequest request(KeyRange range, DeleteOptions options) {
-      return DeleteRangeRequest.newBuilder()
-          .setRange(Wire.range(range))
-          .setPrevious(options.previous())
-          .build();
-    }
   }
 
   /** A nested transaction. */
   record Nested(Txn txn) implements TxnOp {
     @Override
     public Operation message() {
-      return Operation.newBuilder().setTxn(txn.message()).build();
+      return Operation.newBuilder().setTxn(Messages.txn(txn)).build();
     }
 
     @Override

@@ -37,7 +37,7 @@ public final class UnavailableException extends QuorateException {
   }
 
   @Override
-  UnavailableException rethrown() {
+  public UnavailableException rethrown() {
     return new UnavailableException(this);
   }
 }

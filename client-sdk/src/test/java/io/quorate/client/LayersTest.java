@@ -25,6 +25,10 @@ class LayersTest {
   private static final SliceAssignment PACKAGES = new SliceAssignment() {
     private static final Set<String> ENTRY_POINTS = Set.of(
         "io.quorate.client",
+        "io.quorate.client.bulk",
+        "io.quorate.client.call",
+        "io.quorate.client.kv",
+        "io.quorate.client.setup",
         "io.quorate.client.lease",
         "io.quorate.client.txn",
         "io.quorate.client.watch");

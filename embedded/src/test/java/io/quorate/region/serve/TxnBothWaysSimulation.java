@@ -17,7 +17,7 @@ import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.client.TxnWire;
+import io.quorate.client.call.Messages;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.model.Bytes;
@@ -171,13 +171,13 @@ class TxnBothWaysSimulation {
 
     private CompletableFuture<Object> inRegion(Txn txn) {
       return wire.request(
-              one.keys.get(0), one.all, false, Request.newBuilder().setTxn(TxnWire.request(txn)))
+              one.keys.get(0), one.all, false, Request.newBuilder().setTxn(Messages.txn(txn)))
           .thenApply(response -> {
             if (response.hasRefusal()) {
               return response.getRefusal().getCode() + " "
                   + response.getRefusal().getMessage();
             }
-            return TxnWire.result(response.getRevision(), response.getTxn());
+            return Messages.result(response.getRevision(), response.getTxn());
           });
     }
 

@@ -1,0 +1,43 @@
+package io.quorate.client.call;
+
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateException;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.placement.PlacementException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** Converts the result of a future to the result or exception that a caller receives. Stateless. */
+public final class CallResults {
+  private CallResults() {}
+
+  /** Waits for the future. Throws its exception with the stack trace of the waiting thread. */
+  public static <T> T await(CompletableFuture<T> direct, boolean writes) {
+    try {
+      return direct.get();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw writes
+          ? new OutcomeUnknownException("interrupted while waiting for a write").rethrown()
+          : new UnavailableException("interrupted while waiting for a read").rethrown();
+    } catch (ExecutionException failed) {
+      Throwable cause = unwrap(failed);
+      if (cause instanceof QuorateException known) {
+        throw known.rethrown();
+      }
+      throw cause instanceof RuntimeException other ? other : new IllegalStateException(cause);
+    }
+  }
+
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure;
+    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause instanceof PlacementException placement
+        ? new UnavailableException(String.valueOf(placement.getMessage()))
+        : cause;
+  }
+}

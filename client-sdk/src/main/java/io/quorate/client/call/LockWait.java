@@ -1,0 +1,56 @@
+package io.quorate.client.call;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.txn.ForeignLock;
+import io.quorate.client.txn.LockResolver;
+import io.quorate.model.Bytes;
+import io.quorate.proto.Refusal;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** State of one request with lock conflicts. Owned by its call. Not thread-safe. */
+final class LockWait {
+  /** Kind of the waiting request. */
+  enum Kind {
+    /** Reads the newest version of a key. */
+    GET,
+    /** Reads a range at a revision. */
+    RANGE,
+    /** Writes. */
+    WRITE
+  }
+
+  private final Kind kind;
+  private final Set<Bytes> passed = new LinkedHashSet<>();
+  private int tries;
+
+  LockWait(Kind kind) {
+    this.kind = kind;
+  }
+
+  /**
+   * Returns a future that completes when the request may be sent again.
+   *
+   * @param revision revision at which a range was read
+   */
+  CompletableFuture<Void> unblock(
+      LockResolver resolver, Refusal refusal, long revision, long deadlineNanos) {
+    List<ForeignLock> locks = new ArrayList<>();
+    refusal.getLocksList().forEach(lock -> locks.add(ForeignLock.of(lock)));
+    int before = tries++;
+    // A range read can pass a lock only with a known read revision.
+    return kind == Kind.WRITE || (kind == Kind.RANGE && revision == 0)
+        ? resolver.unblockWrite(locks, before, deadlineNanos)
+        : resolver
+            .unblockRead(locks, kind == Kind.GET ? 0 : revision, before, deadlineNanos)
+            .thenAccept(passed::addAll);
+  }
+
+  /** Returns the transactions whose locks the request may ignore. */
+  List<ByteString> passed() {
+    return passed.stream().map(Bytes::toByteString).toList();
+  }
+}

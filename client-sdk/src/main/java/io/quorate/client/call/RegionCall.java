@@ -1,0 +1,274 @@
+package io.quorate.client.call;
+
+import io.quorate.client.QuorateException;
+import io.quorate.client.RefusedException;
+import io.quorate.client.retry.Failure;
+import io.quorate.client.route.Route;
+import io.quorate.client.store.Deliveries;
+import io.quorate.client.store.StoreCall;
+import io.quorate.model.Peer;
+import io.quorate.model.RegionError;
+import io.quorate.model.Wire;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import io.quorate.trace.RequestTracer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation with its state over all attempts. Not thread-safe: owned by the caller until it is submitted, then by
+ * an I/O loop. {@link RegionClient} hands it over.
+ */
+final class RegionCall<T> extends StoreCall implements Runnable {
+  /** Estimated bytes around the body: ids, epoch, deadline. */
+  private static final int HEAD_BYTES = 48;
+
+  private final RegionClient client;
+  private final CompletableFuture<T> future = new CompletableFuture<>();
+  private final long startNanos;
+  private final long deadlineNanos;
+  private final long sequence;
+  private final boolean direct;
+  private final boolean hasIdempotencyKey;
+
+  private RegionOperation<T> operation;
+  private @Nullable LockWait locks;
+  private @Nullable Route route;
+  private @Nullable Peer peer;
+  private int failures;
+  private @Nullable Failure lastFailure;
+  /** Newest revision that the client knew before the first attempt with an unknown outcome. */
+  private long newestKnown;
+
+  private RequestTracer.Span span = RequestTracer.Span.NONE;
+
+  private boolean outcomeUnknown;
+  private @Nullable T value;
+  private @Nullable QuorateException error;
+
+  /**
+   * Creates a call.
+   *
+   * @param sequence sequence number of a write; 0 for a read
+   * @param hasIdempotencyKey whether the region receives an idempotency key, so that it recognizes a retried write
+   * @param direct whether an I/O thread may complete the future, because a blocked thread or the client's own code
+   *     waits for it
+   */
+  RegionCall(
+      RegionClient client,
+      RegionOperation<T> operation,
+      long startNanos,
+      long deadlineNanos,
+      long sequence,
+      boolean hasIdempotencyKey,
+      boolean direct) {
+    this.client = client;
+    this.operation = operation;
+    this.startNanos = startNanos;
+    this.deadlineNanos = deadlineNanos;
+    this.sequence = sequence;
+    this.hasIdempotencyKey = hasIdempotencyKey;
+    this.direct = direct;
+  }
+
+  /** Makes a span that ends with the call; those of stores and placement drivers belong to it. */
+  void trace(RequestTracer tracer) {
+    RequestTracer.Span started = tracer.begin(
+        RequestTracer.Side.CLIENT, "quorate " + operation.kind().tag(), /* parent= */ "");
+    span = started;
+    var unused = future.whenComplete(
+        (done, failure) -> started.end(failure == null ? null : failure.toString()));
+  }
+
+  /** Returns the span of the call; one that records nothing if it is not traced. */
+  RequestTracer.Span span() {
+    return span;
+  }
+
+  @Override
+  protected boolean isGet() {
+    return operation.kind() == OpKind.GET
+        || (operation instanceof RegionOperation.RangePart part && part.span().isSingle());
+  }
+
+  @Override
+  protected boolean isPut() {
+    OpKind kind = operation.kind();
+    return kind == OpKind.PUT || kind == OpKind.UPDATE || kind == OpKind.APPEND;
+  }
+
+  RegionOperation<T> operation() {
+    return operation;
+  }
+
+  CompletableFuture<T> future() {
+    return future;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Returns whether an earlier attempt may have been executed, or may still be. */
+  boolean outcomeUnknown() {
+    return outcomeUnknown;
+  }
+
+  /** Returns whether the operation may be retried although it may have been executed. */
+  boolean repeatable() {
+    return hasIdempotencyKey || !operation.writes();
+  }
+
+  /** Records that an attempt of a write has an unknown outcome. */
+  void markOutcomeUnknown() {
+    outcomeUnknown = true;
+  }
+
+  int failures() {
+    return failures;
+  }
+
+  /** Returns the failure of the last attempt; null before the first one. */
+  @Nullable
+  Failure lastFailure() {
+    return lastFailure;
+  }
+
+  int countFailure(Failure failure) {
+    lastFailure = failure;
+    return ++failures;
+  }
+
+  @Nullable
+  Route route() {
+    return route;
+  }
+
+  @Nullable
+  Peer peer() {
+    return peer;
+  }
+
+  void setTarget(Route to, Peer target, long attemptDeadlineNanos) {
+    route = to;
+    peer = target;
+    setAttemptDeadlineNanos(attemptDeadlineNanos);
+  }
+
+  /** Records a lock conflict. A range read is then bound to the revision at which it met the locks. */
+  LockWait onLockConflict(long revision) {
+    if (revision > 0) {
+      operation = operation.at(revision);
+    }
+    LockWait conflict = locks == null ? new LockWait(operation.lockWait()) : locks;
+    locks = conflict;
+    return conflict;
+  }
+
+  void fail(QuorateException cause, Deliveries deliveries) {
+    error = cause;
+    finish(deliveries);
+  }
+
+  @Override
+  public void run() {
+    QuorateException failed = error;
+    if (failed != null) {
+      future.completeExceptionally(failed);
+    } else {
+      // A result is null only for Void operations, and there are none.
+      @SuppressWarnings("NullAway")
+      boolean unused = future.complete(value);
+    }
+  }
+
+  @Override
+  protected Request.Builder request(long nowNanos) {
+    Route to = route;
+    Peer target = peer;
+    if (to == null || target == null) {
+      throw new IllegalStateException("the request has no route");
+    }
+    Request.Builder request = Request.newBuilder()
+        .setRegionId(to.region().id().value())
+        .setEpoch(to.wireEpoch())
+        .setReplicaId(target.replica())
+        .setTimeoutMs((int) Math.min(
+            Integer.MAX_VALUE,
+            Math.max(1, TimeUnit.NANOSECONDS.toMillis(attemptDeadlineNanos() - nowNanos))))
+        .setSequence(sequence)
+        .setTrace(span.traceparent());
+    if (hasIdempotencyKey) {
+      if (!outcomeUnknown) {
+        newestKnown = client.newestRevision();
+      }
+      request.setNewestKnown(newestKnown).setRepeated(outcomeUnknown);
+    }
+    LockWait conflict = locks;
+    if (conflict != null) {
+      request.addAllPastTxns(conflict.passed());
+    }
+    operation.fill(request);
+    return request;
+  }
+
+  @Override
+  protected int sizeBytes() {
+    return operation.sizeBytes() + HEAD_BYTES;
+  }
+
+  @Override
+  protected void answered(Response response, Deliveries deliveries) {
+    Response.BodyCase body = response.getBodyCase();
+    client.observeRevision(response.getRevision());
+    if (body == operation.responseType()) {
+      client.succeeded(this);
+      value = operation.result(response);
+      finish(deliveries);
+    } else if (body == Response.BodyCase.REFUSAL
+        && response.getRefusal().getCode() == RefusalCode.LOCKED
+        // An earlier attempt may still arrive, so only the same write may be sent again.
+        && (operation.respectsLocks() || outcomeUnknown)) {
+      client.locked(this, response);
+    } else if (body == Response.BodyCase.REFUSAL) {
+      refused(response.getRefusal(), deliveries);
+    } else if (body == Response.BodyCase.REGION_ERROR) {
+      client.failed(this, new Failure.Answered(Wire.error(response.getRegionError())), deliveries);
+    } else {
+      client.failed(
+          this,
+          new Failure.Answered(new RegionError.Indeterminate(
+              "the store responded to " + operation.kind() + " with " + body)),
+          deliveries);
+    }
+  }
+
+  private void refused(Refusal refusal, Deliveries deliveries) {
+    Optional<RegionOperation<T>> next = operation.redirect(refusal, outcomeUnknown);
+    if (next.isPresent()) {
+      operation = next.get();
+      client.observeRevision(refusal.getConflict().getRevision());
+      client.start(this);
+    } else {
+      fail(RefusedException.of(refusal), deliveries);
+    }
+  }
+
+  @Override
+  protected void failed(Failure failure, Deliveries deliveries) {
+    client.failed(this, failure, deliveries);
+  }
+
+  private void finish(Deliveries deliveries) {
+    client.finished(operation.kind(), startNanos, error);
+    if (direct) {
+      run();
+    } else {
+      deliveries.add(this);
+    }
+  }
+}

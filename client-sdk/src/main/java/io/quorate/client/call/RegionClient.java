@@ -1,0 +1,495 @@
+package io.quorate.client.call;
+
+import io.quorate.auth.AuthError;
+import io.quorate.client.ClientClosedException;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.RefusedException;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.client.retry.Attempt;
+import io.quorate.client.retry.Decision;
+import io.quorate.client.retry.Failure;
+import io.quorate.client.route.RegionDirectory;
+import io.quorate.client.route.Route;
+import io.quorate.client.store.Deliveries;
+import io.quorate.client.transport.ChannelFactory;
+import io.quorate.client.txn.LockResolver;
+import io.quorate.concurrent.Futures;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Peer;
+import io.quorate.model.PeerRole;
+import io.quorate.model.RegionError;
+import io.quorate.model.StoreDescriptor;
+import io.quorate.proto.PlacementError;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Response;
+import io.quorate.trace.RequestTracer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends operations to the region that owns their keys: it finds the route, sends the request and retries according to
+ * the retry policy. Owned by {@link QuorateClient}. Thread-safe, never blocks.
+ */
+public final class RegionClient {
+  private final ClientConfig config;
+  private final RegionDirectory directory;
+  private final Executor callbacks;
+  private final ClientMetrics metrics;
+  private final ScheduledExecutorService loop;
+  private final RegionTxnCalls transactions;
+  private final LockResolver resolver;
+  private final FeatureGate features;
+  private final AtomicLong sequence = new AtomicLong();
+  private final AtomicLong newestRevision = new AtomicLong();
+  private final StoreConnections connections;
+  // Calls that wait for a delay or a route. The thread that removes a call from the set owns it.
+  private final Set<RegionCall<?>> parked = ConcurrentHashMap.newKeySet();
+  private final CancellableDelays cancellableDelays;
+  private volatile boolean closed;
+
+  public RegionClient(
+      ClientConfig config,
+      PlacementClient placement,
+      ChannelFactory channels,
+      Executor callbacks,
+      ClientMetrics metrics,
+      long clientId) {
+    this.config = config;
+    this.callbacks = callbacks;
+    this.metrics = metrics;
+    this.loop = channels.loop();
+    this.cancellableDelays = new CancellableDelays(loop);
+    this.connections =
+        new StoreConnections(config, placement::clusterId, channels, callbacks, clientId);
+    this.directory = new RegionDirectory(placement, loop, metrics::lookedUp);
+    this.features = new FeatureGate(this, placement.oracle());
+    this.transactions = new RegionTxnCalls(this, placement.oracle(), config, callbacks, clientId);
+    this.resolver = new LockResolver(transactions, config.transactions());
+  }
+
+  public RegionTxnCalls transactions() {
+    return transactions;
+  }
+
+  public FeatureGate features() {
+    return features;
+  }
+
+  public LockResolver resolver() {
+    return resolver;
+  }
+
+  public ScheduledExecutorService loop() {
+    return loop;
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  public CancellableDelays cancellableDelays() {
+    return cancellableDelays;
+  }
+
+  public RegionDirectory directory() {
+    return directory;
+  }
+
+  public long deadlineNanos(Optional<Duration> timeout) {
+    return System.nanoTime() + timeout.orElse(config.requestTimeout()).toNanos();
+  }
+
+  /**
+   * Starts an operation.
+   *
+   * @param direct whether an I/O thread may complete the future
+   */
+  public <T> CompletableFuture<T> execute(
+      RegionOperation<T> operation, long deadlineNanos, boolean direct) {
+    RegionCall<T> call = new RegionCall<>(
+        this,
+        operation,
+        System.nanoTime(),
+        deadlineNanos,
+        operation.writes() ? sequence.incrementAndGet() : 0,
+        operation.named() && config.retriesWrites(),
+        direct);
+    if (config.tracer() != RequestTracer.NONE) {
+      call.trace(config.tracer());
+    }
+    if (operation.sizeBytes() > config.maxRequestBytes()) {
+      reject(
+          call,
+          new RefusedException(
+              RefusalCode.REQUEST_TOO_LARGE,
+              "the request has " + operation.sizeBytes() + " bytes, the limit is "
+                  + config.maxRequestBytes()));
+    } else if (features.isOpen() || !operation.needsKeyOperations()) {
+      startUnlessClosed(call);
+    } else {
+      var unused = features.await(deadlineNanos).whenComplete((open, failure) -> {
+        if (failure == null) {
+          startUnlessClosed(call);
+        } else {
+          reject(
+              call,
+              CallResults.unwrap(failure) instanceof QuorateException cause ? cause : closedNow());
+        }
+      });
+    }
+    return call.future();
+  }
+
+  private void startUnlessClosed(RegionCall<?> call) {
+    try {
+      start(call);
+    } catch (RejectedExecutionException loopHasEnded) {
+      parked.remove(call);
+      reject(call, closedNow());
+    }
+  }
+
+  /** Splits a range into one piece per region. Loads missing routes first. */
+  public CompletableFuture<List<io.quorate.client.route.RoutingTable.Piece>> plan(
+      KeyRange range, long deadlineNanos) {
+    if (closed) {
+      return CompletableFuture.failedFuture(closedNow());
+    }
+    List<io.quorate.client.route.RoutingTable.Piece> pieces = directory.table().split(range);
+    for (var piece : pieces) {
+      if (piece.route() == null) {
+        return bounded(directory.load(piece.range().start()), deadlineNanos)
+            .thenCompose(loaded -> plan(range, deadlineNanos));
+      }
+    }
+    return CompletableFuture.completedFuture(pieces);
+  }
+
+  /**
+   * Returns the result of the future, or {@link UnavailableException} at the deadline, or {@link ClientClosedException}
+   * when the client is closed.
+   */
+  public <T> CompletableFuture<T> bounded(CompletableFuture<T> future, long deadlineNanos) {
+    CompletableFuture<T> bounded = new CompletableFuture<>();
+    CompletableFuture<Void> timeout = cancellableDelays.pause(deadlineNanos - System.nanoTime());
+    var unusedEnd = timeout.whenComplete((over, ended) -> {
+      if (ended == null) {
+        bounded.completeExceptionally(
+            new UnavailableException("the placement driver did not respond before the deadline"));
+      } else if (ended instanceof ClientClosedException) {
+        bounded.completeExceptionally(ended);
+      }
+    });
+    var unused = future.whenComplete((value, failure) -> {
+      timeout.cancel(false);
+      if (failure == null) {
+        bounded.complete(value);
+      } else {
+        bounded.completeExceptionally(
+            closed
+                ? closedNow()
+                : new UnavailableException(
+                    String.valueOf(CallResults.unwrap(failure).getMessage())));
+      }
+    });
+    return bounded;
+  }
+
+  /** Sends the next attempt of a call. */
+  public void start(RegionCall<?> call) {
+    if (closed) {
+      reject(call, closedNow());
+      return;
+    }
+    Route route = directory.table().find(call.operation().key());
+    if (route == null) {
+      call.span().run(() -> park(call, directory.load(call.operation().key())));
+      return;
+    }
+    KeyRange span = call.operation().span();
+    if (span != null && !route.region().range().contains(span)) {
+      reject(
+          call,
+          new RefusedException(
+              RefusalCode.SPANS_REGIONS,
+              "the keys " + span
+                  + " are in several regions: one request can change keys of only one region"));
+      return;
+    }
+    Peer peer = selectPeer(route, call);
+    StoreDescriptor store = directory.store(peer.store());
+    if (store == null) {
+      retryLater(call, new Failure.NoRoute("the address of store " + peer.store() + " is unknown"));
+      return;
+    }
+    call.setTarget(route, peer, attemptDeadline(call));
+    connections.get(store).submit(call);
+  }
+
+  /**
+   * Selects the replica for the next attempt. If any replica may serve the request, the choice alternates between a
+   * near or random replica and the leader, since only one of them may be up.
+   */
+  private Peer selectPeer(Route route, RegionCall<?> call) {
+    int failures = call.failures();
+    if (!call.operation().anyReplica() || failures % 2 == 1) {
+      Peer next = route.nextPeer(failures);
+      return failures == 0 ? next : avoidingFailed(route, next, failures);
+    }
+    return route
+        .voterOn(config.nearStore())
+        .filter(near -> failures == 0 || ThreadLocalRandom.current().nextBoolean())
+        .orElseGet(() -> route.anyPeer(ThreadLocalRandom.current()));
+  }
+
+  /** Replaces a peer whose store has just failed. Another voter holds the request until the new leader is known. */
+  private Peer avoidingFailed(Route route, Peer next, int failures) {
+    long now = System.nanoTime();
+    if (!connections.hasJustFailed(next.store(), now)) {
+      return next;
+    }
+    List<Peer> others = route.region().peers().stream()
+        .filter(
+            peer -> peer.role() == PeerRole.VOTER && !connections.hasJustFailed(peer.store(), now))
+        .toList();
+    return others.isEmpty() ? next : others.get(failures % others.size());
+  }
+
+  private long attemptDeadline(RegionCall<?> call) {
+    if (!call.repeatable()) {
+      return call.deadlineNanos();
+    }
+    long timeout = config.attemptTimeout().toNanos() << Math.min(call.failures(), 10);
+    long attempt = System.nanoTime() + timeout;
+    return attempt - call.deadlineNanos() < 0 ? attempt : call.deadlineNanos();
+  }
+
+  /** Returns the newest revision that any store has returned. A request sent now is executed after it. */
+  public long newestRevision() {
+    return newestRevision.get();
+  }
+
+  void observeRevision(long revision) {
+    if (revision > newestRevision.get()) {
+      newestRevision.accumulateAndGet(revision, Math::max);
+    }
+  }
+
+  /** Handles a successful attempt. If the route had no leader, the responding replica is the leader. */
+  public void succeeded(RegionCall<?> call) {
+    Route route = call.route();
+    Peer peer = call.peer();
+    if (route != null
+        && peer != null
+        && route.leader() == null
+        && !call.operation().anyReplica()) {
+      directory.leaderIs(route.region(), peer);
+    }
+  }
+
+  void finished(OpKind kind, long startNanos, @Nullable QuorateException error) {
+    metrics.finished(kind, startNanos, error);
+  }
+
+  /** Handles a failed attempt: updates the routes, then retries or gives up. */
+  void failed(RegionCall<?> call, Failure failure, Deliveries deliveries) {
+    if (failure instanceof Failure.Answered regionFailure) {
+      learn(call, regionFailure.error());
+    }
+    if (call.operation().writes() && failure.mayHaveHappened()) {
+      call.markOutcomeUnknown();
+    }
+    long remaining = TimeUnit.NANOSECONDS.toMillis(call.deadlineNanos() - System.nanoTime());
+    Decision decision = config
+        .retry()
+        .decide(
+            new Attempt(
+                call.countFailure(failure), call.repeatable(), call.outcomeUnknown(), remaining),
+            closed ? new Failure.Closed(failure.mayHaveHappened(), failure.message()) : failure,
+            ThreadLocalRandom.current().nextDouble());
+    metrics.decided(decision, call.outcomeUnknown());
+    if (decision instanceof Decision.GiveUp giveUp) {
+      call.fail(exception(giveUp), deliveries);
+    } else if (decision instanceof Decision.Retry retry) {
+      retry(call, retry);
+    }
+  }
+
+  /**
+   * Handles a lock conflict. The request was certainly not executed, and is sent again after its locks were resolved.
+   */
+  void locked(RegionCall<?> call, Response response) {
+    LockWait wait = call.onLockConflict(response.getRevision());
+    Future<?> timer = parkUntilDeadline(
+        call,
+        "the request did not finish before the deadline because of locks: "
+            + response.getRefusal().getMessage());
+    var unused = wait.unblock(
+            resolver, response.getRefusal(), response.getRevision(), call.deadlineNanos())
+        .whenComplete((done, failure) -> {
+          timer.cancel(false);
+          if (parked.remove(call)) {
+            start(call);
+          }
+        });
+    rejectIfClosed(call);
+  }
+
+  private void learn(RegionCall<?> call, RegionError error) {
+    Route route = call.route();
+    Peer peer = call.peer();
+    if (error instanceof RegionError.EpochMismatch mismatch) {
+      directory.learn(mismatch.current());
+    } else if (error instanceof RegionError.KeyOutOfRange out) {
+      directory.learn(List.of(out.current()));
+    } else if (error instanceof RegionError.NotLeader notLeader && route != null && peer != null) {
+      if (notLeader.leader().isPresent() && !notLeader.leader().get().equals(peer)) {
+        directory.leaderIs(route.region(), notLeader.leader().get());
+      } else {
+        directory.leaderFailed(route.region(), peer);
+      }
+    }
+  }
+
+  private void retry(RegionCall<?> call, Decision.Retry retry) {
+    Route route = call.route();
+    Peer peer = call.peer();
+    if (route != null) {
+      if (retry.otherPeer() && peer != null) {
+        directory.leaderFailed(route.region(), peer);
+      }
+      if (retry.refresh()) {
+        call.span().run(() -> {
+          var unused = directory.refresh(route.region());
+        });
+      }
+    }
+    if (retry.pauseMillis() == 0) {
+      start(call);
+      return;
+    }
+    parked.add(call);
+    var unused = loop.schedule(
+        () -> {
+          if (parked.remove(call)) {
+            start(call);
+          }
+        },
+        retry.pauseMillis(),
+        TimeUnit.MILLISECONDS);
+    rejectIfClosed(call);
+  }
+
+  private void park(RegionCall<?> call, CompletableFuture<Void> loaded) {
+    Failure last = call.lastFailure();
+    Future<?> timer = parkUntilDeadline(
+        call,
+        "no placement driver of " + config.placement()
+            + " returned the region of the key before the deadline"
+            + (last == null ? "" : "; last: " + last.message()));
+    var unused = loaded.whenComplete((done, failure) -> {
+      timer.cancel(false);
+      if (!parked.remove(call)) {
+        return;
+      }
+      if (failure == null) {
+        if (directory.table().find(call.operation().key()) != null) {
+          start(call);
+        } else {
+          retryLater(call, new Failure.NoRoute("the placement driver knows no region for the key"));
+        }
+        return;
+      }
+      String reason = String.valueOf(CallResults.unwrap(failure).getMessage());
+      if (isPermanent(failure)) {
+        reject(call, new UnavailableException(reason));
+      } else {
+        retryLater(call, new Failure.NoRoute(reason));
+      }
+    });
+    rejectIfClosed(call);
+  }
+
+  /** Parks a call. If it is still parked at its deadline, it fails with the given reason. */
+  private Future<?> parkUntilDeadline(RegionCall<?> call, String reason) {
+    parked.add(call);
+    return loop.schedule(
+        () -> {
+          if (parked.remove(call)) {
+            reject(call, new UnavailableException(reason));
+          }
+        },
+        Math.max(0, call.deadlineNanos() - System.nanoTime()),
+        TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns whether PD would respond with the same error to every retry. */
+  private static boolean isPermanent(Throwable failure) {
+    Throwable cause = Futures.cause(failure);
+    return cause instanceof PlacementException placement
+        && (placement.code() == PlacementError.Code.WRONG_CLUSTER
+            || AuthError.AUTH_FAILED.text().equals(placement.getMessage()));
+  }
+
+  private void retryLater(RegionCall<?> call, Failure failure) {
+    Deliveries deliveries = new Deliveries(callbacks);
+    failed(call, failure, deliveries);
+    deliveries.flush();
+  }
+
+  private void reject(RegionCall<?> call, QuorateException cause) {
+    Deliveries deliveries = new Deliveries(callbacks);
+    call.fail(
+        call.outcomeUnknown()
+            ? new OutcomeUnknownException(
+                "the outcome of the write is unknown: " + cause.getMessage())
+            : cause,
+        deliveries);
+    deliveries.flush();
+  }
+
+  private void rejectIfClosed(RegionCall<?> call) {
+    if (closed && parked.remove(call)) {
+      reject(call, closedNow());
+    }
+  }
+
+  /** Fails all parked calls and closes all connections. */
+  public void close() {
+    closed = true;
+    cancellableDelays.close();
+    List.copyOf(parked).forEach(this::rejectIfClosed);
+    directory.close();
+    connections.close();
+  }
+
+  public static ClientClosedException closedNow() {
+    return new ClientClosedException("the client was closed");
+  }
+
+  private static QuorateException exception(Decision.GiveUp giveUp) {
+    return switch (giveUp.verdict()) {
+      case NOT_DONE -> new UnavailableException(giveUp.message());
+      case BUSY -> new UnavailableException(giveUp.message(), /* busy= */ true);
+      case UNKNOWN -> new OutcomeUnknownException(giveUp.message());
+      case CLOSED -> new ClientClosedException(giveUp.message());
+    };
+  }
+}

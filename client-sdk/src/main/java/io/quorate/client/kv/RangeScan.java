@@ -1,0 +1,269 @@
+package io.quorate.client.kv;
+
+import io.quorate.client.AnswerMemory;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateException;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
+import io.quorate.client.SortOrder;
+import io.quorate.client.SortTarget;
+import io.quorate.client.call.CallResults;
+import io.quorate.client.call.Messages;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.call.RegionOperation;
+import io.quorate.client.placement.OracleClient;
+import io.quorate.client.route.RoutingTable.Piece;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.RangeRequest;
+import io.quorate.proto.RefusalCode;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+
+/**
+ * Reads one range over all its regions at one revision. Created for one request. Parts are read in parallel; all other
+ * steps run one after the other on I/O threads.
+ */
+/*
+ * For one region, the region itself chooses the revision. For several regions, the revision is requested from PD after
+ * the request arrived, and every part is read at it. In key order with a limit, regions are read one after the other
+ * until the limit is reached; the remaining ones are only counted and checked for further keys. Otherwise all regions
+ * are read at the same time, and the result is sorted and truncated here. If a region was split or merged meanwhile,
+ * the scan starts again. A revision from PD is newer than everything that was compacted before the request. So a later
+ * compaction does not matter while the versions still exist. If GC has removed some, the scan starts again at a newer
+ * revision.
+ */
+public final class RangeScan {
+  private static final long COUNTED_PAGE_BYTES = 512 << 10;
+
+  private final RegionClient regions;
+  private final OracleClient oracle;
+  private final KeyRange range;
+  private final RangeOptions options;
+  private final long deadlineNanos;
+  private final int parallelism;
+  private final boolean respectsLocks;
+  private final AnswerMemory memory;
+
+  /**
+   * Creates a scan.
+   *
+   * @param respectsLocks whether to resolve or wait for locks; otherwise the read fails on them
+   * @param memory receives the size of each part
+   */
+  public RangeScan(
+      RegionClient regions,
+      OracleClient oracle,
+      KeyRange range,
+      RangeOptions options,
+      long deadlineNanos,
+      int parallelism,
+      boolean respectsLocks,
+      AnswerMemory memory) {
+    this.regions = regions;
+    this.oracle = oracle;
+    this.range = range;
+    this.options = options;
+    this.deadlineNanos = deadlineNanos;
+    this.parallelism = parallelism;
+    this.respectsLocks = respectsLocks;
+    this.memory = memory;
+  }
+
+  /**
+   * Runs the scan. The future fails with {@link QuorateException}, possibly wrapped in a {@code CompletionException}.
+   */
+  public CompletableFuture<RangeResult> run() {
+    return regions
+        .plan(range, deadlineNanos)
+        .thenCompose(this::read)
+        .exceptionallyCompose(failure ->
+            mayBePlannedAgain(failure) ? run() : CompletableFuture.failedFuture(failure));
+  }
+
+  private boolean mayBePlannedAgain(Throwable failure) {
+    return CallResults.unwrap(failure) instanceof RefusedException refused
+        && (refused.code() == RefusalCode.SPANS_REGIONS
+            || (refused.code() == RefusalCode.COMPACTED && options.revision() == 0))
+        && deadlineNanos - System.nanoTime() > 0;
+  }
+
+  private CompletableFuture<RangeResult> read(List<Piece> pieces) {
+    if (pieces.size() == 1) {
+      return fetch(pieces.get(0).range(), options);
+    }
+    // To merge parts by value, the values are needed.
+    boolean strip = options.keysOnly() && options.target() == SortTarget.VALUE;
+    RangeOptions how = strip ? options.withValues() : options;
+    CompletableFuture<RangeResult> result = how.revision() > 0
+        ? readAt(pieces, how)
+        : revision(pieces, how)
+            .thenCompose(revision -> readAt(pieces, how.at(revision).withBelowCompacted()));
+    return strip ? result.thenApply(RangeMerge::withoutValues) : result;
+  }
+
+  /**
+   * Returns the revision for all parts: PD's newest one, or for stale reads the lowest one that the replicas can serve.
+   */
+  private CompletableFuture<Long> revision(List<Piece> pieces, RangeOptions how) {
+    // An empty range has no region whose replica could return a revision.
+    if (!how.stale() || pieces.isEmpty()) {
+      return regions.bounded(oracle.current(), deadlineNanos).thenApply(state -> state.revision());
+    }
+    RangeOptions probe =
+        RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withoutCount().withStale();
+    return each(pieces.size(), i -> page(pieces.get(i).range(), probe))
+        .thenApply(
+            parts -> parts.stream().mapToLong(RangeResult::revision).min().orElseThrow());
+  }
+
+  private CompletableFuture<RangeResult> readAt(List<Piece> pieces, RangeOptions at) {
+    if (at.limit() > 0 && at.target() == SortTarget.KEY && !at.countOnly()) {
+      List<Piece> walk = new ArrayList<>(pieces);
+      if (at.order() == SortOrder.DESCENDING) {
+        Collections.reverse(walk);
+      }
+      return walk(walk, 0, at, at.limit(), new ArrayList<>());
+    }
+    return each(pieces.size(), i -> fetch(pieces.get(i).range(), at))
+        .thenApply(parts -> RangeMerge.merge(at.revision(), parts, at));
+  }
+
+  /** Reads one region after the other, in the requested order, until the limit is reached. */
+  private CompletableFuture<RangeResult> walk(
+      List<Piece> pieces, int from, RangeOptions at, long left, List<RangeResult> parts) {
+    if (from == pieces.size()) {
+      return CompletableFuture.completedFuture(joined(parts, at));
+    }
+    if (left == 0 && !at.count()) {
+      return anyLeft(pieces, from, at).thenApply(any -> {
+        parts.add(new RangeResult(at.revision(), List.of(), any, 0));
+        return joined(parts, at);
+      });
+    }
+    if (left == 0) {
+      RangeOptions probe = at.withLimit(1).withKeysOnly();
+      return each(pieces.size() - from, i -> fetch(pieces.get(from + i).range(), probe))
+          .thenApply(probes -> {
+            for (RangeResult each : probes) {
+              boolean any = !each.kvs().isEmpty();
+              parts.add(new RangeResult(each.revision(), List.of(), any, each.count()));
+            }
+            return joined(parts, at);
+          });
+    }
+    return fetch(pieces.get(from).range(), at.withLimit(left)).thenCompose(part -> {
+      parts.add(part);
+      return walk(pieces, from + 1, at, left - part.kvs().size(), parts);
+    });
+  }
+
+  /** Returns whether keys remain beyond the limit. Stops at the first region that has one. */
+  private CompletableFuture<Boolean> anyLeft(List<Piece> pieces, int from, RangeOptions at) {
+    if (from == pieces.size()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return fetch(pieces.get(from).range(), at.withLimit(1).withKeysOnly())
+        .thenCompose(probe -> probe.kvs().isEmpty()
+            ? anyLeft(pieces, from + 1, at)
+            : CompletableFuture.completedFuture(true));
+  }
+
+  /** Merges the parts. They are in the order of the scan, and the merge needs key order. */
+  private static RangeResult joined(List<RangeResult> parts, RangeOptions at) {
+    List<RangeResult> inKeyOrder = new ArrayList<>(parts);
+    if (at.order() == SortOrder.DESCENDING) {
+      Collections.reverse(inKeyOrder);
+    }
+    return RangeMerge.merge(at.revision(), inKeyOrder, at);
+  }
+
+  /** Reads the part of one region, page by page if the store limits the response size. */
+  private CompletableFuture<RangeResult> fetch(KeyRange part, RangeOptions how) {
+    return page(part, how)
+        .thenCompose(first -> isLimitedBySize(first, how)
+            ? rest(part, how, first, new ArrayList<>(first.kvs()))
+            : CompletableFuture.completedFuture(first));
+  }
+
+  private CompletableFuture<RangeResult> rest(
+      KeyRange part, RangeOptions how, RangeResult first, List<KeyValue> read) {
+    Bytes next = read.get(read.size() - 1).key().next();
+    RangeOptions pinned = how.revision() > 0 ? how : how.at(first.revision()).withBelowCompacted();
+    RangeOptions onward =
+        pinned.withLimit(how.limit() == 0 ? 0 : how.limit() - read.size()).withoutCount();
+    return page(KeyRange.of(next, part.end()), onward).thenCompose(page -> {
+      read.addAll(page.kvs());
+      if (isLimitedBySize(page, onward)) {
+        return rest(part, how, first, read);
+      }
+      return CompletableFuture.completedFuture(
+          new RangeResult(first.revision(), read, page.more(), first.count()));
+    });
+  }
+
+  private static boolean isLimitedBySize(RangeResult page, RangeOptions how) {
+    return page.more()
+        && how.inKeyOrder()
+        && !page.kvs().isEmpty()
+        && (how.limit() == 0 || page.kvs().size() < how.limit());
+  }
+
+  private CompletableFuture<RangeResult> page(KeyRange part, RangeOptions how) {
+    RangeRequest.Builder request = Messages.range(part, how);
+    if (memory != AnswerMemory.UNLIMITED) {
+      // Many small keys need much more heap than their bytes. Small pages let the caller count them
+      // in time.
+      request.setPageBytes(COUNTED_PAGE_BYTES);
+    }
+    return regions
+        .execute(
+            new RegionOperation.RangePart(part, request.build(), respectsLocks),
+            deadlineNanos,
+            /* direct= */ true)
+        .thenApply(memory::count);
+  }
+
+  /** Runs n steps, a limited number at the same time. Returns the results in the order of the steps. */
+  private CompletableFuture<List<RangeResult>> each(
+      int n, IntFunction<CompletableFuture<RangeResult>> step) {
+    RangeResult[] results = new RangeResult[n];
+    CompletableFuture<List<RangeResult>> all = new CompletableFuture<>();
+    if (n == 0) {
+      all.complete(List.of());
+      return all;
+    }
+    AtomicInteger next = new AtomicInteger();
+    AtomicInteger left = new AtomicInteger(n);
+    Runnable lane = new Runnable() {
+      @Override
+      public void run() {
+        int i = next.getAndIncrement();
+        if (i >= n || all.isDone()) {
+          return;
+        }
+        var unused = step.apply(i).whenComplete((result, failure) -> {
+          if (failure != null) {
+            all.completeExceptionally(failure);
+            return;
+          }
+          results[i] = result;
+          if (left.decrementAndGet() == 0) {
+            all.complete(List.of(results));
+          } else {
+            run();
+          }
+        });
+      }
+    };
+    for (int i = 0; i < Math.min(n, parallelism); i++) {
+      lane.run();
+    }
+    return all;
+  }
+}

@@ -1,0 +1,72 @@
+package io.quorate.client.kv;
+
+import io.quorate.client.CopiedChange;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RefusedException;
+import io.quorate.client.call.CallResults;
+import io.quorate.client.call.Messages;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.call.RegionOperation;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.RestoreRequest;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes versions with their original revisions, over any number of regions. Owned by {@link QuorateClient}.
+ * Thread-safe.
+ */
+public record Restoring(RegionClient regions) {
+  /** Restores keys, which must be in key order. Idempotent. */
+  public CompletableFuture<Boolean> restore(List<KeyValue> kvs) {
+    return write(kvs.stream().map(CopiedChange::new).toList(), false);
+  }
+
+  /** Writes changes of another cluster, which must be in their order. Idempotent. */
+  public CompletableFuture<Boolean> copy(List<CopiedChange> changes) {
+    // The sort is stable: the changes of each key remain in their order.
+    return write(
+        changes.stream()
+            .sorted(Comparator.comparing(change -> change.kv().key()))
+            .toList(),
+        true);
+  }
+
+  private CompletableFuture<Boolean> write(List<CopiedChange> versions, boolean newestWins) {
+    if (versions.isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    RestoreRequest.Builder request = RestoreRequest.newBuilder().setNewestWins(newestWins);
+    versions.forEach(version -> request.addKvs(Messages.keyValue(version.kv())));
+    if (newestWins) {
+      versions.forEach(version -> request.addSubs(version.sub()));
+    }
+    KeyRange span = KeyRange.of(
+        versions.get(0).kv().key(), versions.get(versions.size() - 1).kv().key().next());
+    return regions
+        .execute(
+            new RegionOperation.Restore(span, request.build()),
+            regions.deadlineNanos(Optional.empty()),
+            /* direct= */ true)
+        .exceptionallyCompose(failure -> {
+          boolean halves = CallResults.unwrap(failure) instanceof RefusedException refused
+              && needsHalves(refused)
+              && versions.size() > 1;
+          int middle = versions.size() / 2;
+          return halves
+              ? write(versions.subList(0, middle), newestWins)
+                  .thenCompose(done -> write(versions.subList(middle, versions.size()), newestWins))
+              : CompletableFuture.failedFuture(failure);
+        });
+  }
+
+  /** Returns whether a batch may pass in two parts. */
+  public static boolean needsHalves(RefusedException refused) {
+    return refused.code() == RefusalCode.SPANS_REGIONS
+        || refused.code() == RefusalCode.REQUEST_TOO_LARGE;
+  }
+}
