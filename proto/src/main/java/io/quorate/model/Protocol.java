@@ -23,7 +23,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
    * it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 7;
+  public static final int FEATURE_LEVEL_MAX = 8;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
@@ -42,6 +42,9 @@ public final class Protocol {
 
   /** Feature level from which a retried write is recognized until the GC safe point, however many revisions have passed. */
   public static final int LASTING_RETRIES = 7;
+
+  /** Feature level from which a put or an update of a number can keep the deadline of its key. */
+  public static final int KEPT_DEADLINES = 8;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
