@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.util.ThreadId;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
+import io.quorate.raft.host.replication.FlowControl;
 import io.quorate.raft.jraft.JraftFields;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +39,13 @@ final class Followers {
     this.host = host;
   }
 
-  /** Sets the replicators after the node has started. */
+  /** Sets the replicators after the node has started, and limits what they send ahead. */
   void begin(ReplicatorGroup of) {
+    group
+        .node()
+        .locked(() -> FlowControl.install(
+            group.node(),
+            follower -> host.transport().window(host.peers().store(follower.getEndpoint()))));
     replicators = of;
   }
 

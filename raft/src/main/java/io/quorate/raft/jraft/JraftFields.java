@@ -11,7 +11,9 @@ import com.alipay.sofa.jraft.core.FSMCallerImpl;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.ReadOnlyServiceImpl;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.core.ReplicatorGroupImpl;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.option.ReplicatorOptions;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
@@ -57,6 +59,8 @@ public final class JraftFields {
       field(NodeImpl.class, "lastLeaderTimestamp", long.class);
   private static final Field READ_SCANNER =
       field(ReadOnlyServiceImpl.class, "scheduledExecutorService", ScheduledExecutorService.class);
+  private static final Field REPLICATOR_OPTIONS =
+      field(ReplicatorGroupImpl.class, "commonOptions", ReplicatorOptions.class);
   private static final Field HAS_SUCCEEDED = field(Replicator.class, "hasSucceeded", boolean.class);
   private static final Field REPLICATOR_LOCK = field(ThreadId.class, "lock", ReentrantLock.class);
   private static final Method REGISTER_CHANGE = method(
@@ -136,11 +140,17 @@ public final class JraftFields {
 
   /** Sets the time of the last contact with the leader, or of a leader with its majority, in jraft's monotonic milliseconds. */
   public static void setLeaderContact(NodeImpl node, long millis) {
-    try {
-      LEADER_CONTACT.setLong(node, millis);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(LEADER_CONTACT + " is not accessible", e);
-    }
+    set(LEADER_CONTACT, node, millis);
+  }
+
+  /** The options that jraft copies for each new replicator. */
+  public static ReplicatorOptions replicatorOptions(ReplicatorGroup replicators) {
+    return (ReplicatorOptions) get(REPLICATOR_OPTIONS, replicators);
+  }
+
+  /** Replaces the options of future replicators; under the node's lock. */
+  public static void setReplicatorOptions(ReplicatorGroup replicators, ReplicatorOptions options) {
+    set(REPLICATOR_OPTIONS, replicators, options);
   }
 
   public static ReentrantLock lock(ThreadId replicator) {
@@ -198,6 +208,14 @@ public final class JraftFields {
     } catch (NoSuchMethodException e) {
       throw new IllegalStateException(
           "this jraft version has no " + owner.getName() + "." + name, e);
+    }
+  }
+
+  private static void set(Field field, Object instance, Object value) {
+    try {
+      field.set(instance, value);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(field + " is not accessible", e);
     }
   }
 

@@ -84,7 +84,7 @@ final class GroupRpcClient implements RpcClient {
       Endpoint endpoint,
       Object request,
       @Nullable InvokeContext context,
-      InvokeCallback callback,
+      InvokeCallback done,
       long timeoutMs) {
     GroupRpc rpc = options;
     if (rpc == null) {
@@ -94,6 +94,10 @@ final class GroupRpcClient implements RpcClient {
       return;
     }
     PeerLink link = links.computeIfAbsent(endpoint, to -> rpc.transport().link(rpc.store(to)));
+    InvokeCallback callback =
+        request instanceof AppendEntriesRequest entries && entries.getEntriesCount() > 0
+            ? rpc.transport().window(link.store()).track(entries.getSerializedSize(), done)
+            : done;
     // A follower fetches the pieces of a snapshot.
     if (!rpc.transport().isSending() && !(request instanceof GetFileRequest)) {
       link.fail(callback, "this store takes no part in its groups for now");

@@ -34,6 +34,7 @@ public final class RaftTransport implements AutoCloseable {
   private final RaftTransportService service;
   private final BatchCounter leaderChecks = new BatchCounter();
   private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
+  private final Map<Long, SendWindow> windows = new ConcurrentHashMap<>();
   private volatile BooleanSupplier sending = () -> true;
   private volatile boolean closed;
 
@@ -109,6 +110,20 @@ public final class RaftTransport implements AutoCloseable {
   /** Leadership checks sent to other stores, and the groups in them. */
   public BatchCounter leaderChecks() {
     return leaderChecks;
+  }
+
+  /** Returns the limit for the log entries that are sent to a store and have no response yet. */
+  public SendWindow window(long store) {
+    return windows.computeIfAbsent(
+        store, id -> new SendWindow(this::windowBytes, MailboxThreads.shared().log()));
+  }
+
+  /**
+   * Each store has an equal share, so a slow store cannot delay the entries for the others. All shares together are half
+   * of the limit for messages, because a queued request is in memory twice: in jraft, and encoded.
+   */
+  private long windowBytes() {
+    return config.totalQueuedBytes() / 2 / Math.max(2, windows.size());
   }
 
   /** The way to a store; never ends, but may be down. */

@@ -1,5 +1,6 @@
 package io.quorate.raft.counter;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -8,12 +9,19 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Drops all messages to and from isolated stores without closing their connections. Thread-safe. */
 final class Partition {
   private final Set<Long> cut = ConcurrentHashMap.newKeySet();
+  private final Map<Long, Long> droppedBytes = new ConcurrentHashMap<>();
+
+  /** Returns the bytes of all dropped requests of a store. */
+  long droppedBytes(long from) {
+    return droppedBytes.getOrDefault(from, 0L);
+  }
 
   void isolate(long store) {
     cut.add(store);
@@ -71,6 +79,8 @@ final class Partition {
     public void sendMessage(Q message) {
       if (!swallows(from, to)) {
         super.sendMessage(message);
+      } else if (message instanceof MessageLite frame) {
+        droppedBytes.merge(from, (long) frame.getSerializedSize(), Long::sum);
       }
     }
   }
