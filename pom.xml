@@ -89,6 +89,8 @@
     <flatten.dependencies>direct</flatten.dependencies>
     <deploy.skip>true</deploy.skip>
     <!-- "none" in modules of which f29f8852 kept only a part of fedf471's API: the comparison with f29f8852 covers that part. -->
+    <api.741beee4.phase>verify</api.741beee4.phase>
+    <api.f29f8852.phase>verify</api.f29f8852.phase>
     <api.fedf471.phase>verify</api.fedf471.phase>
   </properties>
 
@@ -331,7 +333,16 @@
           </configuration>
           <executions>
             <execution>
-              <id>f29f8852</id><phase>verify</phase><goals><goal>cmp</goal></goals>
+              <!-- Only the types marked @Api. The earlier releases had no marks, so their baselines hold all public types. -->
+              <id>741beee4</id><phase>${api.741beee4.phase}</phase><goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>741beee4</version></dependency>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>f29f8852</id><phase>${api.f29f8852.phase}</phase><goals><goal>cmp</goal></goals>
               <configuration>
                 <oldVersion>
                   <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>f29f8852</version></dependency>

@@ -11,6 +11,11 @@
   <name>Quorate datamove</name>
   <description>Backup, restore, archive, feeds into files and Kafka, mirror, and migration from etcd.</description>
 
+  <properties>
+    <api.f29f8852.phase>none</api.f29f8852.phase>
+    <api.fedf471.phase>none</api.fedf471.phase>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId></dependency>
@@ -36,6 +41,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
+      <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>
