@@ -8,6 +8,7 @@ import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Puts the key that consists of a prefix and the revision of the command. Never part of a {@link Txn}.
@@ -30,6 +31,31 @@ public record Append(Bytes prefix, Bytes from, Bytes value, long ttlMillis) impl
   public KeyRange candidates() {
     return KeyRange.of(from, key(Long.MAX_VALUE).next());
   }
+
+  @Override
+  public OperationType type() {
+    return OperationType.APPEND;
+  }
+
+  @Override
+  public int weight() {
+    return 48 + 2 * from.length() + value.length();
+  }
+
+  @Override
+  public boolean addsData() {
+    return true;
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    return from.startsWith(prefix) && !candidates().isEmpty() && !from.isEmpty()
+        ? Validation.checkTtl(ttlMillis, false)
+        : Optional.of(Refusal.invalid("quorate: an append must start at a key of its sequence"));
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public boolean within(KeyRange range) {

@@ -1,8 +1,10 @@
 package io.quorate.region.command;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Replaces a read inside a transaction whose revision was compacted when the transaction received its own revision. The
@@ -12,6 +14,29 @@ import java.util.function.Consumer;
  * @param compacted compacted revision
  */
 public record BelowCompacted(KeyRange range, long compacted) implements Operation {
+  @Override
+  public OperationType type() {
+    return OperationType.BELOW_COMPACTED;
+  }
+
+  @Override
+  public int weight() {
+    return 48 + range.start().length() + range.end().length();
+  }
+
+  @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
+
   @Override
   public boolean within(KeyRange region) {
     return range.isEmpty() || region.contains(range);

@@ -1,10 +1,12 @@
 package io.quorate.region.command;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Deletes the keys of a range. Writes nothing if there are none.
@@ -13,6 +15,29 @@ import java.util.function.Consumer;
  * @param previous whether to return the deleted versions
  */
 public record DeleteRange(KeyRange range, boolean previous) implements Command {
+  @Override
+  public OperationType type() {
+    return OperationType.DELETE_RANGE;
+  }
+
+  @Override
+  public int weight() {
+    return 48 + range.start().length() + range.end().length();
+  }
+
+  @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    return Validation.checkKey(range);
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
+
   @Override
   public boolean within(KeyRange region) {
     return range.isEmpty() || region.contains(range);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Creates many keys at one revision, with an event for each. Keys that exist with the same value are skipped, so a retry changes
@@ -25,8 +26,8 @@ public record Import(List<Entry> entries) implements Command {
     entries = List.copyOf(entries);
   }
 
-  /** Returns a refusal that does not depend on the state. */
-  Optional<Refusal> malformed() {
+  @Override
+  public Optional<Refusal> malformed() {
     boolean ascending = true;
     Bytes last = Bytes.EMPTY;
     for (Entry entry : entries) {
@@ -49,6 +50,19 @@ public record Import(List<Entry> entries) implements Command {
   public int featureLevel() {
     return Protocol.WHOLE_RANGES;
   }
+
+  @Override
+  public OperationType type() {
+    return OperationType.IMPORT;
+  }
+
+  @Override
+  public boolean addsData() {
+    return true;
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public boolean within(KeyRange range) {
@@ -88,11 +102,12 @@ public record Import(List<Entry> entries) implements Command {
     return Result.Imported.DONE;
   }
 
-  /** Estimates the size in a log entry, in bytes. */
+  @Override
   public int weight() {
-    return entries.stream()
-        .mapToInt(entry -> 8 + entry.key().length() + entry.value().length())
-        .sum();
+    return 48
+        + entries.stream()
+            .mapToInt(entry -> 8 + entry.key().length() + entry.value().length())
+            .sum();
   }
 
   /** Writes the fields into a log entry. */

@@ -6,6 +6,7 @@ import io.quorate.region.mvcc.ByteWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** A command on a lease, in its owner region or in a region with its keys. Never part of a transaction. */
 public non-sealed interface LeaseCommand extends Command {
@@ -21,10 +22,23 @@ public non-sealed interface LeaseCommand extends Command {
   /** Writes the command into a log entry, starting with its kind. */
   void write(ByteWriter out);
 
-  /** Estimates the size of the command in a log entry, in bytes. */
+  @Override
   default int weight() {
     return 64;
   }
+
+  @Override
+  default OperationType type() {
+    return OperationType.LEASE;
+  }
+
+  @Override
+  default Optional<Refusal> malformed() {
+    return Optional.empty();
+  }
+
+  @Override
+  default void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   default boolean within(KeyRange range) {

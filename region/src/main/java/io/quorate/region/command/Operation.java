@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** An operation that a branch of a transaction can contain. */
-public sealed interface Operation permits Command, Read, BelowCompacted {
+public sealed interface Operation extends OperationProperties
+    permits Command, Read, BelowCompacted {
   /** Returns whether the range contains all keys that the operation may read or write, in all branches. */
   boolean within(KeyRange range);
 

@@ -7,6 +7,7 @@ import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Writes one key.
@@ -46,6 +47,41 @@ public record Put(
 
   public static Put of(Bytes key, Bytes value) {
     return new Put(key, value, 0, false, false, false);
+  }
+
+  @Override
+  public OperationType type() {
+    return OperationType.PUT;
+  }
+
+  @Override
+  public int weight() {
+    return 48 + key.length() + value.length();
+  }
+
+  @Override
+  public boolean addsData() {
+    return true;
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    if (key.isEmpty()) {
+      return Optional.of(Refusal.KEY_NOT_PROVIDED);
+    }
+    if (ignoreValue && !value.isEmpty()) {
+      return Optional.of(Refusal.VALUE_PROVIDED);
+    }
+    return ignoreLease && lease != 0
+        ? Optional.of(Refusal.LEASE_PROVIDED)
+        : Validation.checkTtl(ttlMillis, ignoreLease || lease != 0);
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {
+    if (lease != 0) {
+      to.accept(key, lease);
+    }
   }
 
   @Override

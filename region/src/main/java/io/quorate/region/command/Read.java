@@ -1,9 +1,11 @@
 package io.quorate.region.command;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.RangeQuery;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A range read inside a transaction. It sees the writes of earlier operations.
@@ -11,6 +13,29 @@ import java.util.function.Consumer;
  * @param query the result is never split into pages
  */
 public record Read(RangeQuery query) implements Operation {
+  @Override
+  public OperationType type() {
+    return OperationType.READ;
+  }
+
+  @Override
+  public int weight() {
+    return 64 + query.range().start().length() + query.range().end().length();
+  }
+
+  @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    return Validation.check(query);
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
+
   @Override
   public boolean within(KeyRange region) {
     return query.range().isEmpty() || region.contains(query.range());

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Writes versions with their original revisions: keys of a backup, or changes copied from another cluster. Creates no
@@ -42,8 +43,8 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
     this(kvs, false);
   }
 
-  /** Returns a refusal that does not depend on the state. */
-  Optional<Refusal> malformed() {
+  @Override
+  public Optional<Refusal> malformed() {
     if (kvs.size() > MAX_KEYS) {
       return invalid("one request may restore at most " + MAX_KEYS + " keys");
     }
@@ -77,6 +78,33 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
       return Protocol.KEY_OPERATIONS;
     }
     return newestWins ? Protocol.COPY_CHANGES : Protocol.FEATURE_LEVEL;
+  }
+
+  @Override
+  public OperationType type() {
+    return OperationType.RESTORE;
+  }
+
+  @Override
+  public int weight() {
+    return 48
+        + kvs.stream()
+            .mapToInt(kv -> 32 + kv.key().length() + kv.version().value().length())
+            .sum();
+  }
+
+  @Override
+  public boolean addsData() {
+    return true;
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {
+    for (KeyVersion kv : kvs) {
+      if (kv.version().lease() != 0) {
+        to.accept(kv.key(), kv.version().lease());
+      }
+    }
   }
 
   @Override

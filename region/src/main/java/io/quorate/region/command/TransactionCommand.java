@@ -29,8 +29,18 @@ public non-sealed interface TransactionCommand extends Command {
   /** Writes the command into a log entry, starting with its kind. */
   void write(ByteWriter out);
 
-  /** Estimates the size of the command in a log entry, in bytes. */
+  @Override
   int weight();
+
+  @Override
+  default OperationType type() {
+    return OperationType.TRANSACTION;
+  }
+
+  @Override
+  default Optional<Refusal> malformed() {
+    return Optional.empty();
+  }
 
   @Override
   default void addTouched(Consumer<KeyRange> to) {

@@ -1,11 +1,14 @@
 package io.quorate.region.command;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 /**
  * An etcd transaction: if, then, else. All compares and checks, including nested ones, are evaluated on the state
@@ -22,6 +25,42 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     compares = List.copyOf(compares);
     success = List.copyOf(success);
     failure = List.copyOf(failure);
+  }
+
+  @Override
+  public OperationType type() {
+    return OperationType.TXN;
+  }
+
+  @Override
+  public int weight() {
+    int weight = 48;
+    for (Compare compare : compares) {
+      weight += 32
+          + compare.range().start().length()
+          + compare.range().end().length()
+          + compare.value().length();
+    }
+    return weight + operations().mapToInt(Operation::weight).sum();
+  }
+
+  @Override
+  public boolean addsData() {
+    return operations().anyMatch(Operation::addsData);
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    return Validation.checkTxn(this);
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {
+    operations().forEach(operation -> operation.addLeased(to));
+  }
+
+  private Stream<Operation> operations() {
+    return Stream.concat(success.stream(), failure.stream());
   }
 
   @Override

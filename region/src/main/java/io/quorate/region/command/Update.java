@@ -7,6 +7,7 @@ import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.Version;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** Changes the number at a key. The key keeps its lease or time to live; the time starts again. */
 public record Update(Bytes key, NumberChange change) implements Command {
@@ -14,6 +15,29 @@ public record Update(Bytes key, NumberChange change) implements Command {
   public int featureLevel() {
     return Protocol.KEY_OPERATIONS;
   }
+
+  @Override
+  public OperationType type() {
+    return OperationType.UPDATE;
+  }
+
+  @Override
+  public int weight() {
+    return 48 + key.length();
+  }
+
+  @Override
+  public boolean addsData() {
+    return true;
+  }
+
+  @Override
+  public Optional<Refusal> malformed() {
+    return Validation.check(key);
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public boolean within(KeyRange range) {

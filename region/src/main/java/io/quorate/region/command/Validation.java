@@ -19,11 +19,7 @@ public final class Validation {
 
   /** Returns a refusal if the command is invalid. */
   public static Optional<Refusal> check(Command command) {
-    if (command instanceof Txn txn) {
-      Optional<Refusal> refusal = checkTxn(txn, Protocol.MAX_TXN_OPERATIONS);
-      return refusal.isPresent() ? refusal : checkKeys(txn);
-    }
-    return checkOperation(command, Protocol.MAX_TXN_OPERATIONS);
+    return command.malformed();
   }
 
   /** Returns a refusal if the query is invalid. */
@@ -39,51 +35,10 @@ public final class Validation {
     return key.isEmpty() ? Optional.of(Refusal.KEY_NOT_PROVIDED) : FINE;
   }
 
-  private static Optional<Refusal> checkKey(KeyRange range) {
+  static Optional<Refusal> checkKey(KeyRange range) {
     return range.start().isEmpty() && range.isSingle()
         ? Optional.of(Refusal.KEY_NOT_PROVIDED)
         : FINE;
-  }
-
-  private static Optional<Refusal> checkOperation(Operation operation, int budget) {
-    if (operation instanceof Put put) {
-      return checkPut(put);
-    }
-    if (operation instanceof Update update) {
-      return check(update.key());
-    }
-    if (operation instanceof Append append) {
-      return append.from().startsWith(append.prefix())
-              && !append.candidates().isEmpty()
-              && !append.from().isEmpty()
-          ? checkTtl(append.ttlMillis(), false)
-          : Optional.of(Refusal.invalid("quorate: an append must start at a key of its sequence"));
-    }
-    if (operation instanceof DeleteRange delete) {
-      return checkKey(delete.range());
-    }
-    if (operation instanceof Read read) {
-      return check(read.query());
-    }
-    if (operation instanceof Import batch) {
-      return batch.malformed();
-    }
-    if (operation instanceof Restore restore) {
-      return restore.malformed();
-    }
-    return operation instanceof Txn txn ? checkTxn(txn, budget) : FINE;
-  }
-
-  private static Optional<Refusal> checkPut(Put put) {
-    if (put.key().isEmpty()) {
-      return Optional.of(Refusal.KEY_NOT_PROVIDED);
-    }
-    if (put.ignoreValue() && !put.value().isEmpty()) {
-      return Optional.of(Refusal.VALUE_PROVIDED);
-    }
-    return put.ignoreLease() && put.lease() != 0
-        ? Optional.of(Refusal.LEASE_PROVIDED)
-        : checkTtl(put.ttlMillis(), put.ignoreLease() || put.lease() != 0);
   }
 
   /** Returns a refusal if a key cannot have this time to live. */
@@ -94,6 +49,10 @@ public final class Validation {
     return ttlMillis > 0 && leased
         ? Optional.of(Refusal.invalid("quorate: a key has either a lease or a time to live"))
         : FINE;
+  }
+
+  static Optional<Refusal> checkTxn(Txn txn) {
+    return checkTxn(txn, Protocol.MAX_TXN_OPERATIONS).or(() -> checkKeys(txn));
   }
 
   /**
@@ -114,7 +73,9 @@ public final class Validation {
     }
     for (List<Operation> branch : List.of(txn.success(), txn.failure())) {
       for (Operation operation : branch) {
-        Optional<Refusal> refusal = checkOperation(operation, budget - largest);
+        Optional<Refusal> refusal = operation instanceof Txn nested
+            ? checkTxn(nested, budget - largest)
+            : operation.malformed();
         if (refusal.isPresent()) {
           return refusal;
         }
@@ -133,14 +94,10 @@ public final class Validation {
   private static Footprint footprint(List<Operation> operations) {
     Footprint all = new Footprint();
     for (Operation operation : operations) {
-      if (operation instanceof Put put) {
-        all.put(put.key());
-      } else if (operation instanceof Update update) {
-        all.put(update.key());
-      } else if (operation instanceof DeleteRange delete) {
-        all.delete(delete.range());
-      } else if (operation instanceof Txn txn) {
+      if (operation instanceof Txn txn) {
         all.either(footprint(txn.success()), footprint(txn.failure()));
+      } else {
+        operation.addWritten(operation.addsData() ? key -> all.put(key.start()) : all::delete);
       }
     }
     return all;

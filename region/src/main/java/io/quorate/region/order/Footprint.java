@@ -2,18 +2,9 @@ package io.quorate.region.order;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.region.command.Append;
-import io.quorate.region.command.Compare;
-import io.quorate.region.command.DeleteRange;
-import io.quorate.region.command.Import;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Put;
-import io.quorate.region.command.Read;
-import io.quorate.region.command.Restore;
-import io.quorate.region.command.TransactionCommand;
-import io.quorate.region.command.Txn;
-import io.quorate.region.command.Update;
 import io.quorate.region.command.lease.ExpireKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,54 +43,21 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
 
   private static Footprint collect(Operation operation, boolean reads) {
     if (operation instanceof Put put) {
+      // The most frequent operation needs no lists.
       return of(put.key());
     }
-    if (operation instanceof DeleteRange delete) {
-      return of(delete.range());
+    if (operation instanceof LeaseCommand lease && (reads || lease instanceof ExpireKeys)) {
+      // The range that a lease command may change extends beyond the region.
+      return new Footprint(lease.routes(), List.of());
     }
-    if (operation instanceof Append append) {
-      return reads ? of(append.from()) : of(append.candidates());
+    List<Bytes> keys = new ArrayList<>(1);
+    List<KeyRange> ranges = new ArrayList<>(0);
+    if (reads) {
+      operation.addTouched(range -> add(range, keys, ranges));
+    } else {
+      operation.addWritten(range -> add(range, keys, ranges));
     }
-    if (operation instanceof ExpireKeys expiry) {
-      return new Footprint(expiry.routes(), List.of());
-    }
-    if (operation instanceof LeaseCommand lease) {
-      return reads ? new Footprint(lease.routes(), List.of()) : of(lease.written());
-    }
-    if (operation instanceof TransactionCommand transaction && reads) {
-      return new Footprint(transaction.routes(), transaction.reaches());
-    }
-    List<Bytes> keys = new ArrayList<>();
-    List<KeyRange> ranges = new ArrayList<>();
-    add(operation, reads, keys, ranges);
     return new Footprint(keys, ranges);
-  }
-
-  private static void add(
-      Operation operation, boolean reads, List<Bytes> keys, List<KeyRange> ranges) {
-    if (operation instanceof Put put) {
-      keys.add(put.key());
-    } else if (operation instanceof Update update) {
-      keys.add(update.key());
-    } else if (operation instanceof DeleteRange delete) {
-      add(delete.range(), keys, ranges);
-    } else if (operation instanceof Txn txn) {
-      if (reads) {
-        for (Compare compare : txn.compares()) {
-          add(compare.range(), keys, ranges);
-        }
-      }
-      txn.success().forEach(inner -> add(inner, reads, keys, ranges));
-      txn.failure().forEach(inner -> add(inner, reads, keys, ranges));
-    } else if (operation instanceof Import batch) {
-      add(batch.span(), keys, ranges);
-    } else if (operation instanceof Restore restore) {
-      restore.kvs().forEach(kv -> keys.add(kv.key()));
-    } else if (operation instanceof TransactionCommand transaction) {
-      transaction.addWritten(range -> add(range, keys, ranges));
-    } else if (reads && operation instanceof Read read) {
-      add(read.query().range(), keys, ranges);
-    }
   }
 
   private static void add(KeyRange range, List<Bytes> keys, List<KeyRange> ranges) {

@@ -197,7 +197,7 @@ final class AdmissionController {
 
   /** Admits a write when the store's throttle allows it. Only writes that add data wait, so commits and deletions pass. */
   private void whenInTurn(Call call, Command command) {
-    long delay = SpaceDemand.of(command) && context.term() != 0
+    long delay = command.addsData() && context.term() != 0
         ? throttle.reserve(call.bytes(), context.now())
         : 0;
     if (delay == 0) {
@@ -271,7 +271,7 @@ final class AdmissionController {
    */
   private boolean isWithoutSpace(Call call, Command command) {
     return !call.idempotencyKey().repeated()
-        && SpaceDemand.of(command)
+        && command.addsData()
         && space.refuses(store.epochState().descriptor());
   }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Everything that a transaction writes in one region, and everything it read there that must not have changed.
@@ -79,6 +80,20 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
 
   public void addWritten(Consumer<KeyRange> to) {
     writes.forEach(write -> to.accept(write.keys()));
+  }
+
+  /** Returns whether any write is not a deletion. */
+  public boolean addsData() {
+    return writes.stream().anyMatch(write -> !write.intent().delete());
+  }
+
+  /** Passes each key that is attached to a lease, with the id of the lease. */
+  public void addLeased(ObjLongConsumer<Bytes> to) {
+    for (Write write : writes) {
+      if (write.intent().lease() != 0) {
+        to.accept(write.key(), write.intent().lease());
+      }
+    }
   }
 
   public int weight() {

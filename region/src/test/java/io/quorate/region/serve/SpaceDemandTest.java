@@ -10,6 +10,7 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Restore;
@@ -53,7 +54,7 @@ class SpaceDemandTest {
             new Txn(List.of(), List.of(new Txn(List.of(), List.of(), List.of(PUT))), List.of()),
             prewrite(false),
             new OnePhaseCommit(TXN, 5, writes(false))))
-        .allMatch(SpaceDemand::of);
+        .allMatch(Command::addsData);
   }
 
   @Test
@@ -64,7 +65,7 @@ class SpaceDemandTest {
             new Txn(List.of(), List.of(DELETE), List.of()),
             prewrite(true),
             new OnePhaseCommit(TXN, 5, writes(true))))
-        .noneMatch(SpaceDemand::of);
+        .noneMatch(Command::addsData);
   }
 
   @Test

@@ -170,88 +170,47 @@ public final class LogCodec {
     return IdempotencyKey.NONE;
   }
 
-  /** Estimates the size of the operation in a log entry, in bytes. Used for batch limits. */
+  /** Returns {@link Operation#weight}. */
   public static int weight(Operation operation) {
-    if (operation instanceof Put put) {
-      return 48 + put.key().length() + put.value().length();
-    }
-    if (operation instanceof Update update) {
-      return 48 + update.key().length();
-    }
-    if (operation instanceof Append append) {
-      return 48 + 2 * append.from().length() + append.value().length();
-    }
-    if (operation instanceof DeleteRange delete) {
-      return 48 + weight(delete.range());
-    }
-    if (operation instanceof Read read) {
-      return 64 + weight(read.query().range());
-    }
-    if (operation instanceof LeaseCommand lease) {
-      return lease.weight();
-    }
-    if (operation instanceof TransactionCommand transaction) {
-      return transaction.weight();
-    }
-    int weight = 48;
-    if (operation instanceof Import batch) {
-      weight += batch.weight();
-    }
-    if (operation instanceof Restore restore) {
-      for (KeyVersion kv : restore.kvs()) {
-        weight += 32 + kv.key().length() + kv.version().value().length();
-      }
-    }
-    if (operation instanceof Txn txn) {
-      for (Compare compare : txn.compares()) {
-        weight += 32 + weight(compare.range()) + compare.value().length();
-      }
-      for (Operation inner : txn.success()) {
-        weight += weight(inner);
-      }
-      for (Operation inner : txn.failure()) {
-        weight += weight(inner);
-      }
-    }
-    return weight;
-  }
-
-  private static int weight(KeyRange range) {
-    return range.start().length() + range.end().length();
+    return operation.weight();
   }
 
   private static void write(ByteWriter out, Operation operation) {
-    if (operation instanceof Put put) {
-      out.putByte(put.ttlMillis() > 0 ? PUT_WITH_TTL : PUT)
-          .putByte(flags(put.previous(), put.ignoreValue(), put.ignoreLease()))
-          .putBytes(put.key())
-          .putBytes(put.value())
-          .putVarint(put.ttlMillis() > 0 ? put.ttlMillis() : put.lease());
-    } else if (operation instanceof Update update) {
-      LockCodec.write(out.putByte(UPDATE).putBytes(update.key()), update.change());
-    } else if (operation instanceof Append append) {
-      append.write(out.putByte(APPEND));
-    } else if (operation instanceof DeleteRange delete) {
-      out.putByte(DELETE).putByte(flags(delete.previous(), false, false));
-      write(out, delete.range());
-    } else if (operation instanceof Read read) {
-      out.putByte(READ);
-      write(out, read.query());
-    } else if (operation instanceof Import batch) {
-      batch.write(out.putByte(IMPORT));
-    } else if (operation instanceof Restore restore) {
-      write(out, restore);
-    } else if (operation instanceof BelowCompacted below) {
-      out.putByte(BELOW_COMPACTED);
-      write(out, below.range());
-      out.putVarint(below.compacted());
-    } else if (operation instanceof Txn txn) {
-      write(out, txn);
-    } else if (operation instanceof LeaseCommand lease) {
-      lease.write(out);
-    } else if (operation instanceof TransactionCommand transaction) {
-      transaction.write(out);
+    switch (operation.type()) {
+      case PUT -> write(out, (Put) operation);
+      case UPDATE -> write(out, (Update) operation);
+      case APPEND -> ((Append) operation).write(out.putByte(APPEND));
+      case DELETE_RANGE -> write(out, (DeleteRange) operation);
+      case READ -> write(out.putByte(READ), ((Read) operation).query());
+      case BELOW_COMPACTED -> write(out, (BelowCompacted) operation);
+      case TXN -> write(out, (Txn) operation);
+      case RESTORE -> write(out, (Restore) operation);
+      case IMPORT -> ((Import) operation).write(out.putByte(IMPORT));
+      case LEASE -> ((LeaseCommand) operation).write(out);
+      case TRANSACTION -> ((TransactionCommand) operation).write(out);
     }
+  }
+
+  private static void write(ByteWriter out, Put put) {
+    out.putByte(put.ttlMillis() > 0 ? PUT_WITH_TTL : PUT)
+        .putByte(flags(put.previous(), put.ignoreValue(), put.ignoreLease()))
+        .putBytes(put.key())
+        .putBytes(put.value())
+        .putVarint(put.ttlMillis() > 0 ? put.ttlMillis() : put.lease());
+  }
+
+  private static void write(ByteWriter out, Update update) {
+    LockCodec.write(out.putByte(UPDATE).putBytes(update.key()), update.change());
+  }
+
+  private static void write(ByteWriter out, DeleteRange delete) {
+    out.putByte(DELETE).putByte(flags(delete.previous(), false, false));
+    write(out, delete.range());
+  }
+
+  private static void write(ByteWriter out, BelowCompacted below) {
+    write(out.putByte(BELOW_COMPACTED), below.range());
+    out.putVarint(below.compacted());
   }
 
   private static void write(ByteWriter out, Restore restore) {

@@ -38,6 +38,11 @@ public record ExpireKeys(List<Expired> keys) implements LeaseCommand {
   }
 
   @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
   public List<Bytes> routes() {
     return keys.stream().map(Expired::key).toList();
   }

@@ -22,6 +22,11 @@ import java.util.Optional;
 
 /** A command on a lease in a region that contains its keys. */
 public sealed interface LeaseKeyCommand extends LeaseCommand {
+  @Override
+  default boolean addsData() {
+    return false;
+  }
+
   /**
    * Registers a lease, so that keys of the range can be put under it. The owner region has recorded the range before.
    *

@@ -23,6 +23,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand {
     return NO_KEYS;
   }
 
+  @Override
+  default boolean addsData() {
+    return false;
+  }
+
   /**
    * Grants a lease.
    *
@@ -30,6 +35,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand {
    * @param ttl TTL in seconds, already within the limits
    */
   record Grant(long id, long ttl) implements LeaseOwnerCommand {
+    @Override
+    public boolean addsData() {
+      return true;
+    }
+
     @Override
     public List<Bytes> routes() {
       return List.of(LeaseRecord.key(id));

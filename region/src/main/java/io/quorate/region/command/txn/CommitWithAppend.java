@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Commits a transaction at its primary key and writes its append. The key of the append depends on the commit revision,
@@ -108,6 +109,15 @@ public record CommitWithAppend(PrimaryTxnCommand.Commit commit, Append append, i
     LeaseChange.addMoves(key, newest, version, leases);
     return new ApplyResult(mutations, leases, committed.locks(), committed.outcome());
   }
+
+  /** The commit must pass, although it adds one key: it releases the locks of the transaction. */
+  @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public int weight() {

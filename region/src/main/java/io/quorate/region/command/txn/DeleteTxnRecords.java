@@ -14,6 +14,7 @@ import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.TxnRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /** Deletes the records of committed transactions that have no locks left in any region. Keeps rollback records. */
 public record DeleteTxnRecords(List<Decided> txns) implements TransactionCommand {
@@ -58,6 +59,14 @@ public record DeleteTxnRecords(List<Decided> txns) implements TransactionCommand
     }
     return ApplyResult.ofLocks(changes, new Outcome.Done(0, Result.Forgotten.DONE));
   }
+
+  @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public int weight() {

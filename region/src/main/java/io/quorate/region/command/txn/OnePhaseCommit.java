@@ -17,6 +17,7 @@ import io.quorate.region.transaction.TxnId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Commits a transaction whose keys are all in this region. One entry checks it against its start revision and writes
@@ -79,6 +80,16 @@ public record OnePhaseCommit(TxnId txn, long start, ReadWriteSet what)
   @Override
   public int featureLevel() {
     return what.featureLevel();
+  }
+
+  @Override
+  public boolean addsData() {
+    return what.addsData();
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {
+    what.addLeased(to);
   }
 
   @Override

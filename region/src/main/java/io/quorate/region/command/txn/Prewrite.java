@@ -24,6 +24,7 @@ import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Locks everything that a transaction writes and has read in this region, or nothing.
@@ -192,6 +193,16 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
   @Override
   public int featureLevel() {
     return what.featureLevel();
+  }
+
+  @Override
+  public boolean addsData() {
+    return what.addsData();
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {
+    what.addLeased(to);
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.quorate.region.transaction.TxnRecord;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A command that decides a transaction at its primary key. Only the first decision counts. */
@@ -25,6 +26,14 @@ public sealed interface PrimaryTxnCommand extends TransactionCommand {
 
   /** Returns the primary key. */
   Bytes key();
+
+  @Override
+  default boolean addsData() {
+    return false;
+  }
+
+  @Override
+  default void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   default boolean within(KeyRange range) {

@@ -13,6 +13,7 @@ import io.quorate.region.transaction.Ranges;
 import io.quorate.region.transaction.TxnId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Applies decisions of transactions to their other locks in this region. Ignores keys without locks, and does not
@@ -93,6 +94,14 @@ public record ResolveLocks(List<Resolution> resolutions) implements TransactionC
         release.changes(),
         new Outcome.Done(newest, new Result.Released(release.count(), release.hasMore())));
   }
+
+  @Override
+  public boolean addsData() {
+    return false;
+  }
+
+  @Override
+  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public int weight() {

@@ -1,29 +1,21 @@
 package io.quorate.region.serve.lease;
 
-import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.proto.RefusalCode;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Outcome;
-import io.quorate.region.command.Put;
 import io.quorate.region.command.Refusal;
-import io.quorate.region.command.Restore;
-import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.lease.LeaseKeyCommand;
-import io.quorate.region.command.txn.OnePhaseCommit;
-import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.lease.LeaseView;
-import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.OutcomeHandler;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.WriteQueue;
 import io.quorate.region.storage.RegionStore;
-import io.quorate.region.transaction.ReadWriteSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,54 +80,21 @@ public final class LeaseRegistrar {
 
   /** Returns whether the operation names a lease. */
   public static boolean namesLeases(Operation operation) {
-    if (operation instanceof Put put) {
-      return put.lease() != 0;
-    }
-    if (operation instanceof TransactionCommand) {
-      return writes(operation).stream().anyMatch(write -> write.intent().lease() != 0);
-    }
-    if (operation instanceof Restore restore) {
-      return restore.kvs().stream().anyMatch(kv -> kv.version().lease() != 0);
-    }
-    return operation instanceof Txn txn
-        && (txn.success().stream().anyMatch(LeaseRegistrar::namesLeases)
-            || txn.failure().stream().anyMatch(LeaseRegistrar::namesLeases));
-  }
-
-  /** Returns the writes of a transaction command in this region. */
-  private static List<ReadWriteSet.Write> writes(Operation operation) {
-    if (operation instanceof Prewrite prewrite) {
-      return prewrite.what().writes();
-    }
-    return operation instanceof OnePhaseCommit once ? once.what().writes() : List.of();
+    Set<Long> leases = new HashSet<>();
+    operation.addLeased((key, lease) -> leases.add(lease));
+    return !leases.isEmpty();
   }
 
   /** Returns the leases of the command without a registration that allows its keys. */
   private Set<Long> unregistered(Command command) {
     Set<Long> found = new TreeSet<>();
-    collect(command, store.leases(), found);
-    return found;
-  }
-
-  private static void collect(Operation operation, LeaseView view, Set<Long> to) {
-    if (operation instanceof Put put) {
-      collect(put.key(), put.lease(), view, to);
-    } else if (operation instanceof TransactionCommand) {
-      writes(operation).forEach(write -> collect(write.key(), write.intent().lease(), view, to));
-    } else if (operation instanceof Restore restore) {
-      for (KeyVersion kv : restore.kvs()) {
-        collect(kv.key(), kv.version().lease(), view, to);
+    LeaseView view = store.leases();
+    command.addLeased((key, lease) -> {
+      if (!found.contains(lease) && !view.admits(lease, key)) {
+        found.add(lease);
       }
-    } else if (operation instanceof Txn txn) {
-      txn.success().forEach(inner -> collect(inner, view, to));
-      txn.failure().forEach(inner -> collect(inner, view, to));
-    }
-  }
-
-  private static void collect(Bytes key, long lease, LeaseView view, Set<Long> to) {
-    if (lease != 0 && !to.contains(lease) && !view.admits(lease, key)) {
-      to.add(lease);
-    }
+    });
+    return found;
   }
 
   /**
