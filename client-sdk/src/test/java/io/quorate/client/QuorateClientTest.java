@@ -14,6 +14,7 @@ import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -349,17 +350,16 @@ class QuorateClientTest {
   }
 
   @Test
-  void moreThanTheLimitInFlightIsRefusedAtOnce() {
-    StoreLimits limits = StoreLimits.defaults().withMaxInFlight(10);
-    try (QuorateClient small = QuorateClient.open(cluster.config().withLimits(limits))) {
+  void aBurstAboveTheLimitInFlightWaitsAndSucceeds() {
+    StoreLimits limits = StoreLimits.defaults().withMaxInFlight(100);
+    try (QuorateClient small = QuorateClient.open(cluster
+        .config()
+        .withLimits(limits)
+        .withTimeouts(Duration.ofMinutes(2), Duration.ofMinutes(1)))) {
       small.blocking().get(key("a"));
-      cluster.leaderOf("a").fault(request -> Outcome.SWALLOW);
-      for (int i = 0; i < 10; i++) {
-        var unused = small.put(key("a"), key("1"));
-      }
-      assertThatThrownBy(() -> small.blocking().put(key("a"), key("1")))
-          .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("maxInFlightPerStore");
+      CompletableFuture<?>[] puts = new CompletableFuture<?>[20_000];
+      Arrays.setAll(puts, i -> small.put(key("a" + i), key("1")));
+      assertThat(CompletableFuture.allOf(puts)).succeedsWithin(Duration.ofMinutes(2));
     }
   }
 

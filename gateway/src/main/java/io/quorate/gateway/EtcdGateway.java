@@ -9,6 +9,8 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.quorate.admission.FairGate;
+import io.quorate.admission.Tenants;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
@@ -18,6 +20,7 @@ import io.quorate.concurrent.DaemonThreads;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AccessGate;
 import io.quorate.gateway.auth.AuthService;
+import io.quorate.gateway.call.FairShareInterceptor;
 import io.quorate.gateway.call.LeaderProbe;
 import io.quorate.gateway.call.LongLivedCallInterceptor;
 import io.quorate.gateway.call.MemoryGate;
@@ -43,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -62,6 +66,7 @@ public final class EtcdGateway implements AutoCloseable {
   private final Access access;
   private final LeaderProbe leader;
   private final LongLivedCallInterceptor endless = new LongLivedCallInterceptor();
+  private final FairGate gate = new FairGate();
   private final Server inside;
   private final ManagedChannel channel;
   private final EtcdPages pages;
@@ -79,6 +84,8 @@ public final class EtcdGateway implements AutoCloseable {
     WaiterQueue line = new WaiterQueue(client);
     this.leader = new LeaderProbe(client);
     MemoryGate memory = new MemoryGate(context.memory());
+    FairShareInterceptor turns =
+        new FairShareInterceptor(gate, Tenants.BY_USER_OR_CLIENT, ForkJoinPool.commonPool());
     Stream<ServerServiceDefinition> data = Stream.of(
         new KvService(client, headers, context.memory(), disk).definition(),
         new WatchService(client, headers, access, context.progressEvery(), context.memory(), disk)
@@ -94,9 +101,9 @@ public final class EtcdGateway implements AutoCloseable {
         .map(BindableService::bindService);
     this.services = Stream.concat(data, others)
         .map(service -> access.isOpen()
-            ? ServerInterceptors.interceptForward(service, memory, endless, leader)
+            ? ServerInterceptors.interceptForward(service, memory, endless, leader, turns)
             : ServerInterceptors.interceptForward(
-                service, memory, endless, leader, new AccessGate(access)))
+                service, memory, endless, leader, new AccessGate(access), turns))
         .toList();
     this.pages = new EtcdPages(client, context.trouble(), context.alarm(), context.metrics());
     String name = InProcessServerBuilder.generateName();
@@ -191,6 +198,15 @@ public final class EtcdGateway implements AutoCloseable {
   /** Returns a channel to these services, within the process. */
   public Channel inside() {
     return channel;
+  }
+
+  /**
+   * Returns the gate at which calls wait for their turn.
+   *
+   * @hidden
+   */
+  public FairGate gate() {
+    return gate;
   }
 
   /** Returns the client of the cluster, which is closed with the gateway. */

@@ -92,6 +92,12 @@ public final class RequestMemory {
   }
 
   /** Returns how long a request may wait for memory. */
+  public Duration maxWait() {
+    return timeout;
+  }
+
+  /** @deprecated use {@link #maxWait} */
+  @Deprecated
   public Duration patience() {
     return timeout;
   }

@@ -13,6 +13,7 @@ import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.lease.SharedLeaseContext;
 import io.quorate.store.placement.HeartbeatLoop;
 import io.quorate.store.placement.StoreSpace;
+import io.quorate.store.serve.FairShareMetrics;
 import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.WatchService;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class StoreMetrics {
         .description("connected client streams")
         .register(registry);
     bindRequests(registry, engine, exchange);
+    FairShareMetrics.bind(registry, exchange.gate(), "sdk");
     Gauge.builder("quorate.watch.streams", watches, WatchService::openStreams)
         .description("open watch streams")
         .register(registry);
@@ -123,6 +125,7 @@ final class StoreMetrics {
   }
 
   static void bind(MeterRegistry registry, EtcdGateway gateway) {
+    FairShareMetrics.bind(registry, gateway.gate(), "etcd");
     Gauge.builder("quorate.gateway.streams", gateway, EtcdGateway::openStreams)
         .description("open streams and queued calls of the etcd API")
         .register(registry);

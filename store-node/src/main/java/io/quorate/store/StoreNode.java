@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.admission.Tenants;
 import io.quorate.api.Api;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
@@ -176,7 +177,12 @@ public final class StoreNode implements AutoCloseable {
         config.key().map(key -> new AuthView(placement, System::nanoTime)),
         DataAudit.of(config.requestLog()));
     exchange = new StoreService(
-        new EnvelopeCheck(identity), guard, config.limits(), memory, processors::isBusy);
+        new EnvelopeCheck(identity),
+        guard,
+        config.limits(),
+        memory,
+        processors::isBusy,
+        Tenants.BY_USER_OR_CLIENT);
     watches = new WatchService(new EnvelopeCheck(identity), guard, engine::connect);
     own = new InProcessStoreServer(config.key(), List.of(exchange, watches));
     opened.push(own);

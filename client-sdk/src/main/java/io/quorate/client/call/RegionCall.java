@@ -96,6 +96,33 @@ final class RegionCall<T> extends StoreCall implements Runnable {
   }
 
   @Override
+  protected long regionId() {
+    return route == null ? 0 : route.region().id().value();
+  }
+
+  @Override
+  protected boolean isUrgent() {
+    return switch (operation.kind()) {
+      case COMMIT, ROLLBACK, LOCKS -> true;
+      case LEASE -> !isLeaseGrant();
+      default -> false;
+    };
+  }
+
+  private boolean isLeaseGrant() {
+    Request.Builder request = Request.newBuilder();
+    operation.fill(request);
+    return request.hasLeaseGrant();
+  }
+
+  /** Returns whether a retry after the failure adds to the load of a store that cannot keep up. */
+  boolean needsRetryBudget(Failure failure) {
+    return failure instanceof Failure.Answered answered
+        && answered.error() instanceof RegionError.ServerBusy
+        && !isUrgent();
+  }
+
+  @Override
   protected boolean isPut() {
     OpKind kind = operation.kind();
     return kind == OpKind.PUT || kind == OpKind.UPDATE || kind == OpKind.APPEND;
@@ -109,7 +136,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return future;
   }
 
-  long deadlineNanos() {
+  @Override
+  public long deadlineNanos() {
     return deadlineNanos;
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.client.call;
 
-import io.quorate.auth.AuthError;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.OutcomeUnknownException;
@@ -9,22 +8,20 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.client.placement.PlacementException;
 import io.quorate.client.retry.Attempt;
 import io.quorate.client.retry.Decision;
 import io.quorate.client.retry.Failure;
 import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.route.Route;
 import io.quorate.client.store.Deliveries;
+import io.quorate.client.store.RetryBudget;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.txn.LockResolver;
-import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
-import io.quorate.proto.PlacementError;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
 import io.quorate.trace.RequestTracer;
@@ -59,6 +56,7 @@ public final class RegionClient {
   private final AtomicLong sequence = new AtomicLong();
   private final AtomicLong newestRevision = new AtomicLong();
   private final StoreConnections connections;
+  private final RetryBudget retryBudget = new RetryBudget(System.nanoTime());
   // Calls that wait for a delay or a route. The thread that removes a call from the set owns it.
   private final Set<RegionCall<?>> parked = ConcurrentHashMap.newKeySet();
   private final CancellableDelays cancellableDelays;
@@ -294,6 +292,7 @@ public final class RegionClient {
 
   /** Handles a successful attempt. If the route had no leader, the responding replica is the leader. */
   public void succeeded(RegionCall<?> call) {
+    retryBudget.succeeded();
     Route route = call.route();
     Peer peer = call.peer();
     if (route != null
@@ -324,9 +323,13 @@ public final class RegionClient {
                 call.countFailure(failure), call.repeatable(), call.outcomeUnknown(), remaining),
             closed ? new Failure.Closed(failure.mayHaveHappened(), failure.message()) : failure,
             ThreadLocalRandom.current().nextDouble());
+    if (decision instanceof Decision.Retry retry && call.needsRetryBudget(failure)) {
+      decision = retryBudget.limit(
+          retry, failure, call.outcomeUnknown(), System.nanoTime(), call.deadlineNanos());
+    }
     metrics.decided(decision, call.outcomeUnknown());
     if (decision instanceof Decision.GiveUp giveUp) {
-      call.fail(exception(giveUp), deliveries);
+      call.fail(CallFailures.exception(giveUp), deliveries);
     } else if (decision instanceof Decision.Retry retry) {
       retry(call, retry);
     }
@@ -418,7 +421,7 @@ public final class RegionClient {
         return;
       }
       String reason = String.valueOf(CallResults.unwrap(failure).getMessage());
-      if (isPermanent(failure)) {
+      if (CallFailures.isPermanent(failure)) {
         reject(call, new UnavailableException(reason));
       } else {
         retryLater(call, new Failure.NoRoute(reason));
@@ -438,14 +441,6 @@ public final class RegionClient {
         },
         Math.max(0, call.deadlineNanos() - System.nanoTime()),
         TimeUnit.NANOSECONDS);
-  }
-
-  /** Returns whether PD would respond with the same error to every retry. */
-  private static boolean isPermanent(Throwable failure) {
-    Throwable cause = Futures.cause(failure);
-    return cause instanceof PlacementException placement
-        && (placement.code() == PlacementError.Code.WRONG_CLUSTER
-            || AuthError.AUTH_FAILED.text().equals(placement.getMessage()));
   }
 
   private void retryLater(RegionCall<?> call, Failure failure) {
@@ -482,14 +477,5 @@ public final class RegionClient {
 
   public static ClientClosedException closedNow() {
     return new ClientClosedException("the client was closed");
-  }
-
-  private static QuorateException exception(Decision.GiveUp giveUp) {
-    return switch (giveUp.verdict()) {
-      case NOT_DONE -> new UnavailableException(giveUp.message());
-      case BUSY -> new UnavailableException(giveUp.message(), /* busy= */ true);
-      case UNKNOWN -> new OutcomeUnknownException(giveUp.message());
-      case CLOSED -> new ClientClosedException(giveUp.message());
-    };
   }
 }

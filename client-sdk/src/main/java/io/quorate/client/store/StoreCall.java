@@ -22,6 +22,11 @@ public abstract class StoreCall {
   RequestKind kind = RequestKind.OTHER;
 
   int bytes;
+  /** The window that counts this attempt, and when the attempt arrived or entered it. */
+  RegionWindows.@Nullable Window window;
+
+  long sinceNanos;
+
   long requestId;
   long attemptDeadlineNanos;
 
@@ -32,6 +37,21 @@ public abstract class StoreCall {
 
   protected final long attemptDeadlineNanos() {
     return attemptDeadlineNanos;
+  }
+
+  /** Returns the deadline of the call, over all its attempts. */
+  public long deadlineNanos() {
+    return attemptDeadlineNanos;
+  }
+
+  /** Returns the id of the region that this attempt is sent to. */
+  protected long regionId() {
+    return 0;
+  }
+
+  /** Returns whether the request passes a burst, since it keeps or releases a lease or a lock. */
+  protected boolean isUrgent() {
+    return false;
   }
 
   /** Builds the message when the request is sent. */

@@ -15,14 +15,13 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +46,9 @@ public final class StoreConnection implements AutoCloseable {
   /** About the time in which the other replicas elect new leaders. */
   private static final long AVOID_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** Pause between two scans for deadlines, for each request. A scan at every deadline would take quadratic time. */
+  private static final long SCAN_PAUSE_NANOS = 500;
+
   private static final int MESSAGES_REQUESTED = 1024;
 
   private final StoreDescriptor store;
@@ -55,7 +57,7 @@ public final class StoreConnection implements AutoCloseable {
   private final Envelope envelope;
   private final StoreLimits limits;
   private final Executor executor;
-  private final AtomicReference<@Nullable StoreCall> arrivals = new AtomicReference<>();
+  private final Arrivals arrivals;
   private final AtomicBoolean woken = new AtomicBoolean();
   /**
    * Cause of the last disconnection in the log, to avoid repeated lines. Reset by the next response. Confined to the
@@ -63,12 +65,12 @@ public final class StoreConnection implements AutoCloseable {
    */
   private @Nullable String lastLoggedCause;
 
-  private final AtomicInteger outstanding = new AtomicInteger();
   private final Runnable flush = this::flush;
 
   // Confined to the loop.
   private final Deliveries deliveries;
   private final ArrayDeque<StoreCall> waiting = new ArrayDeque<>();
+  private final RegionWindows windows = new RegionWindows(this::enqueue);
   private final InFlight inFlight;
   private final SendPolicy sendPolicy;
   private @Nullable ClientCall<RequestBatch, ResponseBatch> stream;
@@ -113,6 +115,7 @@ public final class StoreConnection implements AutoCloseable {
     this.limits = limits;
     this.executor = executor;
     this.deliveries = new Deliveries(executor);
+    this.arrivals = new Arrivals(limits.maxInFlight());
     this.inFlight = new InFlight(limits.maxInFlight());
     this.sendPolicy = new SendPolicy(limits, load);
     this.delays = new EarliestTimer(loop, flush);
@@ -125,7 +128,7 @@ public final class StoreConnection implements AutoCloseable {
 
   /** Returns the number of waiting and sent requests. */
   public int outstanding() {
-    return outstanding.get();
+    return arrivals.outstanding();
   }
 
   /**
@@ -133,21 +136,15 @@ public final class StoreConnection implements AutoCloseable {
    * immediately, on the caller's thread.
    */
   public void submit(StoreCall call) {
-    if (outstanding.incrementAndGet() > limits.maxInFlight()) {
-      outstanding.decrementAndGet();
+    if (!arrivals.offer(call)) {
       Deliveries own = new Deliveries(executor);
       call.failed(
-          new Failure.Overloaded("store " + store.id() + " already has " + limits.maxInFlight()
-              + " requests in flight (maxInFlightPerStore)"),
+          new Failure.Overloaded("more than " + (Arrivals.MAX_BYTES >> 20)
+              + " MiB of requests wait for store " + store.id() + "; send fewer at a time"),
           own);
       own.flush();
       return;
     }
-    StoreCall head;
-    do {
-      head = arrivals.get();
-      call.next = head;
-    } while (!arrivals.compareAndSet(head, call));
     if (!woken.get() && woken.compareAndSet(false, true)) {
       try {
         loop.execute(flush);
@@ -168,13 +165,8 @@ public final class StoreConnection implements AutoCloseable {
 
   private void rejectArrivals() {
     Deliveries own = new Deliveries(Runnable::run);
-    StoreCall call = arrivals.getAndSet(null);
-    while (call != null) {
-      StoreCall following = call.next;
-      call.next = null;
-      call.failed(new Failure.Closed(/* sent= */ false, "the client was closed"), own);
-      call = following;
-    }
+    arrivals.drain(
+        call -> call.failed(new Failure.Closed(/* sent= */ false, "the client was closed"), own));
     own.flush();
   }
 
@@ -186,7 +178,7 @@ public final class StoreConnection implements AutoCloseable {
         new Failure.Closed(/* sent= */ true, "the client was closed"),
         new Failure.Closed(/* sent= */ false, "the client was closed"));
     channel.close();
-    deliveries.flush();
+    deliver();
   }
 
   private void flush() {
@@ -200,31 +192,42 @@ public final class StoreConnection implements AutoCloseable {
       }
       pump();
     }
-    deliveries.flush();
+    deliver();
   }
 
-  /** The stack returns the newest request first, so its order is reversed here. */
   private void takeArrivals() {
     woken.set(false);
-    StoreCall call = arrivals.getAndSet(null);
-    StoreCall oldest = null;
-    while (call != null) {
-      StoreCall following = call.next;
-      call.next = oldest;
-      oldest = call;
-      call = following;
-    }
     long now = System.nanoTime();
-    while (oldest != null) {
-      StoreCall following = oldest.next;
-      oldest.next = null;
-      waiting.add(oldest);
-      oldest.kind = RequestKind.of(oldest);
-      oldest.bytes = oldest.sizeBytes();
-      sendPolicy.queued(oldest.kind, oldest.bytes, now);
-      deadlines.runBy(oldest.attemptDeadlineNanos);
-      oldest = following;
+    arrivals.drain(call -> {
+      if (windows.add(call, now)) {
+        deadlines.runBy(call.deadlineNanos());
+      }
+    });
+  }
+
+  private void enqueue(StoreCall call) {
+    waiting.add(call);
+    call.kind = RequestKind.of(call);
+    sendPolicy.queued(call.kind, call.bytes, call.sinceNanos);
+    deadlines.runBy(call.attemptDeadlineNanos);
+  }
+
+  /** Frees what an attempt held. Called before its callbacks, which may submit it again. */
+  private void release(StoreCall call, long now) {
+    arrivals.ended(call);
+    windows.ended(call, now);
+  }
+
+  /** Fails the held requests that cannot finish in time, and completes the calls that have ended. */
+  private void deliver() {
+    for (StoreCall call : windows.takeLate()) {
+      arrivals.ended(call);
+      call.failed(
+          new Failure.Overloaded(
+              "earlier requests kept store " + store.id() + " busy until the deadline"),
+          deliveries);
     }
+    deliveries.flush();
   }
 
   /** Returns whether the connection has failed a moment ago, so that another replica is a better choice. Thread-safe. */
@@ -257,7 +260,7 @@ public final class StoreConnection implements AutoCloseable {
 
   private void pump() {
     ClientCall<RequestBatch, ResponseBatch> current = stream;
-    while (current != null && !waiting.isEmpty() && current.isReady()) {
+    while (current != null && canSend() && current.isReady()) {
       if (!connected) {
         connected = true;
         refusal = null;
@@ -271,7 +274,7 @@ public final class StoreConnection implements AutoCloseable {
       }
       RequestBatch.Builder batch = RequestBatch.newBuilder().setEnvelope(envelope);
       int bytes = 0;
-      while (!waiting.isEmpty() && batch.getRequestsCount() < limits.maxBatchRequests()) {
+      while (canSend() && batch.getRequestsCount() < limits.maxBatchRequests()) {
         StoreCall call = waiting.element();
         if (call.attemptDeadlineNanos - now <= 0) {
           expire(dequeue(), /* sent= */ false);
@@ -289,6 +292,10 @@ public final class StoreConnection implements AutoCloseable {
         current.sendMessage(batch.build());
       }
     }
+  }
+
+  private boolean canSend() {
+    return !waiting.isEmpty() && inFlight.size() < limits.maxInFlight();
   }
 
   private StoreCall dequeue() {
@@ -309,17 +316,16 @@ public final class StoreConnection implements AutoCloseable {
   private void received(ResponseBatch batch) {
     List<Response> responses = batch.getResponsesList();
     @Nullable StoreCall[] calls = new StoreCall[responses.size()];
-    int responseCount = 0;
+    long now = System.nanoTime();
     sendPolicy.storeIsBusy(batch.getBusy());
     for (int i = 0; i < calls.length; i++) {
       // Null if the request has timed out; the response is then dropped.
       StoreCall call = end(responses.get(i).getRequestId());
       calls[i] = call;
-      responseCount += call == null ? 0 : 1;
+      if (call != null) {
+        release(call, now);
+      }
     }
-    // Update the count before the callbacks, since a callback may send the next request
-    // immediately.
-    outstanding.addAndGet(-responseCount);
     for (int i = 0; i < calls.length; i++) {
       StoreCall call = calls[i];
       if (call != null) {
@@ -327,7 +333,7 @@ public final class StoreConnection implements AutoCloseable {
       }
     }
     lastLoggedCause = null;
-    deliveries.flush();
+    deliver();
     if (!waiting.isEmpty()) {
       // After the requests that the responses lead to.
       loop.execute(flush);
@@ -352,7 +358,7 @@ public final class StoreConnection implements AutoCloseable {
     failAll(
         new Failure.Broken(/* sent= */ true, message),
         new Failure.Broken(/* sent= */ false, message));
-    deliveries.flush();
+    deliver();
   }
 
   private void endStream(String reason) {
@@ -368,29 +374,30 @@ public final class StoreConnection implements AutoCloseable {
   private void failAll(Failure ofSent, Failure ofWaiting) {
     List<StoreCall> sent = new ArrayList<>(inFlight.size());
     inFlight.forEach(sent::add);
-    for (StoreCall call : sent) {
-      end(call.requestId);
-    }
-    outstanding.addAndGet(-sent.size());
     failWaiting(ofWaiting);
     for (StoreCall call : sent) {
+      end(call.requestId);
+      release(call, System.nanoTime());
       call.failed(ofSent, deliveries);
     }
   }
 
   private void failWaiting(Failure failure) {
-    List<StoreCall> unsent = new ArrayList<>(waiting.size());
+    List<StoreCall> unsent = windows.takeHeld();
+    int held = unsent.size();
     while (!waiting.isEmpty()) {
       unsent.add(dequeue());
     }
-    outstanding.addAndGet(-unsent.size());
+    // The held requests are the newer ones.
+    Collections.rotate(unsent, -held);
     for (StoreCall call : unsent) {
+      release(call, System.nanoTime());
       call.failed(failure, deliveries);
     }
   }
 
   private void expire(StoreCall call, boolean sent) {
-    outstanding.decrementAndGet();
+    release(call, System.nanoTime());
     call.failed(
         new Failure.TimedOut(
             sent,
@@ -424,10 +431,11 @@ public final class StoreConnection implements AutoCloseable {
         waiting.add(waiting.remove());
       }
     }
-    if (earliest[0] != Long.MAX_VALUE) {
-      deadlines.runBy(now + earliest[0]);
+    long next = Math.min(earliest[0], windows.expire(now));
+    if (next != Long.MAX_VALUE) {
+      deadlines.runBy(now + Math.max(next, arrivals.outstanding() * SCAN_PAUSE_NANOS));
     }
-    deliveries.flush();
+    flush();
   }
 
   /** Handles the events of one generation of the stream. Events of older ones are ignored. */
@@ -442,7 +450,7 @@ public final class StoreConnection implements AutoCloseable {
     public void onReady() {
       if (ownGeneration == generation) {
         pump();
-        deliveries.flush();
+        deliver();
       }
     }
 

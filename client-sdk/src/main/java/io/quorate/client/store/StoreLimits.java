@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * Limits of the connection to one store.
  *
- * @param maxInFlight maximum number of waiting and sent requests, 1 to 1,048,576; further ones are refused
+ * @param maxInFlight maximum number of sent requests, 1 to 1,048,576; further ones wait until their deadline, in at most 64 MiB
  * @param maxBatchRequests maximum number of requests per message
  * @param maxBatchBytes maximum size of a message, unless a single request is larger
  * @param connectTimeout maximum time to establish a connection

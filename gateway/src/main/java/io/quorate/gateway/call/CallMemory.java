@@ -31,6 +31,9 @@ public final class CallMemory implements AnswerMemory {
   /** Smaller responses fit into the connection's buffers. */
   private static final long NOTICED_BYTES = 64 << 10;
 
+  /** Requests up to this size pass larger ones that wait for memory. */
+  private static final long PASSING_BYTES = 4 << 10;
+
   public static final Status ENDED =
       Status.CANCELLED.withDescription("quorate: the call was cancelled");
 
@@ -69,7 +72,7 @@ public final class CallMemory implements AnswerMemory {
    */
   CallMemory(RequestMemory memory, Runnable disconnect) {
     this.disconnect = disconnect;
-    this.wait = memory.patience();
+    this.wait = memory.maxWait();
     this.requests = memory.pool(Part.CALLS);
     this.responseMemory = memory.pool(Part.ANSWERS);
     this.ranges = memory.pool(Part.RANGES);
@@ -91,7 +94,7 @@ public final class CallMemory implements AnswerMemory {
 
   /** Reserves memory for the request. Returns false if there is not enough. */
   synchronized boolean takeRequest(long bytes) {
-    if (over || !requests.tryReserve(bytes)) {
+    if (over || !(bytes <= PASSING_BYTES ? requests.tryGrow(bytes) : requests.tryReserve(bytes))) {
       return false;
     }
     request += bytes;

@@ -36,7 +36,7 @@ public final class StreamMemory {
   /** Creates the memory of the call that the current thread serves. */
   public StreamMemory(RequestMemory memory) {
     this.pool = memory.pool(Part.RANGES);
-    this.wait = memory.patience();
+    this.wait = memory.maxWait();
     this.disconnect = ClientConnection.closer();
     this.bytes = Math.min(PAGE_BYTES, pool.limit());
   }

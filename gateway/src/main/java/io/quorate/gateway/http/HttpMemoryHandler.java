@@ -101,7 +101,7 @@ final class HttpMemoryHandler extends ChannelDuplexHandler {
     if (!ctx.channel().isWritable()) {
       unread = UnreadAnswerTimeout.start(
           0,
-          memory.patience(),
+          memory.maxWait(),
           () -> responseMemory.isContended() || memory.pool(Part.RANGES).isContended(),
           () -> {
             var unused = ctx.close();

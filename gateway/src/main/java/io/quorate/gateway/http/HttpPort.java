@@ -41,7 +41,8 @@ public final class HttpPort {
    * @param http creates the last handler of an HTTP connection; called on the connection's event loop
    */
   public static ServerCredentials plaintext(Supplier<? extends ChannelHandler> http) {
-    return InternalNettyServerCredentials.create(new Negotiator(Optional.empty(), http));
+    return InternalNettyServerCredentials.create(
+        new Negotiator(Optional.empty(), http, ConnectionLimit.ofProcess()));
   }
 
   /**
@@ -67,11 +68,13 @@ public final class HttpPort {
     } catch (SSLException e) {
       throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);
     }
-    return InternalNettyServerCredentials.create(new Negotiator(Optional.of(context), http));
+    return InternalNettyServerCredentials.create(
+        new Negotiator(Optional.of(context), http, ConnectionLimit.ofProcess()));
   }
 
   /** Installs the first handlers of each connection. Thread-safe. */
-  private record Negotiator(Optional<SslContext> tls, Supplier<? extends ChannelHandler> http)
+  private record Negotiator(
+      Optional<SslContext> tls, Supplier<? extends ChannelHandler> http, ConnectionLimit limit)
       implements InternalProtocolNegotiator.ProtocolNegotiator {
     @Override
     public AsciiString scheme() {
@@ -81,6 +84,7 @@ public final class HttpPort {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
       return new ProtocolDetector(
+          limit,
           tls,
           InternalProtocolNegotiators.grpcNegotiationHandler(grpc),
           http,

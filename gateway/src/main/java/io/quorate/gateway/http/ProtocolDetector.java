@@ -49,6 +49,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   /** Maximum size of a JSON body. It exceeds etcd's request size limit, since base64 adds one third. */
   private static final int BODY_BYTES_MAX = 4 << 20;
 
+  private final ConnectionLimit limit;
   private final Optional<SslContext> tls;
   private final ChannelHandler grpc;
   private final Supplier<? extends ChannelHandler> http;
@@ -66,10 +67,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
    *     for its calls
    */
   ProtocolDetector(
+      ConnectionLimit limit,
       Optional<SslContext> tls,
       ChannelHandler grpc,
       Supplier<? extends ChannelHandler> http,
       BiFunction<Channel, Consumer<Channel>, Attributes> routeHttp2) {
+    this.limit = limit;
     this.tls = tls;
     this.grpc = grpc;
     this.http = http;
@@ -78,6 +81,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
+    if (!limit.admit(ctx.channel())) {
+      giveUp(ctx);
+      return;
+    }
     // The TLS handler must come first, so that both protocols are encrypted.
     tls.ifPresent(
         context -> ctx.pipeline().addBefore(ctx.name(), null, context.newHandler(ctx.alloc())));

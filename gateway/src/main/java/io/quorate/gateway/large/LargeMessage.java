@@ -235,7 +235,7 @@ public final class LargeMessage implements AutoCloseable {
    */
   public synchronized void limitReadTime(Runnable disconnect) {
     if (!closed && unread == null) {
-      unread = UnreadAnswerTimeout.start(size, memory.patience(), pool::isContended, disconnect);
+      unread = UnreadAnswerTimeout.start(size, memory.maxWait(), pool::isContended, disconnect);
     }
   }
 

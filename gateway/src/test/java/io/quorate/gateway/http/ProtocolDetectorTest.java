@@ -18,6 +18,7 @@ class ProtocolDetectorTest {
 
   private static EmbeddedChannel connection() {
     return new EmbeddedChannel(new ProtocolDetector(
+        new ConnectionLimit(4),
         Optional.empty(),
         new ChannelInboundHandlerAdapter(),
         ChannelInboundHandlerAdapter::new,

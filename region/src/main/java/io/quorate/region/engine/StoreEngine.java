@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.memory.Spool;
 import io.quorate.model.Protocol;
@@ -137,9 +138,11 @@ public final class StoreEngine implements AutoCloseable {
         resolvedRevisions(oracle),
         parts.space(),
         readRounds,
-        throttle.throttle());
+        throttle.throttle(),
+        new BackgroundBudget());
     this.compactions = new CompactionHost(store);
-    this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions);
+    this.history =
+        new GcLoop(config.cleaning(), this::gcReplicas, compactions, services.background());
   }
 
   private List<GcReplica> gcReplicas() {

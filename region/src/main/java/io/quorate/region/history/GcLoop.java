@@ -1,5 +1,6 @@
 package io.quorate.region.history;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.Termination;
@@ -19,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,7 @@ public final class GcLoop implements AutoCloseable {
   private final CleaningLimits limits;
   private final Supplier<Collection<? extends GcReplica>> regions;
   private final Compactor compactor;
+  private final BackgroundBudget budget;
   private final ScheduledThreadPoolExecutor thread;
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("garbage collection failed, retrying at the next tick", LOG::error);
@@ -92,6 +95,16 @@ public final class GcLoop implements AutoCloseable {
       CleaningLimits limits,
       Supplier<Collection<? extends GcReplica>> regions,
       Compactor compactor) {
+    this(limits, regions, compactor, new BackgroundBudget());
+  }
+
+  /** @param budget shared with the other background work of the store */
+  public GcLoop(
+      CleaningLimits limits,
+      Supplier<Collection<? extends GcReplica>> regions,
+      Compactor compactor,
+      BackgroundBudget budget) {
+    this.budget = budget;
     this.limits = limits;
     this.regions = regions;
     this.compactor = compactor;
@@ -144,7 +157,11 @@ public final class GcLoop implements AutoCloseable {
     records = Math.min(records, 0) + limits.recordsPerTick(Math.max(0, writtenNow - written));
     written = writtenNow;
     forgetAllBut(all);
+    long began = System.nanoTime();
     indexes = indexing.tick(all);
+    if (indexes) {
+      pauseAfterStep(began);
+    }
     proposeGcSafePoints(all, to);
     boolean worked = true;
     while (records > 0 && worked && !closing) {
@@ -205,7 +222,9 @@ public final class GcLoop implements AutoCloseable {
     }
     long visited = pass.looked();
     long gone = pass.removed();
+    long began = System.nanoTime();
     boolean over = pass.step(limits.recordsPerStep());
+    pauseAfterStep(began);
     // A step without results still costs a seek.
     records -= Math.max(1, pass.looked() - visited);
     removed += pass.removed() - gone;
@@ -215,6 +234,11 @@ public final class GcLoop implements AutoCloseable {
       weigh(region, since, pass);
     }
     return true;
+  }
+
+  private void pauseAfterStep(long began) {
+    long now = System.nanoTime();
+    LockSupport.parkNanos(budget.pauseAfter(now - began, now));
   }
 
   /** Checks from time to time whether a compaction of the region's files is worthwhile. */

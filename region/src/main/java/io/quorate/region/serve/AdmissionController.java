@@ -1,5 +1,7 @@
 package io.quorate.region.serve;
 
+import io.quorate.admission.BackgroundBudget;
+import io.quorate.admission.BackgroundBudget.Work;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
@@ -19,6 +21,7 @@ import io.quorate.region.oracle.Oracle;
 import io.quorate.region.order.Admission;
 import io.quorate.region.order.Footprint;
 import io.quorate.region.serve.call.Alarm;
+import io.quorate.region.serve.call.BackgroundTurns;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
@@ -48,6 +51,8 @@ final class AdmissionController {
   private final SpaceGate space;
   private final WriteThrottle throttle;
   private final Alarm alarm;
+  private final BackgroundBudget budget;
+  private final BackgroundTurns background;
   private final RegionStore store;
   private final Paths paths;
   private final LoadSample load;
@@ -77,6 +82,8 @@ final class AdmissionController {
     this.space = services.space();
     this.throttle = services.throttle();
     this.alarm = services.alarm();
+    this.budget = services.background();
+    this.background = new BackgroundTurns(context, budget, alarm);
     this.store = context.store();
     this.paths = paths;
     this.load = load;
@@ -102,9 +109,30 @@ final class AdmissionController {
     request.reached(StageTimes.Stage.MAILBOX, now);
     if (context.term() == 0 && !message.getRange().getSerializable()) {
       paths.elections().afterElection(() -> admit(request, sink, deadline));
-    } else {
-      admit(request, sink, deadline);
+      return;
     }
+    switch (message.getBodyCase()) {
+      case IMPORT_KEYS, RESTORE -> admitInBackground(Work.IMPORT, request, sink, deadline);
+      case LEASE_STRIP -> admitInBackground(Work.LEASE_KEYS, request, sink, deadline);
+      case GET, PUT, UPDATE, APPEND, RANGE, TXN, PREWRITE -> {
+        budget.onRequest(now);
+        admit(request, sink, deadline);
+      }
+      default -> admit(request, sink, deadline);
+    }
+  }
+
+  private void admitInBackground(
+      Work work, RegionRequest request, Consumer<Response> sink, long deadline) {
+    background.run(
+        work,
+        done -> admit(
+            request,
+            response -> {
+              done.run();
+              sink.accept(response);
+            },
+            deadline));
   }
 
   private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
@@ -126,7 +154,7 @@ final class AdmissionController {
       }
     } else if (parsed instanceof Parsed.Txns txns) {
       Call call = Call.of(request, sink, deadline, txns.footprint());
-      whenHandedOut(txns.claims(), call, () -> {
+      afterRevisionAssigned(txns.claims(), call, () -> {
         if (!admitted(call, true)) {
           return;
         }
@@ -142,8 +170,10 @@ final class AdmissionController {
       Call call = Call.of(request, sink, deadline, command);
       paths.leases().followRevocation(call);
       long claims = command instanceof TransactionCommand txn ? txn.claims() : 0;
-      whenSupported(
-          command, call, () -> whenHandedOut(claims, call, () -> whenInTurn(call, command)));
+      afterFeatureCheck(
+          command,
+          call,
+          () -> afterRevisionAssigned(claims, call, () -> afterThrottle(call, command)));
     }
   }
 
@@ -152,9 +182,9 @@ final class AdmissionController {
    * block all other requests. A revision slightly above the newest one known here is accepted without a request to PD,
    * since other stores may learn of it first.
    */
-  private void whenHandedOut(long revision, Call call, Runnable go) {
+  private void afterRevisionAssigned(long revision, Call call, Runnable next) {
     if (revision <= oracle.newestKnown().revision() + TxnLimits.MAX_AHEAD) {
-      go.run();
+      next.run();
       return;
     }
     var unused = oracle
@@ -165,7 +195,7 @@ final class AdmissionController {
           } else if (revision > state.revision()) {
             call.refuse(Refusal.FUTURE_REVISION);
           } else {
-            go.run();
+            next.run();
           }
         }));
   }
@@ -174,10 +204,10 @@ final class AdmissionController {
    * Continues when the cluster has the feature level that the command needs. A replica with an older build could not
    * read the log entry.
    */
-  private void whenSupported(Command command, Call call, Runnable go) {
+  private void afterFeatureCheck(Command command, Call call, Runnable next) {
     int level = command.featureLevel();
     if (level == Protocol.FEATURE_LEVEL || oracle.newestKnown().featureLevel() >= level) {
-      go.run();
+      next.run();
       return;
     }
     var unused = oracle
@@ -190,13 +220,13 @@ final class AdmissionController {
                 "quorate: the request needs feature level " + level + ", the cluster has "
                     + state.featureLevel() + ": upgrade all stores and placement drivers"));
           } else {
-            go.run();
+            next.run();
           }
         }));
   }
 
   /** Admits a write when the store's throttle allows it. Only writes that add data wait, so commits and deletions pass. */
-  private void whenInTurn(Call call, Command command) {
+  private void afterThrottle(Call call, Command command) {
     long delay = command.addsData() && context.term() != 0
         ? throttle.reserve(call.bytes(), context.now())
         : 0;
@@ -312,10 +342,10 @@ final class AdmissionController {
       call.fail(context.errors().notLeader());
       return false;
     }
-    RegionStore.Shape epochState = store.epochState();
-    RegionDescriptor region = epochState.descriptor();
+    RegionStore.Shape shape = store.epochState();
+    RegionDescriptor region = shape.descriptor();
     KeyRange range = region.range();
-    if (epochState.frozen()) {
+    if (shape.frozen()) {
       call.fail(context.errors().epochMismatch());
       return false;
     }
@@ -342,14 +372,14 @@ final class AdmissionController {
   private void recordLoad(Call call) {
     int place = load.note(call.bytes());
     if (place >= 0) {
-      Footprint named = call.footprint();
+      Footprint footprint = call.footprint();
       load.keep(
           place,
-          named.isPoints() && !named.keys().isEmpty()
-              ? KeyRange.single(named.keys().get(0))
-              : named.ranges().isEmpty()
+          footprint.isPoints() && !footprint.keys().isEmpty()
+              ? KeyRange.single(footprint.keys().get(0))
+              : footprint.ranges().isEmpty()
                   ? context.descriptor().range()
-                  : named.ranges().get(0));
+                  : footprint.ranges().get(0));
     }
   }
 }

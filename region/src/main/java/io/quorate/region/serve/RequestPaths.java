@@ -4,6 +4,7 @@ import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.oracle.Oracle;
+import io.quorate.region.serve.call.BackgroundTurns;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
@@ -69,10 +70,15 @@ final class RequestPaths {
     InternalCommands commands =
         new InternalCommands(context, writes, services.leases().config().callTimeout());
     this.leases = new LeaseLoop(context, services.leases(), commands);
-    this.registrar =
-        new LeaseRegistrar(context, services.leases(), writes, commands, config.maxRestamps());
+    this.registrar = new LeaseRegistrar(
+        context, services.leases(), writes, commands, config.maxRevisionRetries());
     this.expirer = new KeyExpirer(
-        context, services.leases().expiryClock(), oracle, services.scanThreads(), commands);
+        context,
+        services.leases().expiryClock(),
+        oracle,
+        services.scanThreads(),
+        commands,
+        new BackgroundTurns(context, services.background(), services.alarm()));
     this.txns = new TxnLoop(context, ages, writes);
 
     Resolver resolver = this.watches.resolver();

@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.oracle.Oracle;
@@ -28,6 +29,7 @@ import java.util.function.LongSupplier;
  * @param space which regions refuse writes for lack of disk space
  * @param readRounds counts the reads that share a confirmation of leadership
  * @param throttle delays writes while compactions are behind
+ * @param background limits background work while clients are active
  */
 public record StoreServices(
     RegionHostConfig config,
@@ -44,7 +46,44 @@ public record StoreServices(
     ResolvedRevisionLoop resolved,
     SpaceGate space,
     BatchCounter readRounds,
-    WriteThrottle throttle) {
+    WriteThrottle throttle,
+    BackgroundBudget background) {
+  /** Creates services with a new budget for background work. */
+  public StoreServices(
+      RegionHostConfig config,
+      MoveLimits moves,
+      Oracle oracle,
+      PermissionHook permissions,
+      Executor regionThreads,
+      Executor readerThreads,
+      Executor scanThreads,
+      LongSupplier clock,
+      Alarm alarm,
+      RegionListener listener,
+      SharedLeaseContext leases,
+      ResolvedRevisionLoop resolved,
+      SpaceGate space,
+      BatchCounter readRounds,
+      WriteThrottle throttle) {
+    this(
+        config,
+        moves,
+        oracle,
+        permissions,
+        regionThreads,
+        readerThreads,
+        scanThreads,
+        clock,
+        alarm,
+        listener,
+        leases,
+        resolved,
+        space,
+        readRounds,
+        throttle,
+        new BackgroundBudget());
+  }
+
   /** Creates services that never delay writes. */
   public StoreServices(
       RegionHostConfig config,
@@ -76,6 +115,7 @@ public record StoreServices(
         resolved,
         space,
         readRounds,
-        new WriteThrottle());
+        new WriteThrottle(),
+        new BackgroundBudget());
   }
 }

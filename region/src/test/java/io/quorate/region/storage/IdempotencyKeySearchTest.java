@@ -86,15 +86,27 @@ final class IdempotencyKeySearchTest {
 
   @ParameterizedTest
   @MethodSource("writes")
-  void writesOfIdleClientsReadTheHistoryOnlyOnce(Command command) {
+  void retriesOfIdleClientsReadTheHistoryOnlyOnce(Command command) {
     write(command, WRITES);
 
     for (long client = 100; client < 150; client++) {
-      Outcome outcome = apply(new IdempotencyKey(client << 20, 1, 0, false), command);
+      Outcome outcome = apply(new IdempotencyKey(client << 20, 1, 0, true), command);
       assertThat(((Outcome.Done) outcome).revision()).isEqualTo(revision);
     }
 
     assertThat(search().versionsRead()).isBetween(20L * BLOCK, WRITES + 52L * BLOCK);
+  }
+
+  @ParameterizedTest
+  @MethodSource("writes")
+  void aFirstAttemptSearchesOnlyIfARetryMayHaveOvertakenIt(Command command) {
+    write(command, 2 * BLOCK);
+    apply(new IdempotencyKey(7, 1, 0, false), command);
+    assertThat(search().versionsRead()).isZero();
+
+    Outcome retry = apply(new IdempotencyKey(8, 1, 0, true), command);
+    write(command, 2 * BLOCK);
+    assertThat(apply(new IdempotencyKey(8, 1, 0, false), command)).isEqualTo(retry);
   }
 
   @ParameterizedTest

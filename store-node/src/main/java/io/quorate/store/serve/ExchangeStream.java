@@ -5,6 +5,8 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.admission.FairGate;
+import io.quorate.admission.Ticket;
 import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
@@ -36,6 +38,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private final BooleanSupplier storeIsBusy;
   private final Consumer<ExchangeStream> onEnd;
   private final Executor loop;
+  private final FairGate gate;
+  private final StreamAdmission admission;
+  private final LongFunction<String> tenantOfClient;
+  private String tenant = "";
 
   private final Runnable requestDrain = this::scheduleDrain;
   private final ConcurrentLinkedQueue<QueuedResponse> ready = new ConcurrentLinkedQueue<>();
@@ -102,6 +109,8 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       RequestMemory memory,
       ExchangeCounters counters,
       BooleanSupplier storeIsBusy,
+      FairGate gate,
+      LongFunction<String> tenantOfClient,
       Consumer<ExchangeStream> onEnd) {
     this.call = call;
     this.check = check;
@@ -111,11 +120,14 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.queuedBytes = queuedBytes;
     this.memory = memory.pool(Part.REGION_ANSWERS);
     this.ranges = memory.pool(Part.RANGES);
-    this.wait = memory.patience();
+    this.wait = memory.maxWait();
     this.counters = counters;
     this.storeIsBusy = storeIsBusy;
     this.onEnd = onEnd;
     this.loop = loopOfThisThread();
+    this.gate = gate;
+    this.admission = new StreamAdmission(gate, loop);
+    this.tenantOfClient = tenantOfClient;
     call.disableAutoRequest();
     call.setOnReadyHandler(this::scheduleDrain);
     call.setOnCancelHandler(this::end);
@@ -135,6 +147,9 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   public void onNext(RequestBatch batch) {
     counters.received().count(batch.getRequestsCount());
     if (batch.hasEnvelope() || envelope == null) {
+      if (envelope == null) {
+        tenant = tenantOfClient.apply(batch.getEnvelope().getClientId());
+      }
       envelope = batch.getEnvelope();
       Optional<Misdirected> wrong = check.refuse(envelope);
       misdirected = wrong.orElse(null);
@@ -174,60 +189,92 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
           .setCode(RefusalCode.REQUEST_TOO_LARGE)
           .setMessage(TOO_LARGE)
           .build();
-      finish(responseSink(request).setRefusal(tooLarge).build(), 0);
+      finish(responseTo(request).setRefusal(tooLarge).build(), 0);
     } else if (waiting > limits.streamRequests()) {
       refuse(
           request,
           busy("this stream already has " + limits.streamRequests() + " pending requests"));
-    } else if (!queuedBytes.tryReserve(bytes)) {
+    } else if (exceedsShare(request) || !queuedBytes.tryReserve(bytes)) {
       refuse(
           request,
           busy("this store already has " + queuedBytes.limit() + " bytes of pending requests"));
+    } else if (StreamAdmission.takesTurns(request)) {
+      beginInTurn(from, request, bytes);
     } else {
-      begin(from, request, bytes);
+      begin(from, request, response -> finish(response, bytes));
     }
   }
 
+  private boolean exceedsShare(Request request) {
+    return StreamAdmission.takesTurns(request)
+        && queuedBytes.isNearlyFull()
+        && gate.hasWaiting(tenant);
+  }
+
+  private void beginInTurn(Envelope from, Request request, int bytes) {
+    Ticket ticket = new Ticket(tenant, bytes);
+    Consumer<Response> sink = response -> {
+      finish(response, bytes);
+      gate.leave(ticket, response.getSerializedSize());
+    };
+    if (admission.tryEnter(ticket)) {
+      begin(from, request, sink);
+      return;
+    }
+    admission.defer(ticket, request, new StreamAdmission.Next() {
+      @Override
+      public void start(Request admitted) {
+        if (ended) {
+          drop();
+        } else {
+          begin(from, admitted, sink);
+        }
+      }
+
+      @Override
+      public void drop() {
+        sink.accept(error(request, busy("the request's turn did not come before its deadline")));
+      }
+    });
+  }
+
   /** Reserves the memory of a range response before it is read, then passes the request on. */
-  private void begin(Envelope from, Request request, int bytes) {
+  private void begin(Envelope from, Request request, Consumer<Response> sink) {
     if (request.hasTxn() || request.hasDeleteRange()) {
       TouchedRanges touched = new TouchedRanges(unguarded, from, request, ranges);
       if (!touched.isEmpty()) {
         touched.reserve(
             reserved -> regions.handle(from, request, response -> {
-              finish(response, bytes);
+              sink.accept(response);
               ranges.release(reserved);
             }),
-            later -> refuseRanges(request, bytes, later));
+            later -> sink.accept(rangesTooLarge(request, later)));
         return;
       }
     }
     long expected = request.hasRange() ? expectedBytes(request.getRange()) : 0;
     if (expected > 0 && !memory.tryReserve(expected)) {
-      queuedBytes.release(bytes);
-      refuse(
-          request, busy("this store already has " + memory.limit() + " bytes of queued responses"));
+      sink.accept(error(
+          request,
+          busy("this store already has " + memory.limit() + " bytes of queued responses")));
       return;
     }
     regions.handle(from, request, response -> {
-      finish(response, bytes);
+      sink.accept(response);
       memory.release(expected);
     });
   }
 
-  private void refuseRanges(Request request, int bytes, boolean later) {
-    queuedBytes.release(bytes);
+  private Response rangesTooLarge(Request request, boolean later) {
     if (later) {
-      refuse(
+      return error(
           request, busy("this store has " + ranges.limit() + " bytes of large ranges in progress"));
-      return;
     }
     if (request.getRepeated()) {
-      refuse(
+      return error(
           request,
           new RegionError.Indeterminate(
-              "too large for this store's memory now, and what became of it before is not known"));
-      return;
+              "the retry exceeds this store's memory, the outcome of the first attempt is unknown"));
     }
     Refusal tooMuch = Refusal.newBuilder()
         .setCode(RefusalCode.INVALID_ARGUMENT)
@@ -235,7 +282,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
             + " bytes of keys that fit into this store's memory (a share of --request-memory);"
             + " divide the range")
         .build();
-    finish(responseSink(request).setRefusal(tooMuch).build(), 0);
+    return responseTo(request).setRefusal(tooMuch).build();
   }
 
   private long expectedBytes(RangeRequest range) {
@@ -255,10 +302,14 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   }
 
   private void refuse(Request request, RegionError error) {
-    finish(responseSink(request).setRegionError(Wire.error(error)).build(), 0);
+    finish(error(request, error), 0);
   }
 
-  private static Response.Builder responseSink(Request request) {
+  private static Response error(Request request, RegionError error) {
+    return responseTo(request).setRegionError(Wire.error(error)).build();
+  }
+
+  private static Response.Builder responseTo(Request request) {
     return Response.newBuilder().setRequestId(request.getRequestId());
   }
 

@@ -20,6 +20,11 @@ final class QueuedBytes {
     return memory.used() < limit && memory.tryReserve(bytes);
   }
 
+  /** Returns whether the memory that is left is kept for clients without waiting requests. */
+  boolean isNearlyFull() {
+    return memory.used() > limit() - limit() / 4;
+  }
+
   long limit() {
     return Math.min(limit, memory.limit());
   }

@@ -2,7 +2,10 @@ package io.quorate.store.serve;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.admission.FairGate;
+import io.quorate.admission.Tenants;
 import io.quorate.auth.Callers;
+import io.quorate.auth.Principal;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.Spool;
@@ -25,11 +28,19 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   private final QueuedBytes queuedBytes;
   private final RequestMemory memory;
   private final BooleanSupplier busy;
+  private final FairGate gate = new FairGate();
+  private final Tenants tenants;
   private final ExchangeCounters counters = new ExchangeCounters();
   private final Set<ExchangeStream> streams = ConcurrentHashMap.newKeySet();
 
   StoreService(EnvelopeCheck check, AccessGuard guard, StoreLimits limits) {
-    this(check, guard, limits, limits.memory(Spool.temporary()), () -> false);
+    this(
+        check,
+        guard,
+        limits,
+        limits.memory(Spool.temporary()),
+        () -> false,
+        Tenants.BY_USER_OR_CLIENT);
   }
 
   /** @param busy returns whether the store is short of processor time */
@@ -38,7 +49,9 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
       AccessGuard guard,
       StoreLimits limits,
       RequestMemory memory,
-      BooleanSupplier busy) {
+      BooleanSupplier busy,
+      Tenants tenants) {
+    this.tenants = tenants;
     this.busy = busy;
     this.check = check;
     this.guard = guard;
@@ -51,8 +64,8 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
     var call = (ServerCallStreamObserver<ResponseBatch>) responseObserver;
     ExchangeStream[] created = new ExchangeStream[1];
-    RegionDispatch regions =
-        guard.of(Callers.current(), why -> created[0].endWhenIdle(why.status()));
+    Principal caller = Callers.current();
+    RegionDispatch regions = guard.of(caller, why -> created[0].endWhenIdle(why.status()));
     created[0] = new ExchangeStream(
         call,
         check,
@@ -63,6 +76,8 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         memory,
         counters,
         busy,
+        gate,
+        client -> tenants.of(caller, Long.toHexString(client)),
         streams::remove);
     streams.add(created[0]);
     return created[0];
@@ -75,6 +90,10 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
 
   public ExchangeCounters counters() {
     return counters;
+  }
+
+  public FairGate gate() {
+    return gate;
   }
 
   public int openStreams() {

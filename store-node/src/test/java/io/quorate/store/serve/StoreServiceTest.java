@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.admission.Tenants;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.memory.Spool;
 import io.quorate.model.HostPort;
@@ -81,7 +82,8 @@ class StoreServiceTest {
       new AccessGuard(regions, Optional.empty()),
       LIMITS,
       LIMITS.memory(Spool.temporary()),
-      busy::get);
+      busy::get,
+      Tenants.BY_USER_OR_CLIENT);
   private final Queue<ResponseBatch> batches = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean completed = new AtomicBoolean();
   private final IoThreads threads = new IoThreads(1, "test-port");

@@ -15,7 +15,7 @@ import java.time.Duration;
  *     see {@link io.quorate.region.order.GroupCommitPolicy}
  * @param maxInFlightEntries maximum number of entries whose revisions were requested and whose outcome is not known yet
  * @param maxReadRounds maximum number of concurrent ReadIndex rounds of each kind, with and without the oracle
- * @param maxRestamps maximum number of new revisions for one command before it is rejected with ServerBusy
+ * @param maxRevisionRetries maximum number of new revisions for one command before it is rejected with ServerBusy
  * @param maxRequestBytes maximum size of one request
  * @param maxTxnOperations maximum number of operations in one branch of a transaction
  * @param maxPageBytes size at which a page of a range read ends
@@ -33,13 +33,19 @@ public record RegionHostConfig(
     Duration groupCommitDelay,
     int maxInFlightEntries,
     int maxReadRounds,
-    int maxRestamps,
+    int maxRevisionRetries,
     int maxRequestBytes,
     int maxTxnOperations,
     int maxPageBytes,
     Duration defaultTimeout,
     Duration oracleTimeout,
     Duration fenceAfter) {
+  /** @deprecated use {@link #maxRevisionRetries} */
+  @Deprecated
+  public int maxRestamps() {
+    return maxRevisionRetries;
+  }
+
   public static RegionHostConfig defaults() {
     return new RegionHostConfig(
         4096,

@@ -1,5 +1,6 @@
 package io.quorate.region.serve.expiry;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.Response;
@@ -7,6 +8,7 @@ import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.oracle.Oracle;
+import io.quorate.region.serve.call.BackgroundTurns;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
 import java.util.List;
@@ -31,6 +33,12 @@ public final class KeyExpirer {
   /** Size of the queue entries that one command deletes: about 500 short keys. */
   private static final int COMMAND_BYTES = 96 << 10;
 
+  /** The same while clients are active: about 64 short keys. */
+  private static final int SHORT_COMMAND_BYTES = 12 << 10;
+
+  /** Expiry that is later than this no longer yields, since it must keep up with the writes. */
+  private static final long MAX_YIELD_MILLIS = 5_000;
+
   /** Time before the horizon at which the next scan starts. */
   private static final long SCAN_LEAD_MILLIS = 2_000;
 
@@ -41,6 +49,7 @@ public final class KeyExpirer {
   private final Oracle oracle;
   private final Executor scanThreads;
   private final InternalCommands commands;
+  private final BackgroundTurns turns;
 
   /** Null unless this replica is the leader. */
   private @Nullable Work work;
@@ -62,7 +71,9 @@ public final class KeyExpirer {
       ExpiryClock clock,
       Oracle oracle,
       Executor scanThreads,
-      InternalCommands commands) {
+      InternalCommands commands,
+      BackgroundTurns turns) {
+    this.turns = turns;
     this.context = context;
     this.clock = clock;
     this.oracle = oracle;
@@ -156,11 +167,29 @@ public final class KeyExpirer {
   }
 
   private void propose(Work current) {
+    if (current.proposing) {
+      return;
+    }
+    boolean yields = turns.isContended() && current.queue.nextDeadline() > now() - MAX_YIELD_MILLIS;
     List<ExpireKeys.Expired> expired =
-        current.proposing ? List.of() : current.queue.takeExpired(now(), COMMAND_BYTES);
-    if (!expired.isEmpty()) {
-      current.proposing = true;
-      commands.submit(new ExpireKeys(expired), response -> onResponse(current, expired, response));
+        current.queue.takeExpired(now(), yields ? SHORT_COMMAND_BYTES : COMMAND_BYTES);
+    if (expired.isEmpty()) {
+      return;
+    }
+    current.proposing = true;
+    if (yields) {
+      turns.run(BackgroundBudget.Work.EXPIRY, done -> submit(current, expired, done));
+    } else {
+      submit(current, expired, () -> {});
+    }
+  }
+
+  private void submit(Work current, List<ExpireKeys.Expired> expired, Runnable done) {
+    if (current.equals(work)) {
+      commands.submit(new ExpireKeys(expired), response -> {
+        done.run();
+        onResponse(current, expired, response);
+      });
     }
   }
 

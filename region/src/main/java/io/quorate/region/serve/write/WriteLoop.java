@@ -125,7 +125,7 @@ public final class WriteLoop implements WriteQueue {
         && !queue.isEmpty()
         && isWorthAnEntry()
         && !waitsForMore(now)) {
-      List<Call> calls = take();
+      List<Call> calls = take(now);
       if (!calls.isEmpty()) {
         requestRevisions(calls, now);
       }
@@ -159,7 +159,7 @@ public final class WriteLoop implements WriteQueue {
     return true;
   }
 
-  private List<Call> take() {
+  private List<Call> take(long now) {
     List<Call> calls = new ArrayList<>(Math.min(queue.size(), config.maxBatchCommands()));
     int bytes = 0;
     while (!queue.isEmpty() && calls.size() < config.maxBatchCommands()) {
@@ -169,6 +169,7 @@ public final class WriteLoop implements WriteQueue {
       }
       queue.removeFirst();
       queuedBytes -= call.bytes();
+      expire(call, now, /* proposed= */ false);
       if (!call.hasResponded()) {
         calls.add(call);
         bytes += call.bytes();
@@ -339,11 +340,11 @@ public final class WriteLoop implements WriteQueue {
       }
       if (term == 0) {
         call.fail(context.errors().notLeader());
-      } else if (call.countRevisionRetry() > config.maxRestamps()) {
+      } else if (call.countRevisionRetry() > config.maxRevisionRetries()) {
         call.fail(context
             .errors()
-            .busy("no revision above the written keys was obtained after " + config.maxRestamps()
-                + " tries"));
+            .busy("no revision above the written keys was obtained after "
+                + config.maxRevisionRetries() + " tries"));
       } else {
         queue.addFirst(call);
         queuedBytes += call.bytes();

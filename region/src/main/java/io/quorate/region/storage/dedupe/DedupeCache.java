@@ -22,6 +22,10 @@ public final class DedupeCache {
 
   private final DedupeRing stored = new DedupeRing(LIMIT);
   private long since;
+
+  /** No retry was applied after this revision. */
+  private long lastRetry;
+
   private long lastRevision = -1;
   private long version = -1;
 
@@ -37,6 +41,7 @@ public final class DedupeCache {
       pending.clear();
       stored.clear();
       since = lastAppliedRevision;
+      lastRetry = lastAppliedRevision;
       lastRevision = lastAppliedRevision;
       version = epochVersion;
     }
@@ -45,6 +50,14 @@ public final class DedupeCache {
   /** Returns the revision after which the cache contains the keys of all writes. */
   long since() {
     return since;
+  }
+
+  /**
+   * Returns whether a key that is not cached was never applied. A first attempt can only be preceded by its own retry,
+   * which has overtaken it.
+   */
+  boolean isComplete(IdempotencyKey key) {
+    return key.after() >= since || (!key.repeated() && key.after() >= lastRetry);
   }
 
   Optional<DedupeResult> find(IdempotencyKey idempotencyKey) {
@@ -57,6 +70,9 @@ public final class DedupeCache {
   /** Adds a key. Keys must be added in the order of their revisions. */
   void add(IdempotencyKey idempotencyKey, DedupeResult write) {
     pending.put(new Key(idempotencyKey.client(), idempotencyKey.sequence()), write);
+    if (idempotencyKey.repeated()) {
+      lastRetry = Math.max(lastRetry, write.revision());
+    }
     // The cache is invalid until the write is on disk.
     lastRevision = -1;
   }

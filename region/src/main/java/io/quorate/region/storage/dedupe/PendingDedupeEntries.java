@@ -58,7 +58,7 @@ public final class PendingDedupeEntries implements DedupeView {
   @Override
   public Optional<DedupeResult> find(IdempotencyKey idempotencyKey, Command command) {
     Optional<DedupeResult> known = recent.find(idempotencyKey);
-    if (known.isPresent() || idempotencyKey.after() >= recent.since()) {
+    if (known.isPresent() || recent.isComplete(idempotencyKey)) {
       return known;
     }
     List<KeyRange> written = command.writes();

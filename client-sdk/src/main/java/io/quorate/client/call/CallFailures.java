@@ -1,0 +1,33 @@
+package io.quorate.client.call;
+
+import io.quorate.auth.AuthError;
+import io.quorate.client.ClientClosedException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorateException;
+import io.quorate.client.UnavailableException;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.client.retry.Decision;
+import io.quorate.concurrent.Futures;
+import io.quorate.proto.PlacementError;
+
+/** Classifies the failures of calls to regions. Stateless. */
+final class CallFailures {
+  private CallFailures() {}
+
+  /** Returns whether PD would respond with the same error to every retry. */
+  static boolean isPermanent(Throwable failure) {
+    Throwable cause = Futures.cause(failure);
+    return cause instanceof PlacementException placement
+        && (placement.code() == PlacementError.Code.WRONG_CLUSTER
+            || AuthError.AUTH_FAILED.text().equals(placement.getMessage()));
+  }
+
+  static QuorateException exception(Decision.GiveUp giveUp) {
+    return switch (giveUp.verdict()) {
+      case NOT_DONE -> new UnavailableException(giveUp.message());
+      case BUSY -> new UnavailableException(giveUp.message(), /* busy= */ true);
+      case UNKNOWN -> new OutcomeUnknownException(giveUp.message());
+      case CLOSED -> new ClientClosedException(giveUp.message());
+    };
+  }
+}

@@ -1,0 +1,135 @@
+package io.quorate.client.store;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Holds back the requests of a burst, so that a store receives only as many as it can finish soon. Each region has its
+ * own window: one without a leader does not hold up the others. The time is an argument. Confined to the connection's
+ * loop.
+ */
+final class RegionWindows {
+  static final int WINDOW_REQUESTS = 1024;
+  static final long WINDOW_BYTES = 4 << 20;
+
+  /** The requests of one region. */
+  static final class Window {
+    private final long region;
+    private final ArrayDeque<StoreCall> held = new ArrayDeque<>(0);
+    private int requests;
+    private long bytes;
+
+    Window(long region) {
+      this.region = region;
+    }
+
+    private boolean hasRoom() {
+      return requests < WINDOW_REQUESTS && bytes < WINDOW_BYTES;
+    }
+  }
+
+  private final Map<Long, Window> windows = new HashMap<>();
+  private final Consumer<StoreCall> send;
+  private final List<StoreCall> late = new ArrayList<>();
+
+  /** @param send receives each request when it may be sent */
+  RegionWindows(Consumer<StoreCall> send) {
+    this.send = send;
+  }
+
+  /** Passes the request on, or holds it. Returns whether it is held. */
+  boolean add(StoreCall call, long now) {
+    call.sinceNanos = now;
+    if (call.isUrgent()) {
+      send.accept(call);
+      return false;
+    }
+    Window window = windows.computeIfAbsent(call.regionId(), Window::new);
+    if (window.held.isEmpty() && window.hasRoom()) {
+      admit(window, call);
+      return false;
+    }
+    window.held.add(call);
+    return true;
+  }
+
+  private void admit(Window window, StoreCall call) {
+    window.requests++;
+    window.bytes += call.bytes;
+    call.window = window;
+    send.accept(call);
+  }
+
+  /** Called when an attempt that was passed on has ended. Passes on the requests for which there is room now. */
+  void ended(StoreCall call, long now) {
+    Window window = call.window;
+    if (window == null) {
+      return;
+    }
+    call.window = null;
+    window.requests--;
+    window.bytes -= call.bytes;
+    long latency = now - call.sinceNanos;
+    while (window.hasRoom() && !window.held.isEmpty()) {
+      StoreCall next = window.held.remove();
+      long waited = now - next.sinceNanos;
+      long left = next.deadlineNanos() - now;
+      // In a queue that is always full, requests that start at their deadline would all be too
+      // late.
+      if (left <= Math.min(2 * latency, waited)) {
+        late.add(next);
+      } else {
+        // The timeout of an attempt measures the store, not this queue.
+        next.attemptDeadlineNanos =
+            now + Math.min(left, next.attemptDeadlineNanos - next.sinceNanos);
+        next.sinceNanos = now;
+        admit(window, next);
+      }
+    }
+    if (window.requests == 0) {
+      windows.remove(window.region);
+    }
+  }
+
+  /** Gives up the held requests whose deadline has passed. Returns the time until the next deadline, or {@link Long#MAX_VALUE}. */
+  long expire(long now) {
+    long next = Long.MAX_VALUE;
+    for (Window window : windows.values()) {
+      for (int i = window.held.size(); i > 0; i--) {
+        StoreCall call = window.held.remove();
+        long left = call.deadlineNanos() - now;
+        if (left <= 0) {
+          late.add(call);
+        } else {
+          window.held.add(call);
+          next = Math.min(next, left);
+        }
+      }
+    }
+    return next;
+  }
+
+  /** Removes and returns the requests that were given up, since they cannot finish in time. */
+  List<StoreCall> takeLate() {
+    if (late.isEmpty()) {
+      return List.of();
+    }
+    List<StoreCall> taken = List.copyOf(late);
+    late.clear();
+    return taken;
+  }
+
+  /** Removes and returns all held requests. */
+  List<StoreCall> takeHeld() {
+    List<StoreCall> taken = new ArrayList<>();
+    for (Window window : windows.values()) {
+      taken.addAll(window.held);
+      window.held.clear();
+    }
+    return taken;
+  }
+}

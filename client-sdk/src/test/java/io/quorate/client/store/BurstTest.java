@@ -1,0 +1,128 @@
+package io.quorate.client.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.retry.Failure;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import java.util.ArrayDeque;
+import org.junit.jupiter.api.Test;
+
+class BurstTest {
+  private static final int FULL = (int) RegionWindows.WINDOW_BYTES;
+  private static final long SECOND = 1_000_000_000;
+
+  private final ArrayDeque<StoreCall> sent = new ArrayDeque<>();
+  private final RegionWindows windows = new RegionWindows(sent::add);
+
+  /** Has 1 s for an attempt, and 10 s in all. */
+  private static final class Call extends StoreCall {
+    private final long region;
+    private final boolean urgent;
+
+    Call(long region, int size, boolean urgent) {
+      this.region = region;
+      this.urgent = urgent;
+      bytes = size;
+      setAttemptDeadlineNanos(SECOND);
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return 10 * SECOND;
+    }
+
+    @Override
+    protected long regionId() {
+      return region;
+    }
+
+    @Override
+    protected boolean isUrgent() {
+      return urgent;
+    }
+
+    @Override
+    protected Request.Builder request(long nowNanos) {
+      return Request.newBuilder();
+    }
+
+    @Override
+    protected int sizeBytes() {
+      return bytes;
+    }
+
+    @Override
+    protected void answered(Response response, Deliveries deliveries) {}
+
+    @Override
+    protected void failed(Failure failure, Deliveries deliveries) {}
+  }
+
+  private Call add(long region, int bytes, boolean urgent) {
+    Call call = new Call(region, bytes, urgent);
+    windows.add(call, 0);
+    return call;
+  }
+
+  @Test
+  void aFullRegionHoldsNeitherOtherRegionsNorUrgentRequests() {
+    Call first = add(1, FULL, false);
+    add(1, 1, false);
+    Call other = add(2, 1, false);
+    Call urgent = add(1, 1, true);
+    assertThat(sent).containsExactly(first, other, urgent);
+  }
+
+  @Test
+  void theTimeOfAnAttemptStartsWhenItLeavesTheQueue() {
+    add(1, FULL, false);
+    Call held = add(1, 1, false);
+    windows.ended(sent.remove(), 2 * SECOND);
+    assertThat(sent).containsExactly(held);
+    assertThat(held.attemptDeadlineNanos).isEqualTo(3 * SECOND);
+  }
+
+  @Test
+  void aRequestThatCannotFinishIsNotSent() {
+    add(1, FULL, false);
+    Call held = add(1, 1, false);
+    windows.ended(sent.remove(), 8 * SECOND);
+    assertThat(sent).isEmpty();
+    assertThat(windows.takeLate()).containsExactly(held);
+  }
+
+  @Test
+  void aHeldRequestEndsAtItsDeadline() {
+    add(1, FULL, false);
+    Call held = add(1, 1, false);
+    assertThat(windows.expire(9 * SECOND)).isEqualTo(SECOND);
+    assertThat(windows.takeLate()).isEmpty();
+    windows.expire(10 * SECOND);
+    assertThat(windows.takeLate()).containsExactly(held);
+  }
+
+  @Test
+  void theMemoryOfABurstIsLimited() {
+    Arrivals arrivals = new Arrivals(1);
+    Call huge = new Call(1, (int) Arrivals.MAX_BYTES, false);
+    assertThat(arrivals.offer(huge)).isTrue();
+    assertThat(arrivals.offer(new Call(1, 1, false))).isFalse();
+    assertThat(arrivals.offer(new Call(1, 1, true))).isTrue();
+    arrivals.ended(huge);
+    assertThat(arrivals.offer(new Call(1, 1, false))).isTrue();
+  }
+
+  @Test
+  void retriesAreFreeAtFirstAndThenPaidByTimeOrSuccesses() {
+    RetryBudget budget = new RetryBudget(0);
+    for (int i = 0; i <= 1_000; i++) {
+      assertThat(budget.reserve(0, SECOND)).isZero();
+    }
+    assertThat(budget.reserve(0, /* deadline= */ 1)).isEqualTo(1_000_000);
+    for (int i = 0; i < 10; i++) {
+      budget.succeeded();
+    }
+    assertThat(budget.reserve(0, SECOND)).isZero();
+  }
+}

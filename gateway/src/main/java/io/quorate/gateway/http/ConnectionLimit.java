@@ -1,0 +1,84 @@
+package io.quorate.gateway.http;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.sun.management.UnixOperatingSystemMXBean;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Limits the connections of a client port, in all and for each client address. Thread-safe. */
+final class ConnectionLimit {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
+  private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final long total;
+  private final long perAddress;
+
+  @GuardedBy("this")
+  private final Map<String, Integer> open = new HashMap<>();
+
+  @GuardedBy("this")
+  private long count;
+
+  @GuardedBy("this")
+  private long loggedAt = System.nanoTime() - LOG_EVERY_NANOS;
+
+  /** Allows one address three quarters of the total. */
+  ConnectionLimit(long total) {
+    this.total = total;
+    this.perAddress = total - total / 4;
+  }
+
+  /** Allows a third of the file descriptors. Table files take up to half, and logs and peers need the rest. */
+  static ConnectionLimit ofProcess() {
+    long descriptors =
+        ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+            ? unix.getMaxFileDescriptorCount()
+            : -1;
+    return new ConnectionLimit(descriptors > 0 ? descriptors / 3 : Long.MAX_VALUE);
+  }
+
+  /** Counts the connection until it is closed. Returns false if the caller must close it now. */
+  boolean admit(Channel connection) {
+    String address = connection.remoteAddress() instanceof InetSocketAddress remote
+        ? remote.getHostString()
+        : "";
+    if (!tryOpen(address)) {
+      return false;
+    }
+    var unused = connection.closeFuture().addListener(done -> closed(address));
+    return true;
+  }
+
+  synchronized boolean tryOpen(String address) {
+    int ofAddress = open.getOrDefault(address, 0);
+    if (count < total && ofAddress < perAddress) {
+      open.put(address, ofAddress + 1);
+      count++;
+      return true;
+    }
+    long now = System.nanoTime();
+    if (now - loggedAt >= LOG_EVERY_NANOS) {
+      loggedAt = now;
+      LOG.warn(
+          "connection refused, close unused connections or raise ulimit -n: address={} open={}/{} all={}/{}",
+          address,
+          ofAddress,
+          perAddress,
+          count,
+          total);
+    }
+    return false;
+  }
+
+  synchronized void closed(String address) {
+    open.computeIfPresent(
+        address, (same, connections) -> connections == 1 ? null : connections - 1);
+    count--;
+  }
+}

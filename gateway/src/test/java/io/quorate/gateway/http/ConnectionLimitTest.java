@@ -1,0 +1,17 @@
+package io.quorate.gateway.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ConnectionLimitTest {
+  @Test
+  void oneAddressLeavesConnectionsForOthers() {
+    ConnectionLimit limit = new ConnectionLimit(4);
+    assertThat(Stream.of("a", "a", "a", "a", "b", "c").map(limit::tryOpen))
+        .containsExactly(true, true, true, false, true, false);
+    limit.closed("a");
+    assertThat(limit.tryOpen("c")).isTrue();
+  }
+}

@@ -1,0 +1,89 @@
+package io.quorate.admission;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.api.Internal;
+
+/**
+ * Gives all background work of a store a third of the time while clients send requests, and all of it otherwise. The
+ * time is an argument. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+public final class BackgroundBudget {
+  /** Kinds of work whose turns take about the same time. */
+  public enum Work {
+    IMPORT,
+    EXPIRY,
+    LEASE_KEYS
+  }
+
+  /** No turn waits longer, so that background work always makes progress. */
+  static final long MAX_DELAY_NANOS = 500_000_000;
+
+  /** Clients count as active for this time after a request. */
+  private static final long ACTIVE_NANOS = 100_000_000;
+
+  /** A turn is followed by a pause of this multiple of its time. */
+  private static final int PAUSE_FACTOR = 2;
+
+  private volatile boolean everActive;
+  private volatile long lastRequest;
+
+  @GuardedBy("this")
+  private final long[] turnNanos = new long[Work.values().length];
+
+  /** Reserved time that was left at {@link #reservedAt}. */
+  @GuardedBy("this")
+  private long debt;
+
+  @GuardedBy("this")
+  private long reservedAt;
+
+  /** Records a request of a client. */
+  public void onRequest(long now) {
+    // Most calls only read, so that the threads of a store do not contend for the field.
+    if (!everActive || now - lastRequest > ACTIVE_NANOS / 10) {
+      lastRequest = now;
+      everActive = true;
+    }
+  }
+
+  /** Returns whether clients are active, so that turns should be short. */
+  public boolean isContended(long now) {
+    return everActive && now - lastRequest < ACTIVE_NANOS;
+  }
+
+  /** Reserves a turn, and returns the nanoseconds until it. The caller reports its time to {@link #finished}. */
+  @SuppressWarnings("EnumOrdinal")
+  public synchronized long reserve(Work work, long now) {
+    return isContended(now) ? charge(turnNanos[work.ordinal()], now) : 0;
+  }
+
+  /** Records the time of a turn, as the estimate for the next ones. */
+  @SuppressWarnings("EnumOrdinal")
+  public synchronized void finished(Work work, long nanos) {
+    turnNanos[work.ordinal()] = (turnNanos[work.ordinal()] + nanos) / 2;
+  }
+
+  /**
+   * Charges a step of work that must keep up with the writes. It delays other work, and does not wait for it.
+   *
+   * @return nanoseconds to pause before the next step
+   */
+  public synchronized long pauseAfter(long stepNanos, long now) {
+    if (!isContended(now)) {
+      return 0;
+    }
+    charge(stepNanos, now);
+    return Math.min(MAX_DELAY_NANOS, PAUSE_FACTOR * stepNanos);
+  }
+
+  @GuardedBy("this")
+  private long charge(long nanos, long now) {
+    long wait = debt == 0 ? 0 : Math.max(0, debt - Math.max(0, now - reservedAt));
+    debt = Math.min(MAX_DELAY_NANOS, wait + (1 + PAUSE_FACTOR) * nanos);
+    reservedAt = now;
+    return wait;
+  }
+}

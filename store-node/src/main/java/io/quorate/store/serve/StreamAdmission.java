@@ -1,0 +1,78 @@
+package io.quorate.store.serve;
+
+import io.quorate.admission.FairGate;
+import io.quorate.admission.Ticket;
+import io.quorate.proto.Request;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Passes the requests of one stream through the store's {@link FairGate}, in their order. Owner: {@link ExchangeStream}.
+ * Runs on the connection's event loop.
+ */
+final class StreamAdmission {
+  /** Continues a request. Exactly one method is called. */
+  interface Next {
+    /** Starts the request. Its timeout is reduced by the time it has waited. */
+    void start(Request request);
+
+    /** Called for a request that cannot finish any more. */
+    void drop();
+  }
+
+  private final FairGate gate;
+  private final Executor loop;
+
+  /** Requests that wait in the gate or for the event loop. Later ones must not pass them. */
+  private final AtomicInteger deferred = new AtomicInteger();
+
+  StreamAdmission(FairGate gate, Executor loop) {
+    this.gate = gate;
+    this.loop = loop;
+  }
+
+  /**
+   * Returns whether the request waits for its client's turn. Requests that keep or release leases and locks do not.
+   * Import and restore wait for the budget of background work instead.
+   */
+  static boolean takesTurns(Request request) {
+    return switch (request.getBodyCase()) {
+      case GET, RANGE, PUT, UPDATE, APPEND, DELETE_RANGE, TXN, PREWRITE, LEASE_GRANT -> true;
+      default -> false;
+    };
+  }
+
+  /** Returns whether the request may start now. Otherwise the caller must {@link #defer} it. */
+  boolean tryEnter(Ticket ticket) {
+    return deferred.get() == 0 && gate.tryEnter(ticket);
+  }
+
+  void defer(Ticket ticket, Request request, Next next) {
+    long since = System.nanoTime();
+    deferred.incrementAndGet();
+    gate.enqueue(ticket, () -> {
+      try {
+        loop.execute(() -> resume(request, since, next));
+      } catch (RejectedExecutionException connectionClosed) {
+        next.drop();
+      }
+    });
+  }
+
+  private void resume(Request request, long since, Next next) {
+    long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    long timeout = Integer.toUnsignedLong(request.getTimeoutMs());
+    if (timeout == 0 || waited == 0) {
+      next.start(request);
+    } else if (waited < timeout - timeout / 8) {
+      next.start(request.toBuilder().setTimeoutMs((int) (timeout - waited)).build());
+    } else {
+      // In a queue that is always full, requests that start at their deadline would all be too
+      // late.
+      next.drop();
+    }
+    deferred.decrementAndGet();
+  }
+}
