@@ -58,11 +58,11 @@ public final class LockConflicts {
       Predicate<WriteLock> applied) {
     List<Lock> conflict = new ArrayList<>(0);
     for (KeyRange range : ranges) {
-      for (WriteLock lock : locks.holdingBack(range, revision, Integer.MAX_VALUE)) {
-        if (lock.isCommittedDeletion() ? !applied.test(lock) : !past.contains(lock.txn())) {
-          conflict.add(lock);
-        }
-      }
+      conflict.addAll(locks.writes(
+          range,
+          MAX_NAMED,
+          lock -> lock.minCommit() <= revision
+              && (lock.isCommittedDeletion() ? !applied.test(lock) : !past.contains(lock.txn()))));
     }
     return locked(conflict);
   }
@@ -136,13 +136,8 @@ public final class LockConflicts {
         addReads(locks, keys, own, conflict);
       }
       for (KeyRange range : what.reads()) {
-        // A range may contain many locks of the transaction itself, which are no conflicts. So the
-        // search must not stop early.
-        for (WriteLock lock : locks.writes(range, Integer.MAX_VALUE)) {
-          if (!lock.txn().equals(own) && conflict.size() < MAX_NAMED) {
-            conflict.add(lock);
-          }
-        }
+        conflict.addAll(
+            locks.writes(range, MAX_NAMED - conflict.size(), lock -> !lock.txn().equals(own)));
       }
     }
     // Without a write since the start revision, no key needs to be checked.

@@ -6,11 +6,14 @@ import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +26,6 @@ import org.jspecify.annotations.Nullable;
  * request to the primary. It never disappears too early.
  */
 public final class LockTable implements LockView {
-  /** Order of read locks. Several transactions may lock the same range. */
-  private static final Comparator<ReadLock> READS = Comparator.<ReadLock, Bytes>comparing(
-          lock -> lock.range().start())
-      .thenComparing(lock -> lock.range().end(), KeyRange::compareEnds)
-      .thenComparing(ReadLock::txn);
-
   private static final Comparator<TxnRecord> RECORDS =
       Comparator.comparing(TxnRecord::key).thenComparing(TxnRecord::txn);
   static final Comparator<TxnRecord> BY_START =
@@ -38,13 +35,14 @@ public final class LockTable implements LockView {
   public static final LockView NOTHING = new LockTable();
 
   @GuardedBy("this")
-  private final TreeMap<Bytes, WriteLock> writes = new TreeMap<>();
+  private final LockSet all = new LockSet();
+
+  /** The same locks by transaction, so that releasing them does not visit those of others. */
+  @GuardedBy("this")
+  private final Map<TxnId, LockSet> byHolder = new HashMap<>();
 
   @GuardedBy("this")
-  private final TreeMap<ReadLock, ReadLock> points = new TreeMap<>(READS);
-
-  @GuardedBy("this")
-  private final TreeMap<ReadLock, ReadLock> wide = new TreeMap<>(READS);
+  private final TreeMap<RecordPlace, TxnRecord> commits = new TreeMap<>();
 
   @GuardedBy("this")
   private final TreeMap<RecordPlace, TxnRecord> records = new TreeMap<>();
@@ -55,9 +53,7 @@ public final class LockTable implements LockView {
   @GuardedBy("this")
   private final TreeMap<Long, Integer> minCommits = new TreeMap<>();
 
-  /** Number of write locks on ranges. Write locks never overlap each other. */
-  private volatile int rangeLocks;
-
+  private volatile boolean rangeLocks;
   private volatile int locks;
   private volatile int committed;
   private volatile long lowest = Long.MAX_VALUE;
@@ -77,35 +73,40 @@ public final class LockTable implements LockView {
       if (change instanceof LockChange.Write write) {
         put(write.key(), write.now());
       } else if (change instanceof LockChange.Read read) {
-        TreeMap<ReadLock, ReadLock> all = read.lock().range().isSingle() ? points : wide;
-        if (read.held()) {
-          all.put(read.lock(), read.lock());
-        } else {
-          all.remove(read.lock());
-        }
+        all.put(read.lock(), read.held());
+        change(read.lock().txn(), own -> own.put(read.lock(), read.held()));
       } else if (change instanceof LockChange.Decision record) {
         put(new RecordPlace(record.key(), record.txn()), record.now());
       } else if (change instanceof LockChange.MinStart start) {
         minStart = Math.max(minStart, start.now());
       }
     }
-    locks = writes.size() + points.size() + wide.size();
-    committed = records.size() - marks.size();
+    rangeLocks = all.hasRangeLocks();
+    locks = all.size();
+    committed = commits.size();
     lowest = minCommits.isEmpty() ? Long.MAX_VALUE : minCommits.firstKey();
   }
 
   @GuardedBy("this")
   private void put(Bytes key, @Nullable WriteLock now) {
-    WriteLock before = now == null ? writes.remove(key) : writes.put(key, now);
+    WriteLock before = all.put(key, now);
     if (before != null) {
       minCommits.merge(before.minCommit(), -1, Integer::sum);
       minCommits.remove(before.minCommit(), 0);
+      change(before.txn(), own -> own.put(key, null));
     }
-    rangeLocks = rangeLocks
-        + (now != null && now.isRange() ? 1 : 0)
-        - (before != null && before.isRange() ? 1 : 0);
     if (now != null) {
       minCommits.merge(now.minCommit(), 1, Integer::sum);
+      change(now.txn(), own -> own.put(key, now));
+    }
+  }
+
+  @GuardedBy("this")
+  private void change(TxnId holder, Consumer<LockSet> change) {
+    LockSet own = byHolder.computeIfAbsent(holder, none -> new LockSet());
+    change.accept(own);
+    if (own.size() == 0) {
+      byHolder.remove(holder);
     }
   }
 
@@ -114,8 +115,11 @@ public final class LockTable implements LockView {
     TxnRecord before = now == null ? records.remove(place) : records.put(place, now);
     if (before != null) {
       marks.remove(before);
+      commits.remove(place);
     }
-    if (now != null && !now.isCommitted()) {
+    if (now != null && now.isCommitted()) {
+      commits.put(place, now);
+    } else if (now != null) {
       marks.put(now, now);
     }
   }
@@ -144,93 +148,78 @@ public final class LockTable implements LockView {
    * Returns the lowest least commit revision of the write locks in the range; {@code Long.MAX_VALUE} if there are none.
    */
   public synchronized long lowestCommit(KeyRange range) {
-    if (writes.isEmpty()) {
-      return Long.MAX_VALUE;
-    }
     long least = Long.MAX_VALUE;
-    for (WriteLock lock : within(range).values()) {
+    for (WriteLock lock : all.writes(range)) {
       least = Math.min(least, lock.minCommit());
+      if (least == lowest) {
+        break;
+      }
     }
     return least;
   }
 
-  @GuardedBy("this")
-  private Map<Bytes, WriteLock> within(KeyRange range) {
-    if (range.isEmpty()) {
-      return Map.of();
-    }
-    WriteLock first = rangeLocks == 0 ? null : write(range.start());
-    Bytes from = first == null ? range.start() : first.key();
-    return range.isUnbounded()
-        ? writes.tailMap(from, true)
-        : writes.subMap(from, true, range.end(), false);
-  }
-
   /** Returns whether a transaction has locked a range for its deletion. */
   public boolean hasRangeLocks() {
-    return rangeLocks > 0;
+    return rangeLocks;
   }
 
   @Override
   public synchronized @Nullable WriteLock write(Bytes key) {
-    if (rangeLocks == 0) {
-      return writes.get(key);
-    }
-    Map.Entry<Bytes, WriteLock> below = writes.floorEntry(key);
-    return below != null && below.getValue().range().contains(key) ? below.getValue() : null;
+    return all.write(key);
   }
 
   @Override
-  public synchronized List<WriteLock> writes(KeyRange range, int limit) {
+  public List<WriteLock> writes(KeyRange range, int limit) {
+    return writes(range, limit, lock -> true);
+  }
+
+  @Override
+  public synchronized List<WriteLock> writes(
+      KeyRange range, int limit, Predicate<WriteLock> wanted) {
     List<WriteLock> found = new ArrayList<>();
-    for (WriteLock lock : within(range).values()) {
+    for (WriteLock lock : all.writes(range)) {
       if (found.size() >= limit) {
         break;
       }
-      found.add(lock);
-    }
-    return found;
-  }
-
-  @Override
-  public synchronized List<ReadLock> reads(KeyRange range) {
-    List<ReadLock> found = new ArrayList<>();
-    if (range.isEmpty()) {
-      return found;
-    }
-    ReadLock from = new ReadLock(
-        new KeyRange(range.start(), range.start()),
-        new LockHolder(new TxnId(0, 0), 0, Bytes.EMPTY, 0));
-    // The range of a single key never has an empty end, so this start position skips no lock.
-    for (ReadLock lock : points.tailMap(from, true).keySet()) {
-      if (!range.contains(lock.range().start())) {
-        break;
-      }
-      found.add(lock);
-    }
-    for (ReadLock lock : wide.keySet()) {
-      if (lock.range().overlaps(range)) {
+      if (wanted.test(lock)) {
         found.add(lock);
       }
     }
     return found;
   }
 
+  @Override
+  public synchronized List<ReadLock> reads(KeyRange range) {
+    return all.reads(range);
+  }
+
+  @Override
+  public synchronized List<WriteLock> writesOf(TxnId txn, KeyRange range) {
+    LockSet own = byHolder.get(txn);
+    return own == null ? List.of() : List.copyOf(own.writes(range));
+  }
+
+  @Override
+  public synchronized List<ReadLock> readsOf(TxnId txn, KeyRange range) {
+    LockSet own = byHolder.get(txn);
+    return own == null ? List.of() : own.reads(range);
+  }
+
+  /** Returns the write and read locks of one transaction that overlap the range. */
+  public synchronized List<Lock> locksOf(TxnId txn, KeyRange range) {
+    List<Lock> found = new ArrayList<>(writesOf(txn, range));
+    found.addAll(readsOf(txn, range));
+    return found;
+  }
+
   /** Returns all transactions that hold a lock. */
   public synchronized Set<TxnId> holders() {
-    Set<TxnId> holders = new HashSet<>();
-    writes.values().forEach(lock -> holders.add(lock.txn()));
-    points.keySet().forEach(lock -> holders.add(lock.txn()));
-    wide.keySet().forEach(lock -> holders.add(lock.txn()));
-    return holders;
+    return new HashSet<>(byHolder.keySet());
   }
 
   /** Returns all read locks, ordered by start. */
   public synchronized List<ReadLock> allReads() {
-    List<ReadLock> all = new ArrayList<>(points.keySet());
-    all.addAll(wide.keySet());
-    all.sort(READS);
-    return all;
+    return all.allReads();
   }
 
   @Override
@@ -241,10 +230,12 @@ public final class LockTable implements LockView {
   /** Returns the records under keys of the range, at most {@code limit}. */
   public synchronized List<TxnRecord> records(KeyRange range, int limit) {
     List<TxnRecord> found = new ArrayList<>();
-    for (TxnRecord record : records.values()) {
-      if (range.contains(record.key()) && found.size() < limit) {
-        found.add(record);
+    for (TxnRecord record :
+        records.tailMap(new RecordPlace(range.start(), new TxnId(0, 0))).values()) {
+      if (!range.contains(record.key()) || found.size() >= limit) {
+        break;
       }
+      found.add(record);
     }
     return found;
   }
@@ -258,9 +249,7 @@ public final class LockTable implements LockView {
 
   /** Returns records of committed transactions, at most {@code limit}. */
   public synchronized List<TxnRecord> committed(int limit) {
-    return committed == 0
-        ? List.of()
-        : records.values().stream().filter(TxnRecord::isCommitted).limit(limit).toList();
+    return commits.values().stream().limit(limit).toList();
   }
 
   @Override
@@ -286,7 +275,7 @@ public final class LockTable implements LockView {
   /** Returns the locks and records in a part of the region. Read locks are limited to this part. */
   public synchronized List<LockChange> part(KeyRange range) {
     List<LockChange> part = new ArrayList<>();
-    within(range).forEach((key, lock) -> part.add(new LockChange.Write(key, lock)));
+    all.writes(range).forEach(lock -> part.add(new LockChange.Write(lock.key(), lock)));
     for (ReadLock lock : reads(range)) {
       part.add(new LockChange.Read(
           new ReadLock(lock.range().intersect(range), lock.lockHolder()), true));
@@ -299,9 +288,9 @@ public final class LockTable implements LockView {
   }
 
   /** Creates a table from the changes of one region, or of two merged ones. */
-  public static LockTable of(List<LockChange> all) {
+  public static LockTable of(List<LockChange> changes) {
     LockTable created = new LockTable();
-    created.apply(all);
+    created.apply(changes);
     return created;
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.region.transaction;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The locks and transaction records of a region, as commands see them. */
@@ -17,8 +18,17 @@ public interface LockView {
   /** Returns the write locks that overlap the range, in key order, at most {@code limit}. */
   List<WriteLock> writes(KeyRange range, int limit);
 
+  /** Same, for the locks that pass the test. */
+  List<WriteLock> writes(KeyRange range, int limit, Predicate<WriteLock> wanted);
+
   /** Returns the read locks that overlap the range, in any order. */
   List<ReadLock> reads(KeyRange range);
+
+  /** Returns the write locks of one transaction that overlap the range, in key order. */
+  List<WriteLock> writesOf(TxnId txn, KeyRange range);
+
+  /** Returns the read locks of one transaction that overlap the range, in any order. */
+  List<ReadLock> readsOf(TxnId txn, KeyRange range);
 
   @Nullable
   TxnRecord record(Bytes key, TxnId txn);
@@ -38,9 +48,6 @@ public interface LockView {
    * limit}.
    */
   default List<WriteLock> holdingBack(KeyRange range, long revision, int limit) {
-    return writes(range, Integer.MAX_VALUE).stream()
-        .filter(lock -> lock.minCommit() <= revision)
-        .limit(limit)
-        .toList();
+    return writes(range, limit, lock -> lock.minCommit() <= revision);
   }
 }

@@ -3,21 +3,30 @@ package io.quorate.region.transaction;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows changes that are not written yet on top of the stored locks and records. Not thread-safe. */
 public final class PendingLocks implements LockView {
   private final LockTable stored;
   private final List<LockChange> changes = new ArrayList<>(0);
-  private final TreeMap<Bytes, Optional<WriteLock>> writes = new TreeMap<>();
-  private final List<ReadLock> added = new ArrayList<>(0);
-  private final List<ReadLock> removed = new ArrayList<>(0);
+  /** The locks that the changes have set. */
+  private final LockTable added = new LockTable();
+  /** Keys whose stored write lock was replaced or released. */
+  private final Set<Bytes> changedWrites = new HashSet<>();
+  /** Read locks that were set or released. */
+  private final LockSet changedReads = new LockSet();
+
   private final TreeMap<LockTable.RecordPlace, Optional<TxnRecord>> records = new TreeMap<>();
-  private boolean addsRanges;
+
   private int newMarks;
   private long minStart;
 
@@ -28,12 +37,11 @@ public final class PendingLocks implements LockView {
   public void add(LockChange change) {
     changes.add(change);
     if (change instanceof LockChange.Write write) {
-      Optional<WriteLock> now = Optional.ofNullable(write.now());
-      writes.put(write.key(), now);
-      addsRanges |= now.filter(WriteLock::isRange).isPresent();
+      changedWrites.add(write.key());
+      added.apply(List.of(change));
     } else if (change instanceof LockChange.Read read) {
-      (read.held() ? removed : added).remove(read.lock());
-      (read.held() ? added : removed).add(read.lock());
+      changedReads.put(read.lock(), true);
+      added.apply(List.of(change));
     } else if (change instanceof LockChange.Decision record) {
       TxnRecord before = record(record.key(), record.txn());
       newMarks += (isMark(record.now()) ? 1 : 0) - (isMark(before) ? 1 : 0);
@@ -60,45 +68,65 @@ public final class PendingLocks implements LockView {
 
   @Override
   public @Nullable WriteLock write(Bytes key) {
-    if (addsRanges || stored.hasRangeLocks()) {
-      return writes(KeyRange.single(key), 1).stream().findFirst().orElse(null);
+    WriteLock pending = added.write(key);
+    if (pending != null) {
+      return pending;
     }
-    Optional<WriteLock> pending = writes.get(key);
-    return pending == null ? stored.write(key) : pending.orElse(null);
+    WriteLock lock = stored.write(key);
+    return lock != null && isUnchanged(lock) ? lock : null;
+  }
+
+  private boolean isUnchanged(WriteLock lock) {
+    return !changedWrites.contains(lock.key());
   }
 
   @Override
   public List<WriteLock> writes(KeyRange range, int limit) {
-    if (writes.isEmpty()) {
-      return stored.writes(range, limit);
-    }
-    TreeMap<Bytes, WriteLock> all = new TreeMap<>();
-    stored.writes(range, Integer.MAX_VALUE).forEach(lock -> all.put(lock.key(), lock));
-    writes.forEach((key, lock) -> {
-      if (lock.isPresent()
-          && (range.contains(key)
-              || (lock.get().isRange() && lock.get().range().overlaps(range)))) {
-        all.put(key, lock.get());
-      } else {
-        all.remove(key);
-      }
-    });
-    return all.values().stream().limit(limit).toList();
+    return writes(range, limit, lock -> true);
+  }
+
+  @Override
+  public List<WriteLock> writes(KeyRange range, int limit, Predicate<WriteLock> wanted) {
+    return merged(
+        stored.writes(range, limit, wanted.and(this::isUnchanged)),
+        added.writes(range, limit, wanted),
+        limit);
+  }
+
+  @Override
+  public List<WriteLock> writesOf(TxnId txn, KeyRange range) {
+    return merged(
+        stored.writesOf(txn, range).stream().filter(this::isUnchanged).toList(),
+        added.writesOf(txn, range),
+        Integer.MAX_VALUE);
+  }
+
+  private static List<WriteLock> merged(
+      List<WriteLock> unchanged, List<WriteLock> pending, int limit) {
+    return pending.isEmpty()
+        ? unchanged
+        : Stream.concat(unchanged.stream(), pending.stream())
+            .sorted(Comparator.comparing(WriteLock::key))
+            .limit(limit)
+            .toList();
   }
 
   @Override
   public List<ReadLock> reads(KeyRange range) {
-    if (added.isEmpty() && removed.isEmpty()) {
-      return stored.reads(range);
-    }
-    List<ReadLock> all = new ArrayList<>(stored.reads(range));
-    all.removeAll(removed);
-    for (ReadLock lock : added) {
-      if (lock.range().overlaps(range) && !all.contains(lock)) {
-        all.add(lock);
-      }
-    }
-    return all;
+    return merged(stored.reads(range), added.reads(range));
+  }
+
+  @Override
+  public List<ReadLock> readsOf(TxnId txn, KeyRange range) {
+    return merged(stored.readsOf(txn, range), added.readsOf(txn, range));
+  }
+
+  private List<ReadLock> merged(List<ReadLock> before, List<ReadLock> pending) {
+    return changedReads.size() == 0
+        ? before
+        : Stream.concat(
+                before.stream().filter(lock -> !changedReads.contains(lock)), pending.stream())
+            .toList();
   }
 
   @Override

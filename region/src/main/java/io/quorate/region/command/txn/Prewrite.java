@@ -137,7 +137,9 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
     }
     for (KeyRange range : what.reads()) {
       if (!range.isEmpty()
-          && !view.locks().reads(range).contains(new ReadLock(range, lockHolder))) {
+          && !view.locks()
+              .readsOf(lockHolder.txn(), range)
+              .contains(new ReadLock(range, lockHolder))) {
         return false;
       }
     }

@@ -38,8 +38,7 @@ final class RangeLocks {
    * of an earlier prewrite changes nothing.
    */
   static Optional<List<LockChange>> repeat(LockView locks, TxnId txn, ReadWriteSet.Write write) {
-    return locks.writes(write.keys(), Integer.MAX_VALUE).stream()
-        .filter(lock -> lock.txn().equals(txn))
+    return locks.writesOf(txn, write.keys()).stream()
         .findFirst()
         .map(lock -> lock.range().equals(write.keys())
                 && !lock.isCommittedDeletion()

@@ -118,9 +118,9 @@ final class Release {
   private List<WriteLock> writes(TxnId txn, List<KeyRange> ranges, @Nullable Bytes deciding) {
     List<WriteLock> found = new ArrayList<>();
     for (KeyRange range : ranges) {
-      for (WriteLock lock : view.locks().writes(range, Integer.MAX_VALUE)) {
+      for (WriteLock lock : view.locks().writesOf(txn, range)) {
         boolean free = !lock.isPrimary() || lock.key().equals(deciding);
-        if (lock.txn().equals(txn) && free && taken.add(lock.key())) {
+        if (free && taken.add(lock.key())) {
           found.add(lock);
         }
       }
@@ -130,8 +130,8 @@ final class Release {
 
   private void releaseReads(TxnId txn, List<KeyRange> ranges) {
     for (KeyRange range : ranges) {
-      for (ReadLock lock : view.locks().reads(range)) {
-        if (lock.txn().equals(txn) && released.add(lock)) {
+      for (ReadLock lock : view.locks().readsOf(txn, range)) {
+        if (released.add(lock)) {
           changes.add(new LockChange.Read(lock, false));
         }
       }

@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
 import io.quorate.proto.CheckTxnRequest;
+import io.quorate.proto.LockInfo;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.ScanLocksRequest;
@@ -17,6 +18,7 @@ import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.WriteQueue;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.Lock;
+import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.TxnLimits;
@@ -25,10 +27,10 @@ import io.quorate.region.transaction.WriteLock;
 import io.quorate.region.wire.TxnMessages;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -122,31 +124,12 @@ public final class TxnLoop {
     if (isIdle()) {
       return List.of();
     }
-    List<Lock> old = new ArrayList<>(locks.writes(store.descriptor().range(), Integer.MAX_VALUE));
-    old.addAll(locks.allReads());
     long now = context.now();
-    Set<TxnId> alive = new HashSet<>();
-    for (Lock lock : old) {
-      if (lock instanceof WriteLock write && write.isPrimary() && ages.ttlLeft(write, now) > 0) {
-        alive.add(lock.txn());
-      }
-    }
-    old.removeIf(lock ->
-        alive.contains(lock.txn()) || ages.age(lock.txn()) < lock.lockHolder().ttlMillis());
     Map<TxnId, Overdue> found = new LinkedHashMap<>();
-    for (Lock lock : old) {
-      Overdue one = found.get(lock.txn());
-      if (one == null && found.size() < limit) {
-        one = new Overdue(
-            lock.txn(),
-            lock.lockHolder().start(),
-            lock.lockHolder().primary(),
-            new ArrayList<>(),
-            true);
-        found.put(lock.txn(), one);
-      }
-      if (one != null) {
-        one.ranges().add(lock.range());
+    for (TxnId txn : locks.holders()) {
+      // Most transactions end before the first tick gives them an age.
+      if (found.size() < limit && ages.age(txn) > 0) {
+        expired(locks.locksOf(txn, KeyRange.ALL), now).ifPresent(one -> found.put(txn, one));
       }
     }
     for (TxnRecord record : locks.committed(limit)) {
@@ -157,6 +140,41 @@ public final class TxnLoop {
       }
     }
     return List.copyOf(found.values());
+  }
+
+  /** Returns the transaction with these locks if they have exceeded their TTL. */
+  private Optional<Overdue> expired(List<Lock> locks, long now) {
+    if (locks.isEmpty()) {
+      return Optional.empty();
+    }
+    LockHolder holder = locks.get(0).lockHolder();
+    boolean alive = ages.age(holder.txn()) < holder.ttlMillis()
+        || locks.stream()
+            .anyMatch(lock -> lock instanceof WriteLock write
+                && write.isPrimary()
+                && ages.ttlLeft(write, now) > 0);
+    return alive
+        ? Optional.empty()
+        : Optional.of(new Overdue(
+            holder.txn(),
+            holder.start(),
+            holder.primary(),
+            locks.stream().map(Lock::range).toList(),
+            true));
+  }
+
+  /** Returns the locks of a transaction that overlap the range, with their age. Thread-safe. */
+  public List<LockInfo> locksOf(Bytes txnId, KeyRange range) {
+    TxnId txn = TxnId.of(txnId);
+    return store.locks().locksOf(txn, range).stream()
+        .map(lock -> TxnMessages.lock(lock).setAgeMs(ages.age(txn)).build())
+        .toList();
+  }
+
+  /** Returns whether one lock covers the range in order to delete it. Thread-safe. */
+  public boolean isLockedForDeletion(KeyRange range) {
+    WriteLock lock = store.locks().write(range.start());
+    return lock != null && lock.intent().delete() && lock.range().contains(range);
   }
 
   /** Returns the number of locks. Thread-safe. */
