@@ -22,6 +22,7 @@ public final class RefusedException extends QuorateException {
             .setCode(code)
             .setMessage(message)
             .setCompacted(compacted)
+            .setTooLarge(false)
             .build());
   }
 
@@ -51,6 +52,15 @@ public final class RefusedException extends QuorateException {
   /** Returns the reason of the refusal. */
   public RefusalCode code() {
     return refusal.getCode();
+  }
+
+  /**
+   * Returns whether the request was refused only because it concerns too many keys, or because its response would be too large. It
+   * may succeed in parts. Stores of earlier releases do not say this; every {@code INVALID_ARGUMENT} from them counts.
+   */
+  public boolean isTooLarge() {
+    return code() == RefusalCode.INVALID_ARGUMENT
+        && (!refusal.hasTooLarge() || refusal.getTooLarge());
   }
 
   /** Returns the oldest readable revision for {@code COMPACTED}; otherwise 0. */

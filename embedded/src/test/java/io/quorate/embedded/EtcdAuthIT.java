@@ -350,7 +350,8 @@ class EtcdAuthIT {
     refused(() -> LeaseGrpc.newBlockingStub(alice).leaseRevoke(revoke), DENIED);
     try (QuorateClient direct = nativeClient("alice", "secret")) {
       assertThatThrownBy(() -> direct.leases().revoke(lease).join())
-          .hasRootCauseMessage("etcdserver: permission denied");
+          .hasRootCauseMessage(
+              "etcdserver: permission denied: user alice lacks the permission for a key of the lease");
     }
     var unused = LeaseGrpc.newBlockingStub(root).leaseRevoke(revoke);
     assertThat(count(root, "b/roots", "b/roots0")).isZero();

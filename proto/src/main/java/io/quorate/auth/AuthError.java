@@ -3,6 +3,8 @@ package io.quorate.auth;
 import io.grpc.Status;
 import io.quorate.api.Internal;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Errors of etcd's Auth service, with etcd's exact texts (etcd api/v3rpc/rpctypes/error.go). Clients compare them.
@@ -42,6 +44,13 @@ public enum AuthError {
 
   public String text() {
     return String.valueOf(status.getDescription());
+  }
+
+  /** Returns the error in a message if it means that the caller has no or wrong credentials, so that retries are useless. */
+  public static Optional<AuthError> ofLogin(@Nullable String message) {
+    return Stream.of(USER_EMPTY, AUTH_FAILED)
+        .filter(error -> message != null && message.contains(error.text()))
+        .findFirst();
   }
 
   /** Returns the error with this text. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A set of keys that consists of ranges. Adjacent and overlapping ranges are merged, so a covered range is always
@@ -73,5 +74,16 @@ final class KeySpans {
         .map(Map.Entry::getValue)
         .filter(span -> span.contains(range))
         .isPresent();
+  }
+
+  /** Returns the first part of the range that the set contains. */
+  Optional<KeyRange> firstWithin(KeyRange range) {
+    return Stream.concat(
+            Stream.ofNullable(byStart.floorEntry(range.start())),
+            Stream.ofNullable(byStart.higherEntry(range.start())))
+        .map(Map.Entry::getValue)
+        .filter(range::overlaps)
+        .map(range::intersect)
+        .findFirst();
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Checks the permissions of principals against one {@link AuthImage} (etcd server/auth/store.go, isOpPermitted;
@@ -24,8 +25,8 @@ public final class PermissionChecker {
   private final AuthImage image;
   private final Map<String, Reach> reaches = new ConcurrentHashMap<>();
 
-  /** The ranges that a user may read and write. */
-  private record Reach(KeySpans read, KeySpans write) {}
+  /** The ranges that a user may read, write, and read or write. */
+  private record Reach(KeySpans read, KeySpans write, KeySpans any) {}
 
   public PermissionChecker(AuthImage image) {
     this.image = image;
@@ -91,6 +92,15 @@ public final class PermissionChecker {
     return (writes ? reach.write() : reach.read()).complement();
   }
 
+  /**
+   * Returns the first part of a range whose keys the principal may read or write. Only for principals that {@link #refusal} accepts.
+   */
+  public Optional<KeyRange> firstAccessible(Principal principal, KeyRange range) {
+    return isRoot(principal)
+        ? Optional.of(range)
+        : reaches.computeIfAbsent(principal.name(), this::reach).any().firstWithin(range);
+  }
+
   /** Returns why the principal may not send requests that require root; empty if it may. */
   public Optional<AuthError> refusalToAdminister(Principal principal) {
     Optional<AuthError> refusal = refusal(principal);
@@ -120,7 +130,10 @@ public final class PermissionChecker {
         }
       }
     }
-    return new Reach(KeySpans.of(read), KeySpans.of(write));
+    return new Reach(
+        KeySpans.of(read),
+        KeySpans.of(write),
+        KeySpans.of(Stream.concat(read.stream(), write.stream()).toList()));
   }
 
   private static void add(Permission permission, List<KeyRange> read, List<KeyRange> write) {

@@ -4,11 +4,14 @@ import io.quorate.auth.AuthError;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
+import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.retry.Decision;
 import io.quorate.concurrent.Futures;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
 
 /** Classifies the failures of calls to regions. Stateless. */
 final class CallFailures {
@@ -19,7 +22,7 @@ final class CallFailures {
     Throwable cause = Futures.cause(failure);
     return cause instanceof PlacementException placement
         && (placement.code() == PlacementError.Code.WRONG_CLUSTER
-            || AuthError.AUTH_FAILED.text().equals(placement.getMessage()));
+            || AuthError.ofLogin(placement.getMessage()).isPresent());
   }
 
   static QuorateException exception(Decision.GiveUp giveUp) {
@@ -29,5 +32,19 @@ final class CallFailures {
       case UNKNOWN -> new OutcomeUnknownException(giveUp.message());
       case CLOSED -> new ClientClosedException(giveUp.message());
     };
+  }
+
+  /** Returns a refusal if the credentials are missing or wrong; otherwise PD is unavailable. */
+  static QuorateException ofPlacement(String reason) {
+    return AuthError.ofLogin(reason)
+        .<QuorateException>map(CallFailures::refused)
+        .orElseGet(() -> new UnavailableException(reason));
+  }
+
+  private static RefusedException refused(AuthError error) {
+    return RefusedException.of(Refusal.newBuilder()
+        .setCode(RefusalCode.PERMISSION_DENIED)
+        .setMessage(error.text())
+        .build());
   }
 }

@@ -4,6 +4,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Runs an operation in one region and falls back to several regions if its keys span them. Stateless. */
@@ -15,19 +16,20 @@ public final class OneRegionFirst {
    */
   public static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> one, Supplier<CompletableFuture<T>> several) {
-    return orElse(one, RefusalCode.SPANS_REGIONS, refused -> several.get());
+    return orElse(
+        one, refused -> refused.code() == RefusalCode.SPANS_REGIONS, refused -> several.get());
   }
 
-  /** Returns the result of the first way, or of the other one if the first is refused with the code. */
+  /** Returns the result of the first way, or of the other one if the first is refused for the reason. */
   public static <T> CompletableFuture<T> orElse(
       CompletableFuture<T> one,
-      RefusalCode code,
+      Predicate<RefusedException> reason,
       Function<RefusedException, CompletableFuture<T>> other) {
     CompletableFuture<T> result = new CompletableFuture<>();
     var unused = one.whenComplete((value, failure) -> {
       if (failure == null) {
         result.complete(value);
-      } else if (failure instanceof RefusedException refused && refused.code() == code) {
+      } else if (failure instanceof RefusedException refused && reason.test(refused)) {
         var unusedToo = other.apply(refused).whenComplete((found, cause) -> {
           if (cause == null) {
             result.complete(found);

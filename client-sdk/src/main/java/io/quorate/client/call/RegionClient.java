@@ -1,5 +1,6 @@
 package io.quorate.client.call;
 
+import io.quorate.auth.AuthError;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.OutcomeUnknownException;
@@ -78,7 +79,7 @@ public final class RegionClient {
         new StoreConnections(config, placement::clusterId, channels, callbacks, clientId);
     this.directory = new RegionDirectory(placement, loop, metrics::lookedUp);
     this.features = new FeatureGate(this, placement.oracle());
-    this.transactions = new RegionTxnCalls(this, placement.oracle(), config, callbacks, clientId);
+    this.transactions = new RegionTxnCalls(this, placement.oracle(), config, callbacks);
     this.resolver = new LockResolver(transactions, config.transactions());
   }
 
@@ -203,7 +204,7 @@ public final class RegionClient {
         bounded.completeExceptionally(
             closed
                 ? closedNow()
-                : new UnavailableException(
+                : CallFailures.ofPlacement(
                     String.valueOf(CallResults.unwrap(failure).getMessage())));
       }
     });
@@ -315,6 +316,10 @@ public final class RegionClient {
     if (call.operation().writes() && failure.mayHaveHappened()) {
       call.markOutcomeUnknown();
     }
+    if (AuthError.ofLogin(failure.message()).isPresent()) {
+      reject(call, CallFailures.ofPlacement(failure.message()));
+      return;
+    }
     long remaining = TimeUnit.NANOSECONDS.toMillis(call.deadlineNanos() - System.nanoTime());
     Decision decision = config
         .retry()
@@ -422,7 +427,7 @@ public final class RegionClient {
       }
       String reason = String.valueOf(CallResults.unwrap(failure).getMessage());
       if (CallFailures.isPermanent(failure)) {
-        reject(call, new UnavailableException(reason));
+        reject(call, CallFailures.ofPlacement(reason));
       } else {
         retryLater(call, new Failure.NoRoute(reason));
       }

@@ -1,5 +1,6 @@
 package io.quorate.client.call;
 
+import io.quorate.auth.TxnSecret;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.RangeOptions;
@@ -8,6 +9,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.kv.RangeScan;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.OracleState;
+import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable.Piece;
 import io.quorate.client.txn.CommitEvent;
 import io.quorate.client.txn.CommitRequests;
@@ -29,22 +31,17 @@ import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.LockWaitResponse;
 import io.quorate.proto.PrewriteRequest;
 import io.quorate.proto.RefusalCode;
-import io.quorate.proto.Request;
 import io.quorate.proto.Resolution;
 import io.quorate.proto.ResolveLocksRequest;
 import io.quorate.proto.ResolveLocksResponse;
 import io.quorate.proto.Response;
 import io.quorate.proto.RollbackRequest;
 import io.quorate.proto.TxnHeartbeatRequest;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of transactions and lock resolution to regions, and converts their responses. Owned by {@link
@@ -55,29 +52,22 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
   private final OracleClient oracle;
   private final ClientConfig config;
   private final Executor callbacks;
-  private final long clientId;
+  private final TxnSecret secret = TxnSecret.random();
+  private final TxnSender sender;
   private final AtomicLong lastNumber = new AtomicLong();
 
   RegionTxnCalls(
-      RegionClient regions,
-      OracleClient oracle,
-      ClientConfig config,
-      Executor callbacks,
-      long clientId) {
+      RegionClient regions, OracleClient oracle, ClientConfig config, Executor callbacks) {
     this.regions = regions;
     this.oracle = oracle;
     this.config = config;
     this.callbacks = callbacks;
-    this.clientId = clientId;
+    this.sender = new TxnSender(regions, secret);
   }
 
   @Override
   public Bytes newId() {
-    // The first half is the random client id, the second half is a counter.
-    return Bytes.wrap(ByteBuffer.allocate(TransactionId.ID_BYTES)
-        .putLong(clientId)
-        .putLong(lastNumber.incrementAndGet())
-        .array());
+    return secret.id(lastNumber.incrementAndGet());
   }
 
   @Override
@@ -179,7 +169,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
       Part part, PrewriteRequest body, boolean writes, long deadlineNanos) {
     return events(
         part,
-        request(
+        sender.request(
             OpKind.PREWRITE,
             part.key(),
             part.span(),
@@ -200,7 +190,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
     CommitRequest body = TxnMessages.commit(head, part, revision);
     return events(
         part,
-        request(
+        sender.request(
             OpKind.COMMIT,
             head.id().primary(),
             part.span(),
@@ -235,7 +225,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
     RollbackRequest body = TxnMessages.rollback(head, part, key);
     return events(
         part,
-        request(
+        sender.request(
             OpKind.ROLLBACK,
             key,
             part.span(),
@@ -251,7 +241,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
   @Override
   public CompletableFuture<Boolean> beat(Head head, long deadlineNanos) {
     TxnHeartbeatRequest body = TxnMessages.heartbeat(head);
-    return atPrimary(
+    return sender.atPrimary(
         head.id(),
         body.getSerializedSize(),
         request -> request.setTxnHeartbeat(body),
@@ -264,7 +254,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
   public CompletableFuture<PrimaryState> check(
       TransactionId id, long pushAbove, boolean rollBackAbsent, long deadlineNanos) {
     CheckTxnRequest body = TxnMessages.check(id, pushAbove, rollBackAbsent);
-    return atPrimary(
+    return sender.atPrimary(
         id,
         body.getSerializedSize(),
         request -> request.setCheckTxn(body),
@@ -274,9 +264,44 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
   }
 
   @Override
+  public CompletableFuture<PrimaryState> checkAt(
+      TransactionId id, KeyRange lock, long pushAbove, long deadlineNanos) {
+    CheckTxnRequest body = TxnMessages.check(id, pushAbove, /* rollBackAbsent= */ false).toBuilder()
+        .setMet(Wire.range(lock))
+        .build();
+    return sender.atPrimary(
+        new TransactionId(id.id(), id.start(), lock.start()),
+        body.getSerializedSize(),
+        request -> request.setCheckTxn(body),
+        Response.BodyCase.TXN_STATE,
+        response -> TxnMessages.state(response.getTxnState()),
+        deadlineNanos);
+  }
+
+  @Override
+  public CompletableFuture<Integer> resolveInRegion(
+      TransactionId id, PrimaryState state, Bytes key, long deadlineNanos) {
+    return pieces(KeyRange.single(key), deadlineNanos).thenCompose(pieces -> {
+      Route route = pieces.get(0).route();
+      return resolve(
+          id,
+          state,
+          List.of(route == null ? KeyRange.single(key) : route.region().range()),
+          deadlineNanos);
+    });
+  }
+
+  @Override
+  public CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
+    return turn(request.span(), request.message().toBuilder(), deadlineNanos)
+        .thenApply(LockWaitResponse::getFree);
+  }
+
+  @Override
   public CompletableFuture<Void> forget(TransactionId id, long deadlineNanos) {
     ForgetTxnRequest body = TxnMessages.forget(id);
-    return atPrimary(
+    return sender
+        .atPrimary(
             id,
             body.getSerializedSize(),
             request -> request.setForgetTxn(body),
@@ -366,7 +391,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
       Resolution resolution, KeyRange span, long deadlineNanos) {
     ResolveLocksRequest body =
         ResolveLocksRequest.newBuilder().addResolutions(resolution).build();
-    return request(
+    return sender.request(
         OpKind.LOCKS,
         span.start(),
         span,
@@ -405,7 +430,7 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
   private CompletableFuture<LockWaitResponse> turn(
       KeyRange range, LockWaitRequest.Builder request, long deadlineNanos) {
     LockWaitRequest body = request.setRange(Wire.range(range)).build();
-    return request(
+    return sender.request(
         OpKind.LOCKS,
         range.start(),
         range,
@@ -415,50 +440,6 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
         Response.BodyCase.LOCK_WAIT,
         Response::getLockWait,
         deadlineNanos);
-  }
-
-  private <T> CompletableFuture<T> atPrimary(
-      TransactionId id,
-      int sizeBytes,
-      Consumer<Request.Builder> body,
-      Response.BodyCase responseType,
-      Function<Response, T> reading,
-      long deadlineNanos) {
-    return request(
-        OpKind.LOCKS,
-        id.primary(),
-        null,
-        false,
-        sizeBytes,
-        body,
-        responseType,
-        reading,
-        deadlineNanos);
-  }
-
-  private <T> CompletableFuture<T> request(
-      OpKind kind,
-      Bytes key,
-      @Nullable KeyRange span,
-      boolean writes,
-      int sizeBytes,
-      Consumer<Request.Builder> body,
-      Response.BodyCase responseType,
-      Function<Response, T> reading,
-      long deadlineNanos) {
-    return regions.execute(
-        new ComposedOperation<>(
-            kind,
-            key,
-            span,
-            writes,
-            /* respectsLocks= */ false,
-            sizeBytes,
-            body,
-            responseType,
-            reading),
-        deadlineNanos,
-        /* direct= */ true);
   }
 
   private static boolean isSpanning(Throwable failure) {

@@ -144,7 +144,11 @@ final class TxnMessages {
       case SPANS_REGIONS -> new CommitEvent.Moved(part, List.of());
       case LOCKED -> new CommitEvent.Locked(part, locks(refused));
       case WRITE_CONFLICT, BELOW_FLOOR ->
-        new CommitEvent.Conflicted(part, Bytes.of(refusal.getConflict().getKey()), words);
+        new CommitEvent.Conflicted(
+            part,
+            Bytes.of(refusal.getConflict().getKey()),
+            refusal.getConflict().getRevision(),
+            words);
       case ROLLED_BACK ->
         revision > 0
             ? new CommitEvent.CommitRefused(part, words)

@@ -7,7 +7,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
-import io.quorate.client.call.CallResults;
 import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.Messages;
 import io.quorate.client.call.OneRegionFirst;
@@ -49,24 +48,21 @@ public record Deletions(
         ? byKeys
         : OneRegionFirst.orElse(
             byKeys,
-            RefusalCode.INVALID_ARGUMENT,
-            tooLarge -> published(byRanges(delete, deadline, tooLarge), direct));
+            // A lock for each key needs the permission to read the keys, and locks on ranges do
+            // not.
+            refused -> refused.isTooLarge() || refused.code() == RefusalCode.PERMISSION_DENIED,
+            first -> published(byRanges(delete, deadline, first), direct));
   }
 
-  /** Fails with the first refusal if the cluster or the user cannot lock ranges. */
+  /** Fails with the first refusal if the cluster cannot lock ranges. */
   private CompletableFuture<DeleteResult> byRanges(
-      TxnOp.Delete delete, long deadlineNanos, RefusedException tooLarge) {
+      TxnOp.Delete delete, long deadlineNanos, RefusedException first) {
     return regions
         .features()
         .current(deadlineNanos)
         .thenCompose(state -> state.featureLevel() < Protocol.WHOLE_RANGES
-            ? CompletableFuture.failedFuture(tooLarge)
-            : transactions.deleteAll(delete.range().intersect(ALL_KEYS), deadlineNanos))
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-            CallResults.unwrap(failure) instanceof RefusedException refused
-                    && refused.code() == RefusalCode.PERMISSION_DENIED
-                ? tooLarge
-                : failure));
+            ? CompletableFuture.failedFuture(first)
+            : transactions.deleteAll(delete.range().intersect(ALL_KEYS), deadlineNanos));
   }
 
   private <T> CompletableFuture<T> published(CompletableFuture<T> result, boolean direct) {

@@ -5,6 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.auth.AuthError;
 import io.quorate.client.retry.Backoff;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.proto.PlacementError;
@@ -40,6 +41,9 @@ final class LeaderStream<Q, A> {
 
     /** PD did not accept the authentication of this process. The stream is opened again anyway. */
     default void onUnauthenticated(String reason) {}
+
+    /** The client has no or wrong credentials. Called after {@link #broken}. The stream is opened again anyway. */
+    default void onLoginRefused(AuthError error) {}
   }
 
   private final LeaderFinder finder;
@@ -245,6 +249,7 @@ final class LeaderStream<Q, A> {
           handler.onUnauthenticated(String.valueOf(status.getDescription()));
         }
         restart(status.getCode() + " " + status.getDescription());
+        AuthError.ofLogin(status.getDescription()).ifPresent(handler::onLoginRefused);
       }
     }
   }

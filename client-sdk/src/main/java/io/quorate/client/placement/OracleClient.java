@@ -1,6 +1,7 @@
 package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
+import io.quorate.auth.AuthError;
 import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
@@ -20,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Requests revisions from PD over one stream. Requests that arrive while others are in flight are combined into one, so
@@ -339,14 +342,24 @@ public final class OracleClient {
   }
 
   private void expire(ArrayDeque<OracleWaiter> waiters, long now) {
-    List<OracleWaiter> late = new ArrayList<>();
-    waiters.removeIf(waiter -> waiter.deadlineNanos - now <= 0 && late.add(waiter));
-    for (OracleWaiter waiter : late) {
+    fail(
+        waiters,
+        waiter -> waiter.deadlineNanos - now <= 0,
+        () -> new PlacementException(
+            PlacementError.Code.UNAVAILABLE,
+            "no placement driver returned a revision within "
+                + config.requestTimeout().toMillis() + " ms"));
+  }
+
+  private void fail(
+      ArrayDeque<OracleWaiter> waiters,
+      Predicate<OracleWaiter> which,
+      Supplier<PlacementException> cause) {
+    List<OracleWaiter> failed = new ArrayList<>();
+    waiters.removeIf(waiter -> which.test(waiter) && failed.add(waiter));
+    for (OracleWaiter waiter : failed) {
       pending.decrementAndGet();
-      waiter.fail(new PlacementException(
-          PlacementError.Code.UNAVAILABLE,
-          "no placement driver returned a revision within "
-              + config.requestTimeout().toMillis() + " ms"));
+      waiter.fail(cause.get());
     }
   }
 
@@ -369,6 +382,14 @@ public final class OracleClient {
     @Override
     public void broken(String reason) {
       requeueInFlight();
+    }
+
+    @Override
+    public void onLoginRefused(AuthError error) {
+      PlacementException refused =
+          new PlacementException(PlacementError.Code.INVALID, error.text());
+      fail(nextWaiters, waiter -> true, () -> refused);
+      fail(currentWaiters, waiter -> true, () -> refused);
     }
   }
 }

@@ -52,7 +52,10 @@ final class TokenCalls implements ClientInterceptor {
                 if (isRefusal(status)) {
                   tokens.refused();
                 }
-                super.onClose(status, trailers);
+                // This client has credentials, but did not know that authentication was enabled.
+                // Its next call will log in.
+                boolean anonymous = AuthError.USER_EMPTY.text().equals(status.getDescription());
+                super.onClose(anonymous ? AuthError.INVALID_TOKEN.status() : status, trailers);
               }
             },
             headers);

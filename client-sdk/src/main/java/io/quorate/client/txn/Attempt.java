@@ -2,10 +2,13 @@ package io.quorate.client.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RangeSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * One run of a transaction, with the keys that had conflicts in earlier runs. Immutable.
@@ -14,8 +17,22 @@ import java.util.TreeMap;
  * @param since start revision of the first run; 0 before it is known
  * @param id transaction id of this run
  * @param contended keys for which this run waits in the queue before it starts, and whether it will write them
+ * @param reserved ranges that this run reserves before it starts, in key order; instead of waiting for contended keys
+ * @param ticket admission of the first run
  */
-record Attempt(int number, long since, Bytes id, SortedMap<Bytes, Boolean> contended) {
+record Attempt(
+    int number,
+    long since,
+    Bytes id,
+    SortedMap<Bytes, Boolean> contended,
+    List<KeyRange> reserved,
+    TransactionAdmission.Ticket ticket) {
+  /** Maximum number of reserved ranges. Part of the protocol. */
+  private static final int RESERVED_MAX = 1024;
+
+  /** Number of runs after which a transaction reserves its keys, whatever its conflicts were. */
+  private static final int UNRESERVED_MAX = 16;
+
   /** Maximum number of contended keys. Conflicts at further keys are found again. */
   private static final int CONTENDED_MAX = 16;
 
@@ -23,17 +40,21 @@ record Attempt(int number, long since, Bytes id, SortedMap<Bytes, Boolean> conte
     contended = Collections.unmodifiableSortedMap(contended);
   }
 
-  static Attempt first(Bytes id) {
-    return new Attempt(1, 0, id, new TreeMap<>());
+  static Attempt first(Bytes id, TransactionAdmission.Ticket ticket) {
+    return new Attempt(1, 0, id, new TreeMap<>(), List.of(), ticket);
   }
 
   /** Records the start revision of the first run. */
   Attempt at(long start) {
-    return since == 0 ? new Attempt(number, start, id, contended) : this;
+    return since == 0 ? new Attempt(number, start, id, contended, reserved, ticket) : this;
   }
 
   /** Creates the next run after a conflict. */
   Attempt after(ConflictException conflict, Bytes nextId) {
+    if (!reserved.isEmpty() || needsReservation(conflict)) {
+      return new Attempt(
+          number + 1, since, nextId, new TreeMap<>(), reservedAfter(conflict), ticket);
+    }
     SortedMap<Bytes, Boolean> keys = new TreeMap<>(contended);
     if (!conflict.conflict().contended().isEmpty()) {
       record(conflict, conflict.conflict().contended(), keys);
@@ -43,7 +64,33 @@ record Attempt(int number, long since, Bytes id, SortedMap<Bytes, Boolean> conte
         record(conflict, lock.range().start(), keys);
       }
     }
-    return new Attempt(number + 1, since, nextId, keys);
+    return new Attempt(number + 1, since, nextId, keys, reserved, ticket);
+  }
+
+  /** Returns whether the queues of single keys cannot help: plain writes ignore them, and a range has no queue. */
+  private boolean needsReservation(ConflictException met) {
+    Bytes key = met.conflict().contended();
+    List<KeyRange> lost = Stream.concat(
+            key.isEmpty() ? Stream.empty() : Stream.of(KeyRange.single(key)),
+            met.conflict().inTheWay().stream().map(ForeignLock::range))
+        .toList();
+    return !met.accessed().isEmpty()
+        && (number >= UNRESERVED_MAX
+            || (met.conflict().overwritten() && contended.containsKey(key))
+            || met.accessed().stream()
+                .anyMatch(range -> !range.isSingle() && lost.stream().anyMatch(range::overlaps)));
+  }
+
+  /** Keeps the ranges of earlier runs, since the next one may take their path again. Wide ranges and the lost key always fit first. */
+  private List<KeyRange> reservedAfter(ConflictException met) {
+    RangeSet all = RangeSet.of(reserved);
+    met.accessed().forEach(all::add);
+    Bytes lost = met.conflict().contended();
+    return all.ranges().stream()
+        .sorted(Comparator.comparing(range -> range.isSingle() && !range.contains(lost)))
+        .limit(RESERVED_MAX)
+        .sorted(Comparator.comparing(KeyRange::start))
+        .toList();
   }
 
   private static void record(

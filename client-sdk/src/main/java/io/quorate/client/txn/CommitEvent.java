@@ -40,8 +40,13 @@ public sealed interface CommitEvent {
    * another one.
    *
    * @param key key that was written since the start; empty if that is not the reason
+   * @param revision revision of that write; 0 if another transaction only has its turn at the key
    */
-  record Conflicted(int part, Bytes key, String why) implements CommitEvent {}
+  record Conflicted(int part, Bytes key, long revision, String why) implements CommitEvent {
+    public Conflicted(int part, Bytes key, String why) {
+      this(part, key, 0, why);
+    }
+  }
 
   /** A part was refused because of the data or a limit. A retry would fail again. */
   record Refused(int part, RefusalCode code, String message) implements CommitEvent {}

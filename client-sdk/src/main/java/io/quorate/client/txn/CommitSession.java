@@ -99,8 +99,7 @@ final class CommitSession {
       deadline = requests.pause(deadlineNanos - System.nanoTime());
       var unused = deadline.whenComplete((over, ended) -> {
         if (!(ended instanceof CancellationException)) {
-          onEvent(
-              new CommitEvent.TimeUp(ended == null ? "its deadline was exceeded" : message(ended)));
+          onDeadline(ended == null ? "its deadline was exceeded" : message(ended));
         }
       });
       awaitHeartbeat();
@@ -126,6 +125,16 @@ final class CommitSession {
 
   private void onEvent(CommitEvent event) {
     post(() -> coordinator.on(event).forEach(this::execute));
+  }
+
+  /** A caller that waits for the work after the decision does so only until its deadline. */
+  private void onDeadline(String reason) {
+    post(() -> {
+      coordinator.on(new CommitEvent.TimeUp(reason)).forEach(this::execute);
+      if (verdict != null) {
+        outcome.complete(verdict);
+      }
+    });
   }
 
   private void post(Runnable task) {

@@ -62,15 +62,26 @@ public sealed interface CommitStep {
    *
    * @param inTheWay locks of live transactions to wait for first
    * @param contended key that others have just written or will write; empty if unknown
+   * @param overwritten whether that key was written after the start revision
    */
-  record Conflict(String why, List<ForeignLock> inTheWay, Bytes contended) implements Verdict {
+  record Conflict(String why, List<ForeignLock> inTheWay, Bytes contended, boolean overwritten)
+      implements Verdict {
     public Conflict {
       inTheWay = List.copyOf(inTheWay);
     }
 
+    public Conflict(String why, List<ForeignLock> inTheWay, Bytes contended) {
+      this(why, inTheWay, contended, false);
+    }
+
     /** A conflict at an unknown key. */
     Conflict(String reason, List<ForeignLock> conflicting) {
-      this(reason, conflicting, Bytes.EMPTY);
+      this(reason, conflicting, Bytes.EMPTY, false);
+    }
+
+    /** The refusal of a prewrite. */
+    Conflict(CommitEvent.Conflicted refused) {
+      this(refused.why(), List.of(), refused.key(), refused.revision() > 0);
     }
   }
 

@@ -1,8 +1,12 @@
 package io.quorate.client.txn;
 
 import io.quorate.client.txn.CommitStep.Conflict;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ConflictException extends RuntimeException {
   private final transient Conflict conflict;
   private final transient @Nullable List<KeyWrite> writes;
+
+  private final transient List<KeyRange> accessed;
 
   /** Creates the exception for an attempt that was still reading. */
   ConflictException(Conflict conflict) {
@@ -23,7 +29,13 @@ final class ConflictException extends RuntimeException {
    * @param writes all its writes; null if they are not known yet
    */
   ConflictException(Conflict conflict, @Nullable List<KeyWrite> writes) {
+    this(conflict, writes, List.of());
+  }
+
+  private ConflictException(
+      Conflict conflict, @Nullable List<KeyWrite> writes, List<KeyRange> accessed) {
     super(conflict.why(), null, false, false);
+    this.accessed = accessed;
     this.conflict = conflict;
     this.writes = writes;
   }
@@ -42,5 +54,19 @@ final class ConflictException extends RuntimeException {
   /** Returns whether the transaction writes the key, or true if that is not known. */
   boolean mayWrite(Bytes key) {
     return writes == null || writes.stream().anyMatch(write -> write.key().equals(key));
+  }
+
+  /** Returns the same result. If it is a conflict, that names the keys which the attempt reads and writes. */
+  static <T> CompletableFuture<T> accessing(
+      CompletableFuture<T> result, Supplier<List<KeyRange>> keys) {
+    return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+        Futures.cause(failure) instanceof ConflictException met
+            ? new ConflictException(met.conflict, met.writes, keys.get())
+            : failure));
+  }
+
+  /** Returns the keys that the attempt reads and writes; none if it may only read, or has met a latch. */
+  List<KeyRange> accessed() {
+    return accessed;
   }
 }

@@ -215,7 +215,7 @@ public final class Coordinator {
         prewrite(slot);
       }
     } else if (event instanceof Conflicted conflicted && slots.containsKey(conflicted.part())) {
-      abort(new Conflict(conflicted.why(), List.of(), conflicted.key()));
+      abort(new Conflict(conflicted));
     } else if (event instanceof Refused refused && slots.containsKey(refused.part())) {
       abort(new Refusal(refused.code(), refused.message()));
     }

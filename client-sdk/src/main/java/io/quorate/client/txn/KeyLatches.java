@@ -7,7 +7,9 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +45,10 @@ final class KeyLatches {
   @GuardedBy("this")
   private final Map<Bytes, Waiter> waiters = new LinkedHashMap<>();
 
+  /** The waiting attempts of each key, oldest first. */
+  @GuardedBy("this")
+  private final Map<Bytes, Set<Waiter>> queues = new HashMap<>();
+
   /** Returns whether another attempt has the latch of a key. */
   synchronized boolean isTaken(Bytes key, Bytes attempt) {
     return !holders.getOrDefault(key, attempt).equals(attempt);
@@ -69,61 +75,115 @@ final class KeyLatches {
 
   /** Returns a future that completes when the attempt has all latches. */
   CompletableFuture<Void> acquire(Collection<Bytes> keys, Bytes attempt) {
+    if (keys.isEmpty()) {
+      return CompletableFuture.allOf();
+    }
     Waiter waiter = new Waiter(attempt, List.copyOf(keys));
+    List<Waiter> granted;
     synchronized (this) {
       waiters.put(attempt, waiter);
+      waiter.keys.forEach(
+          key -> queues.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(waiter));
+      granted = grant(waiter.keys);
     }
-    grant();
+    wake(granted);
     return waiter.granted;
+  }
+
+  /** Returns the attempts that hold latches for which this one waits. */
+  synchronized Set<Bytes> blockers(Bytes attempt) {
+    Waiter waiter = waiters.get(attempt);
+    Set<Bytes> found = new HashSet<>();
+    for (Bytes key : waiter == null ? List.<Bytes>of() : waiter.keys) {
+      Bytes holder = holders.get(key);
+      if (holder != null) {
+        found.add(holder);
+      }
+    }
+    return found;
   }
 
   /** Ends the wait of an attempt, which takes the latches from their holders. A holder may never finish. */
   void seize(Bytes attempt) {
-    Waiter waiter;
+    endWait(attempt, /* takes= */ true);
+  }
+
+  /** Ends the wait of an attempt without the latches. */
+  void cancel(Bytes attempt) {
+    endWait(attempt, /* takes= */ false);
+  }
+
+  private void endWait(Bytes attempt, boolean takes) {
+    List<Waiter> ended;
     synchronized (this) {
-      waiter = waiters.remove(attempt);
+      Waiter waiter = waiters.get(attempt);
       if (waiter == null) {
         return;
       }
-      take(waiter.keys, attempt);
+      remove(waiter);
+      if (takes) {
+        take(waiter.keys, attempt);
+      }
+      ended = grant(waiter.keys);
+      ended.add(waiter);
     }
-    waiter.granted.complete(null);
+    wake(ended);
   }
 
   /** Releases the latches of an attempt. Idempotent. */
   void release(Bytes attempt) {
+    List<Waiter> granted;
     synchronized (this) {
       Set<Bytes> keys = held.remove(attempt);
       if (keys == null) {
         return;
       }
-      for (Bytes key : keys) {
-        holders.remove(key, attempt);
-      }
+      keys.forEach(key -> holders.remove(key, attempt));
+      granted = grant(keys);
     }
-    grant();
+    wake(granted);
   }
 
-  private void grant() {
+  /** Grants latches to the first waiting attempt, and to those in the queues of the keys. Visits no queue of a taken key. */
+  @GuardedBy("this")
+  private List<Waiter> grant(Collection<Bytes> keys) {
     List<Waiter> granted = new ArrayList<>();
-    synchronized (this) {
-      Set<Bytes> reserved = new HashSet<>();
-      boolean first = true;
-      for (Waiter waiter : waiters.values()) {
+    if (waiters.isEmpty()) {
+      return granted;
+    }
+    Waiter first = waiters.values().iterator().next();
+    Collection<Bytes> reserved = List.of();
+    if (tryAcquire(first.keys, first.attempt)) {
+      granted.add(first);
+    } else if (++first.passes > PASSES_MAX) {
+      reserved = first.keys;
+    }
+    for (Bytes key : keys) {
+      Iterator<Waiter> queue = queues.getOrDefault(key, Set.of()).iterator();
+      while (!holders.containsKey(key) && !reserved.contains(key) && queue.hasNext()) {
+        Waiter waiter = queue.next();
         if (Collections.disjoint(waiter.keys, reserved)
             && tryAcquire(waiter.keys, waiter.attempt)) {
           granted.add(waiter);
-        } else if (first) {
-          first = false;
-          if (++waiter.passes > PASSES_MAX) {
-            reserved.addAll(waiter.keys);
-          }
         }
       }
-      for (Waiter waiter : granted) {
-        waiters.remove(waiter.attempt);
-      }
     }
+    for (Waiter waiter : granted) {
+      remove(waiter);
+    }
+    return granted;
+  }
+
+  @GuardedBy("this")
+  private void remove(Waiter waiter) {
+    waiters.remove(waiter.attempt);
+    for (Bytes key : waiter.keys) {
+      queues.computeIfPresent(
+          key, (same, queue) -> queue.remove(waiter) && queue.isEmpty() ? null : queue);
+    }
+  }
+
+  private static void wake(List<Waiter> granted) {
     granted.forEach(waiter -> waiter.granted.complete(null));
   }
 }

@@ -3,6 +3,8 @@ package io.quorate.client.txn;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Wire;
+import io.quorate.proto.LockWaitRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,6 +23,63 @@ public interface LockRequests {
    */
   CompletableFuture<PrimaryState> check(
       TransactionId id, long pushAbove, boolean rollBackAbsent, long deadlineNanos);
+
+  /** Same, through the store of a lock whose primary key this client may not know. That store also resolves the lock. */
+  default CompletableFuture<PrimaryState> checkAt(
+      TransactionId id, KeyRange lock, long pushAbove, long deadlineNanos) {
+    return unsupported();
+  }
+
+  /** Resolves all locks of a decided transaction in the region of a key. Returns their number. */
+  default CompletableFuture<Integer> resolveInRegion(
+      TransactionId id, PrimaryState state, Bytes key, long deadlineNanos) {
+    return unsupported();
+  }
+
+  /**
+   * A request to reserve ranges of one region, see {@link RangeReserver}.
+   *
+   * @param ranges in key order, at least one
+   * @param previous earlier attempt whose reservation passes to this one; empty: none
+   * @param ttlMillis duration of the reservation; 0 ends it
+   */
+  record Reserve(
+      List<KeyRange> ranges,
+      Bytes self,
+      Bytes previous,
+      long since,
+      long ttlMillis,
+      long patienceMillis) {
+    /** Returns the range from the first key to the last. */
+    public KeyRange span() {
+      return KeyRange.of(ranges.get(0).start(), ranges.get(ranges.size() - 1).end());
+    }
+
+    public LockWaitRequest message() {
+      return LockWaitRequest.newBuilder()
+          .setRange(Wire.range(span()))
+          .setTxnId(self.toByteString())
+          .setPatienceMs((int) patienceMillis)
+          .setOver(ttlMillis == 0)
+          .setReservation(LockWaitRequest.Reservation.newBuilder()
+              .addAllRanges(ranges.stream().map(Wire::range).toList())
+              .setSince(since)
+              .setTtlMs((int) ttlMillis)
+              .setPreviousTxnId(previous.toByteString()))
+          .build();
+    }
+  }
+
+  /** Returns whether the ranges are reserved now. */
+  default CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
+    return unsupported();
+  }
+
+  /** For implementations that were written against an earlier release. Callers then wait and retry. */
+  private static <T> CompletableFuture<T> unsupported() {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("request not implemented"));
+  }
 
   /**
    * Resolves the locks of a decided transaction.

@@ -158,6 +158,11 @@ public final class LockResolver {
     return awaitFree(wait, List.of(), 0, deadlineNanos);
   }
 
+  /** Reserves ranges of one region, or ends their reservation. Returns whether they are reserved. */
+  CompletableFuture<Boolean> reserve(LockRequests.Reserve request, long deadlineNanos) {
+    return requests.reserve(request, deadlineNanos);
+  }
+
   /** Leaves the lock wait queue of a key. */
   void giveBack(Bytes key, Bytes self) {
     var unused = requests.giveBack(key, self, System.nanoTime() + GIVE_BACK_NANOS);
@@ -242,6 +247,24 @@ public final class LockResolver {
     });
   }
 
+  /**
+   * Returns the state of a transaction for a user who has met its locks. If it is decided, resolves all its locks in their region.
+   *
+   * @param locks of one transaction, at least one
+   * @param pushAbove revision of the user's read; 0 for none
+   */
+  public CompletableFuture<PrimaryState> checkFor(
+      List<ForeignLock> locks, long pushAbove, long deadlineNanos) {
+    Group group = byOwner(locks).get(0);
+    return requests
+        .check(group.owner(), pushAbove, group.isOld(), deadlineNanos)
+        .thenCompose(state -> state instanceof Committed || state instanceof RolledBack
+            ? requests
+                .resolveInRegion(group.owner(), state, group.ranges().get(0).start(), deadlineNanos)
+                .thenApply(released -> state)
+            : CompletableFuture.completedFuture(state));
+  }
+
   private CompletableFuture<List<Found>> checkStatus(
       List<ForeignLock> locks, RequestKind requestKind, long revision, long deadlineNanos) {
     List<CompletableFuture<Found>> all = new ArrayList<>();
@@ -259,6 +282,14 @@ public final class LockResolver {
       Group group, RequestKind requestKind, long revision, long deadlineNanos) {
     if (!permits.tryAcquire()) {
       return CompletableFuture.completedFuture(LockVerdict.WAIT);
+    }
+    if (group.owner().primary().isEmpty()) {
+      // The store of the lock queries the primary, and resolves the lock if the transaction is
+      // decided.
+      return requests
+          .checkAt(group.owner(), group.ranges().get(0), revision, deadlineNanos)
+          .thenApply(state -> LockVerdict.of(state, requestKind, revision))
+          .whenComplete((verdict, failure) -> permits.release());
     }
     Query query = new Query(group.owner().id(), revision, group.isOld());
     CompletableFuture<PrimaryState> state = requestKind == RequestKind.GET

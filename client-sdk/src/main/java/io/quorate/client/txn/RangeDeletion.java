@@ -7,7 +7,6 @@ import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -100,11 +99,8 @@ final class RangeDeletion {
           for (int i = 0; i < parts.size(); i++) {
             RangeResult found = counts.get(i).join();
             if (deleted + found.count() > Integer.MAX_VALUE) {
-              throw TxnRules.refusal(
-                      RefusalCode.INVALID_ARGUMENT,
-                      "quorate: one revision may delete at most " + Integer.MAX_VALUE
-                          + " keys; divide the range")
-                  .orElseThrow();
+              throw TxnRules.tooLarge("quorate: one revision may delete at most "
+                  + Integer.MAX_VALUE + " keys; divide the range");
             }
             if (deleted > 0 && found.count() > 0) {
               numbered.add(startAt(head, parts.get(i), (int) deleted));

@@ -5,6 +5,7 @@ import io.quorate.client.txn.CommitStep.Conflict;
 import io.quorate.model.Bytes;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Prepares the next run of a transaction after a conflict. It waits in the lock wait queue of every key that had a
- * conflict. If the key is unknown, it waits for a random time that grows with each attempt, so that conflicting
+ * conflict. If that cannot help, it reserves all its keys. If the key is unknown, it waits for a random time that grows with each attempt, so that conflicting
  * transactions separate. Thread-safe.
  */
 /*
@@ -32,13 +33,17 @@ record RetryBackoff(
    */
   private static final int WITHOUT_PAUSE = 32;
 
-  Attempt first() {
-    return Attempt.first(requests.newId());
+  Attempt first(TransactionAdmission.Ticket ticket) {
+    return Attempt.first(requests.newId(), ticket);
+  }
+
+  private RangeReserver reserver() {
+    return new RangeReserver(requests, resolver, limits.lockTtl().toMillis());
   }
 
   /** Returns the next attempt when it may start. Fails if there is none. */
   CompletableFuture<Attempt> after(Attempt failed, ConflictException met, long deadlineNanos) {
-    end(failed);
+    leaveQueues(failed);
     Conflict conflict = met.conflict();
     Attempt next = failed.after(met, requests.newId());
     boolean known = !conflict.contended().isEmpty() || !conflict.inTheWay().isEmpty();
@@ -49,28 +54,62 @@ record RetryBackoff(
             .delayMillis(failed.number(), ThreadLocalRandom.current().nextDouble());
     long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     if (failed.number() >= limits.attempts() || pause >= left) {
-      return CompletableFuture.failedFuture(
-          new UnavailableException("not committed: conflicts with other transactions in each of "
-              + failed.number() + " attempts; last: " + conflict.why()));
+      var unused = reserver().release(failed);
+      return CompletableFuture.failedFuture(notCommitted(failed, conflict));
     }
     CompletableFuture<Void> ready = pause == 0
         ? CompletableFuture.completedFuture(null)
         : requests.pause(TimeUnit.MILLISECONDS.toNanos(pause));
-    for (ForeignLock lock : conflict.inTheWay()) {
-      if (!lock.range().isSingle()) {
-        ready = ready.thenCompose(done -> resolver.awaitGone(lock, deadlineNanos));
-      }
-    }
-    ready = ready.thenCompose(done -> awaitLatches(next, met, deadlineNanos));
+    return ready
+        .thenCompose(done -> next.reserved().isEmpty()
+            ? awaitTurns(next, met, deadlineNanos)
+            : awaitReservation(failed, next, met, deadlineNanos))
+        .thenApply(done -> {
+          if (deadlineNanos - System.nanoTime() <= 0) {
+            throw notCommitted(failed, conflict);
+          }
+          return next;
+        })
+        .whenComplete((attempt, failure) -> {
+          if (failure != null) {
+            end(next);
+          }
+        });
+  }
+
+  private static UnavailableException notCommitted(Attempt failed, Conflict last) {
+    return new UnavailableException("not committed: conflicts with other transactions in each of "
+        + failed.number() + " attempts; last: " + last.why());
+  }
+
+  private CompletableFuture<Void> awaitTurns(
+      Attempt next, ConflictException met, long deadlineNanos) {
+    List<ForeignLock> wide = met.conflict().inTheWay().stream()
+        .filter(lock -> !lock.range().isSingle())
+        .toList();
+    CompletableFuture<Void> ready =
+        awaitGone(wide, deadlineNanos).thenCompose(done -> awaitLatches(next, met, deadlineNanos));
     for (Map.Entry<Bytes, Boolean> key : next.contended().entrySet()) {
       ready = ready.thenCompose(done ->
           resolver.awaitTurn(key.getKey(), key.getValue(), next.since(), next.id(), deadlineNanos));
     }
-    return ready.thenApply(done -> next).whenComplete((attempt, failure) -> {
-      if (failure != null) {
-        latches.release(next.id());
-      }
-    });
+    return ready;
+  }
+
+  /** An attempt with a reservation never waits for a latch, whose holder may wait for the reservation. */
+  private CompletableFuture<Void> awaitReservation(
+      Attempt failed, Attempt next, ConflictException met, long deadlineNanos) {
+    return (failed.reserved().isEmpty()
+            ? awaitLatches(next, met, deadlineNanos)
+            : CompletableFuture.allOf())
+        .thenCompose(done -> reserver().reserve(failed, next, deadlineNanos))
+        .thenCompose(done -> awaitGone(met.conflict().inTheWay(), deadlineNanos));
+  }
+
+  private CompletableFuture<Void> awaitGone(List<ForeignLock> locks, long deadlineNanos) {
+    return CompletableFuture.allOf(locks.stream()
+        .map(lock -> resolver.awaitGone(lock, deadlineNanos))
+        .toArray(CompletableFuture[]::new));
   }
 
   /** Waits for the other transactions of this client on the keys that the next attempt will probably write. */
@@ -84,19 +123,47 @@ record RetryBackoff(
     });
     CompletableFuture<Void> granted =
         latches.acquire(keys.size() > LATCHES_MAX ? Set.of() : keys, next.id());
-    if (!granted.isDone()) {
-      CompletableFuture<Void> timeout =
-          requests.pause(Math.min(LATCH_WAIT_NANOS, deadlineNanos - System.nanoTime()));
-      var unused = timeout.whenComplete((over, failure) -> latches.seize(next.id()));
-      var unusedToo = granted.thenRun(() -> timeout.cancel(false));
-    }
+    watchHolders(next.id(), granted, deadlineNanos);
     return granted;
   }
 
-  /** Releases the latches and the places in lock wait queues of an attempt that has written nothing. */
+  /** Ends the wait for latches at the deadline, or if their holders have not changed for some time. */
+  private void watchHolders(Bytes attempt, CompletableFuture<Void> granted, long deadlineNanos) {
+    if (granted.isDone()) {
+      return;
+    }
+    Set<Bytes> holders = latches.blockers(attempt);
+    CompletableFuture<Void> timer =
+        requests.pause(Math.min(LATCH_WAIT_NANOS, deadlineNanos - System.nanoTime()));
+    var unused = timer.whenComplete((over, failure) -> {
+      if (failure != null || deadlineNanos - System.nanoTime() <= 0) {
+        latches.cancel(attempt);
+      } else if (latches.blockers(attempt).equals(holders)) {
+        latches.seize(attempt);
+      } else {
+        watchHolders(attempt, granted, deadlineNanos);
+      }
+    });
+    var unusedToo = granted.thenRun(() -> timer.cancel(false));
+  }
+
+  /** Releases everything of an attempt that has written nothing, and after which none follows. */
   void end(Attempt attempt) {
+    var unused = reserver().release(attempt);
+    leaveQueues(attempt);
+  }
+
+  /** Releases everything of a committed attempt. Its locks have ended its turns. */
+  void onCommitted(Attempt attempt) {
+    var unused = reserver().release(attempt);
+    latches.release(attempt.id());
+    attempt.ticket().release();
+  }
+
+  private void leaveQueues(Attempt attempt) {
     giveBack(attempt, attempt.contended().keySet());
     latches.release(attempt.id());
+    attempt.ticket().release();
   }
 
   /** Leaves the lock wait queues of these keys. */

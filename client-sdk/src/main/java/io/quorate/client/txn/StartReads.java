@@ -36,11 +36,9 @@ record StartReads(
     RangeOptions options = RangeOptions.DEFAULT.withoutCount().withLimit(maxKeys + 1L);
     return at(range, values ? options : options.withKeysOnly()).thenApply(found -> {
       if (found.kvs().size() > maxKeys) {
-        throw TxnRules.refusal(
-                RefusalCode.INVALID_ARGUMENT,
-                "quorate: a distributed transaction may change, or read together with its own writes, ranges of at most "
-                    + maxKeys + " keys")
-            .orElseThrow();
+        throw TxnRules.tooLarge(
+            "quorate: a distributed transaction may change, or read together with its own writes, ranges of at most "
+                + maxKeys + " keys");
       }
       return found.kvs();
     });

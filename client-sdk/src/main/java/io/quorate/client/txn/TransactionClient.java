@@ -10,27 +10,19 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.client.txn.CommitRequests.Head;
 import io.quorate.client.txn.CommitStep.Conflict;
-import io.quorate.client.txn.CommitStep.Done;
-import io.quorate.client.txn.CommitStep.Refusal;
-import io.quorate.client.txn.CommitStep.Verdict;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
-import io.quorate.proto.RefusalCode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -48,15 +40,14 @@ public final class TransactionClient {
 
   private static final int YIELDING_ATTEMPTS = 16;
 
-  /** Upper bound for the size of a commit request without its keys and its append. */
-  private static final int COMMIT_BYTES = 256;
-
   private final CommitRequests requests;
   private final TransactionLimits limits;
   private final LockResolver resolver;
   private final KeyLatches latches = new KeyLatches();
   private final RetryBackoff retryBackoff;
   private final CommitSession.Context context;
+  private final Committer committer;
+  private final TransactionAdmission admission;
 
   /**
    * Created by the client.
@@ -77,6 +68,21 @@ public final class TransactionClient {
     this.retryBackoff = new RetryBackoff(requests, resolver, limits, latches);
     this.context = new CommitSession.Context(
         requests, resolver, limits, new Semaphore(limits.background()), settling, stepFilter);
+    this.committer = new Committer(context, retryBackoff);
+    this.admission = new TransactionAdmission(requests::pause);
+  }
+
+  /** Returns the first attempt of a transaction when it may start. */
+  private CompletableFuture<Attempt> admit(long deadlineNanos) {
+    return admission.enter(deadlineNanos - System.nanoTime()).thenApply(retryBackoff::first);
+  }
+
+  /** Same, for a transaction that runs a function of the user. */
+  private CompletableFuture<Attempt> admitFunction(long deadlineNanos) {
+    return admit(deadlineNanos).thenApply(first -> {
+      first.ticket().onFunctionStarted();
+      return first;
+    });
   }
 
   /**
@@ -88,7 +94,7 @@ public final class TransactionClient {
    */
   public <T> CompletableFuture<Committed<T>> transact(
       Function<Transaction, CompletableFuture<T>> body, long deadlineNanos) {
-    return attempt(body, retryBackoff.first(), deadlineNanos);
+    return admitFunction(deadlineNanos).thenCompose(first -> attempt(body, first, deadlineNanos));
   }
 
   /** Runs one attempt, and further ones after conflicts. */
@@ -125,7 +131,7 @@ public final class TransactionClient {
   /** Same as {@link #transact}, with the function on the calling thread. */
   public <T> Committed<T> transact(
       Function<BlockingTransaction, T> body, long deadlineNanos, Waiting waiting) {
-    Attempt attempt = retryBackoff.first();
+    Attempt attempt = waiting.on(admitFunction(deadlineNanos), /* writes= */ false);
     while (true) {
       LiveTransaction transaction = waiting.on(begin(attempt, deadlineNanos), /* writes= */ false);
       attempt = attempt.at(transaction.start());
@@ -151,7 +157,7 @@ public final class TransactionClient {
     return startRevision(attempt, deadlineNanos)
         .thenApply(start -> new LiveTransaction(
             reads(start, yields, deadlineNanos, AnswerMemory.UNLIMITED),
-            key -> yields && latches.isTaken(key, attempt.id())));
+            key -> yields && attempt.reserved().isEmpty() && latches.isTaken(key, attempt.id())));
   }
 
   private CompletableFuture<Long> startRevision(Attempt attempt, long deadlineNanos) {
@@ -168,12 +174,13 @@ public final class TransactionClient {
 
   private CompletableFuture<Long> commit(
       LiveTransaction transaction, Attempt attempt, long deadlineNanos) {
+    attempt.ticket().onFunctionEnded();
     return transaction.finish().thenCompose(work -> {
       if (work.writes().isEmpty()) {
         retryBackoff.end(attempt);
         return CompletableFuture.completedFuture(transaction.start());
       }
-      Optional<RefusedException> tooMuch = check(work.writes());
+      Optional<RefusedException> tooMuch = committer.check(work.writes());
       if (tooMuch.isPresent()) {
         return CompletableFuture.failedFuture(tooMuch.get());
       }
@@ -181,7 +188,8 @@ public final class TransactionClient {
           .filter(write -> !write.blind())
           .map(KeyWrite::key)
           .toList();
-      if (rewritten.size() <= RetryBackoff.LATCHES_MAX
+      if (attempt.reserved().isEmpty()
+          && rewritten.size() <= RetryBackoff.LATCHES_MAX
           && !latches.tryAcquire(rewritten, attempt.id())) {
         Bytes key = rewritten.stream()
             .filter(each -> latches.isTaken(each, attempt.id()))
@@ -200,7 +208,8 @@ public final class TransactionClient {
    */
   private CompletableFuture<Long> commitDespiteBlindWrites(
       Attempt attempt, long start, LiveTransaction.Work work, long deadlineNanos) {
-    return commit(attempt, start, work.writes(), work.readSet(), deadlineNanos)
+    return committer
+        .commit(attempt, start, work.writes(), work.readSet(), deadlineNanos)
         .exceptionallyCompose(failure -> {
           if (!(Futures.cause(failure) instanceof ConflictException conflict)
               || !concernsOnlyBlindWrites(conflict.conflict(), work)) {
@@ -241,7 +250,7 @@ public final class TransactionClient {
     Optional<RefusedException> refused = TxnRules.check(txn);
     return refused.isPresent()
         ? CompletableFuture.failedFuture(refused.get())
-        : attempt(txn, retryBackoff.first(), deadlineNanos, memory);
+        : admit(deadlineNanos).thenCompose(first -> attempt(txn, first, deadlineNanos, memory));
   }
 
   private CompletableFuture<TxnResult> attempt(
@@ -261,14 +270,19 @@ public final class TransactionClient {
    * @param range neither it nor its start may be empty
    */
   public CompletableFuture<DeleteResult> deleteAll(KeyRange range, long deadlineNanos) {
-    return deleteAll(range, retryBackoff.first(), deadlineNanos);
+    return admit(deadlineNanos).thenCompose(first -> deleteAll(range, first, deadlineNanos));
   }
 
   private CompletableFuture<DeleteResult> deleteAll(
       KeyRange range, Attempt attempt, long deadlineNanos) {
     return startRevision(attempt, deadlineNanos)
-        .thenCompose(start -> new RangeDeletion(context, range, deadlineNanos)
-            .run(attempt.id(), start)
+        .thenCompose(start -> ConflictException.accessing(
+                new RangeDeletion(context, range, deadlineNanos).run(attempt.id(), start),
+                () -> List.of(range))
+            .thenApply(deleted -> {
+              retryBackoff.onCommitted(attempt);
+              return deleted;
+            })
             .exceptionallyCompose(failure -> again(
                 attempt.at(start),
                 failure,
@@ -278,34 +292,42 @@ public final class TransactionClient {
 
   private CompletableFuture<TxnResult> branch(Txn txn, Attempt attempt, StartReads reads) {
     StartState state = new StartState();
-    return reads.fetch(TxnReads.ofCompares(txn), state).thenCompose(none -> {
-      TxnPath path = TxnPath.of(txn, state::meets);
-      TxnReads needed = TxnReads.ofPath(path);
-      return reads.fetch(needed, state).thenCompose(direct -> {
-        Optional<RefusedException> refused = TxnRun.check(path, state);
-        if (refused.isPresent()) {
-          return CompletableFuture.failedFuture(refused.get());
-        }
-        TxnRun.Ran ran = TxnRun.run(path, state, direct, reads.start(), Map.of(), requests::newId);
-        if (ran.writes().isEmpty()) {
-          retryBackoff.end(attempt);
-          return CompletableFuture.completedFuture(ran.result());
-        }
-        ReadSet read = new ReadSet(needed.readSet());
-        List<KeyWrite> writes = ran.writes().stream()
-            .map(write ->
-                write.evaluated() != null && !read.contains(write.key()) ? write.asBlind() : write)
-            .toList();
-        return check(writes)
-            .<CompletableFuture<TxnResult>>map(CompletableFuture::failedFuture)
-            .orElseGet(() -> commit(
-                    attempt, reads.start(), writes, needed.readSet(), reads.deadlineNanos())
-                .thenCompose(revision -> readUpdated(attempt, reads, writes, revision)
-                    .thenApply(updated -> TxnRun.run(
-                            path, state, direct, revision, updated, () -> Bytes.EMPTY)
-                        .result())));
-      });
-    });
+    TxnReads compared = TxnReads.ofCompares(txn);
+    return ConflictException.accessing(
+            reads.fetch(compared, state), () -> List.copyOf(compared.whole().keySet()))
+        .thenCompose(none -> {
+          TxnPath path = TxnPath.of(txn, state::meets);
+          TxnReads needed = TxnReads.ofPath(path);
+          return ConflictException.accessing(reads.fetch(needed, state), needed::readSet)
+              .thenCompose(direct -> {
+                Optional<RefusedException> refused = TxnRun.check(path, state);
+                if (refused.isPresent()) {
+                  return CompletableFuture.failedFuture(refused.get());
+                }
+                TxnRun.Ran ran =
+                    TxnRun.run(path, state, direct, reads.start(), Map.of(), requests::newId);
+                if (ran.writes().isEmpty()) {
+                  retryBackoff.end(attempt);
+                  return CompletableFuture.completedFuture(ran.result());
+                }
+                ReadSet read = new ReadSet(needed.readSet());
+                List<KeyWrite> writes = ran.writes().stream()
+                    .map(write -> write.evaluated() != null && !read.contains(write.key())
+                        ? write.asBlind()
+                        : write)
+                    .toList();
+                return committer
+                    .check(writes)
+                    .<CompletableFuture<TxnResult>>map(CompletableFuture::failedFuture)
+                    .orElseGet(() -> committer
+                        .commit(
+                            attempt, reads.start(), writes, needed.readSet(), reads.deadlineNanos())
+                        .thenCompose(revision -> readUpdated(attempt, reads, writes, revision)
+                            .thenApply(updated -> TxnRun.run(
+                                    path, state, direct, revision, updated, () -> Bytes.EMPTY)
+                                .result())));
+              });
+        });
   }
 
   /** Reads the numbers that the blind updates of a committed transaction have written. */
@@ -329,111 +351,12 @@ public final class TransactionClient {
                 .thenApply(found -> found.kvs().stream().findFirst()))
         .exceptionally(failure -> {
           throw OutcomeUnknownException.of(
-              new TransactionId(attempt.id(), reads.start(), primary(writes).key()),
+              new TransactionId(
+                  attempt.id(), reads.start(), Committer.primary(writes).key()),
               "the transaction was committed at revision " + revision
                   + ", but its new numbers could not be read: "
                   + Futures.cause(failure).getMessage());
         });
-  }
-
-  private Optional<RefusedException> check(List<KeyWrite> writes) {
-    long bytes = 0;
-    int appends = 0;
-    for (KeyWrite write : writes) {
-      bytes += write.weight();
-      appends += write.isAppend() ? 1 : 0;
-      if (appends > 1) {
-        return TxnRules.refusal(
-            RefusalCode.INVALID_ARGUMENT, "quorate: a transaction may append only one key");
-      }
-      // The commit names the placeholder three more times.
-      if (write.isAppend()
-          && write.weight() + 3 * write.key().length() + COMMIT_BYTES
-              > Protocol.MAX_REQUEST_BYTES) {
-        return TxnRules.refusal(RefusalCode.REQUEST_TOO_LARGE, "etcdserver: request is too large");
-      }
-    }
-    return writes.size() > limits.maxKeys() || bytes > limits.maxBytes()
-        ? TxnRules.refusal(
-            RefusalCode.INVALID_ARGUMENT,
-            "quorate: a distributed transaction may write at most " + limits.maxKeys()
-                + " keys and " + limits.maxBytes() + " bytes")
-        : Optional.empty();
-  }
-
-  /**
-   * Commits known writes.
-   *
-   * @return the commit revision; fails with {@link ConflictException} if the transaction can run again
-   */
-  private CompletableFuture<Long> commit(
-      Attempt attempt,
-      long start,
-      List<KeyWrite> writes,
-      List<KeyRange> readSet,
-      long deadlineNanos) {
-    List<KeyRange> reads = unwritten(readSet, writes);
-    retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
-    boolean keyOperations =
-        writes.stream().anyMatch(write -> write.evaluated() != null || write.ttlMillis() != 0);
-    KeyWrite primary = primary(writes);
-    return (keyOperations
-            ? requests.requireKeyOperations(deadlineNanos)
-            : CompletableFuture.allOf())
-        .thenCompose(supported -> new RegionPartitioner(
-                requests, limits.partBytes(), writes, reads, deadlineNanos)
-            .partition())
-        .thenCompose(parts -> {
-          TransactionId id = new TransactionId(attempt.id(), start, primary.key());
-          Head head = new Head(id, limits.lockTtl().toMillis(), Part.spans(parts));
-          return parts.size() == 1 && !primary.isAppend()
-              ? atOnce(attempt, head, parts.get(0), deadlineNanos)
-              : new CommitSession(context, head, deadlineNanos)
-                  .run(parts)
-                  .thenCompose(verdict -> Verdicts.revision(requests, id, verdict, writes));
-        })
-        .whenComplete((revision, failure) -> latches.release(attempt.id()));
-  }
-
-  /** Returns the write of the primary key. An append must be it. A blind write costs its region a dedupe record. */
-  private static KeyWrite primary(List<KeyWrite> writes) {
-    return writes.stream()
-        .filter(KeyWrite::isAppend)
-        .findFirst()
-        .or(() -> writes.stream().filter(write -> !write.blind()).findFirst())
-        .orElse(writes.get(0));
-  }
-
-  private CompletableFuture<Long> atOnce(
-      Attempt attempt, Head head, Part part, long deadlineNanos) {
-    return requests.atOnce(head, part, deadlineNanos).thenCompose(event -> {
-      if (event instanceof CommitEvent.Moved) {
-        return commit(attempt, head.id().start(), part.writes(), part.reads(), deadlineNanos);
-      }
-      Verdict verdict;
-      if (event instanceof CommitEvent.Committed committed) {
-        verdict = new Done(committed.revision());
-      } else if (event instanceof CommitEvent.Locked locked) {
-        verdict = new Conflict("another transaction holds a lock", locked.locks());
-      } else if (event instanceof CommitEvent.Conflicted conflicted) {
-        verdict = new Conflict(conflicted.why(), List.of(), conflicted.key());
-      } else if (event instanceof CommitEvent.Refused refused) {
-        verdict = new Refusal(refused.code(), refused.message());
-      } else {
-        throw new IllegalStateException("a one-phase transaction returned " + event);
-      }
-      return Verdicts.revision(requests, head.id(), verdict, part.writes());
-    });
-  }
-
-  /** Removes the reads of written keys, which have a write lock anyway. */
-  private static List<KeyRange> unwritten(List<KeyRange> readSet, List<KeyWrite> writes) {
-    List<KeyRange> kept = new ArrayList<>(readSet);
-    if (kept.stream().anyMatch(KeyRange::isSingle)) {
-      Set<Bytes> written = writes.stream().map(KeyWrite::key).collect(Collectors.toSet());
-      kept.removeIf(range -> range.isSingle() && written.contains(range.start()));
-    }
-    return kept;
   }
 
   /**

@@ -37,8 +37,17 @@ final class TxnRules {
 
   /** Creates an error with etcd's message. */
   static Optional<RefusedException> refusal(RefusalCode code, String words) {
-    return Optional.of(
-        RefusedException.of(Refusal.newBuilder().setCode(code).setMessage(words).build()));
+    return Optional.of(RefusedException.of(
+        Refusal.newBuilder().setCode(code).setMessage(words).setTooLarge(false).build()));
+  }
+
+  /** Creates the error for a transaction with too many keys or bytes. */
+  static RefusedException tooLarge(String words) {
+    return RefusedException.of(Refusal.newBuilder()
+        .setCode(RefusalCode.INVALID_ARGUMENT)
+        .setMessage(words)
+        .setTooLarge(true)
+        .build());
   }
 
   /** The size of the largest list at each nesting level reduces the limit for the levels below it. */

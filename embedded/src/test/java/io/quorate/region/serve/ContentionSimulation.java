@@ -2,11 +2,20 @@ package io.quorate.region.serve;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.PutRequest;
+import io.quorate.proto.Request;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.raft.storage.RaftDatabase;
@@ -70,6 +79,20 @@ class ContentionSimulation {
     assertThat(many.leastShare()).as("%s", many).isGreaterThan(0.3);
   }
 
+  @Test
+  void aDeletionOverRegionsSucceedsBesidePlainWritesWhichGoOn() {
+    new Run(databases, 0, 16).deleteBesideWriters();
+  }
+
+  @Test
+  void transfersGoOnBesideAPlainWriterOfTheirKey() {
+    Run run = new Run(databases, 8, 2);
+    run.disturbed = true;
+    Result result = run.play();
+    assertThat(result.done()).as("%s", result).isGreaterThan(40);
+    assertThat(result.leastShare()).as("%s", result).isGreaterThan(0.3);
+  }
+
   /**
    * Result of one simulated second.
    *
@@ -99,6 +122,7 @@ class ContentionSimulation {
     private final long[] done;
     private long attempts;
     private boolean over;
+    private boolean disturbed;
 
     Run(List<RaftDatabase> databases, int clients, int keys) {
       this.keys = keys;
@@ -113,6 +137,9 @@ class ContentionSimulation {
 
     Result play() {
       split(Math.min(REGIONS_MAX, keys));
+      if (disturbed) {
+        write(wire(done.length), 0, new long[keys]);
+      }
       for (int number = 0; number < done.length; number++) {
         begin(number);
       }
@@ -144,16 +171,62 @@ class ContentionSimulation {
       return cluster.prefix.concat(Bytes.utf8(String.format("%04d", number)));
     }
 
-    private void begin(int number) {
-      SimWire wire =
-          new SimWire(cluster, SimWire.Weather.FINE, number + 1, new SimProcess(scheduler));
-      SimTxnCalls calls = new SimTxnCalls(wire, oracle.port(1), number + 1);
-      TransactionClient transactions = new TransactionClient(
+    void deleteBesideWriters() {
+      split(2);
+      long[] written = new long[keys];
+      for (int number = 0; number < keys; number++) {
+        write(wire(number), number, written);
+      }
+      TransactionClient transactions = client(keys);
+      Txn delete = new Txn(
+          List.of(),
+          List.of(TxnOp.delete(KeyRange.of(key(0), key(keys)), DeleteOptions.DEFAULT)),
+          List.of());
+      for (int round = 0; round < 20; round++) {
+        Arrays.fill(written, 0);
+        assertThat(scheduler.runUntil(
+                () -> Arrays.stream(written).allMatch(count -> count > 1), 100 * MILLISECOND))
+            .as("all writers go on")
+            .isTrue();
+        CompletableFuture<TxnResult> deleted = transactions.commit(delete, SimTxnCalls.never());
+        assertThat(scheduler.runUntil(deleted::isDone, 100 * MILLISECOND))
+            .as("deletion %s ends", round)
+            .isTrue();
+        assertThat(((DeleteResult) deleted.join().results().get(0)).deleted()).isEqualTo(keys);
+      }
+      over = true;
+    }
+
+    private void write(SimWire wire, int number, long[] written) {
+      Request.Builder put = Request.newBuilder()
+          .setPut(PutRequest.newBuilder()
+              .setKey(key(number).toByteString())
+              .setValue(ByteString.copyFromUtf8("0")));
+      var unused = wire.request(key(number), KeyRange.single(key(number)), false, put)
+          .thenAccept(response -> {
+            written[number] += response.hasPut() ? 1 : 0;
+            if (!over) {
+              scheduler.execute(() -> write(wire, number, written));
+            }
+          });
+    }
+
+    private SimWire wire(int number) {
+      return new SimWire(cluster, SimWire.Weather.FINE, number + 1, new SimProcess(scheduler));
+    }
+
+    private TransactionClient client(int number) {
+      SimTxnCalls calls = new SimTxnCalls(wire(number), oracle.port(1), number + 1);
+      return new TransactionClient(
           calls,
           calls.resolver(),
           TransactionLimits.defaults(),
           Duration.ofSeconds(10),
           step -> true);
+    }
+
+    private void begin(int number) {
+      TransactionClient transactions = client(number);
       scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> next(transactions, number));
     }
 

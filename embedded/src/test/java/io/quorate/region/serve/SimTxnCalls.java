@@ -4,6 +4,7 @@ import io.quorate.client.AnswerMemory;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.client.txn.CommitEvent;
@@ -408,6 +409,21 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   }
 
   @Override
+  public CompletableFuture<Boolean> reserve(Reserve request, long deadlineNanos) {
+    return wire.request(
+            request.span().start(),
+            request.span(),
+            true,
+            Request.newBuilder().setLockWait(request.message()))
+        .thenApply(response -> {
+          if (response.hasRefusal()) {
+            throw RefusedException.of(response.getRefusal());
+          }
+          return response.getLockWait().getFree();
+        });
+  }
+
+  @Override
   public CompletableFuture<Void> giveBack(Bytes key, Bytes self, long deadlineNanos) {
     LockWaitRequest.Builder body = LockWaitRequest.newBuilder()
         .setRange(Wire.range(KeyRange.single(key)))
@@ -453,7 +469,10 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
             part, refusal.getLocksList().stream().map(ForeignLock::of).toList());
       case WRITE_CONFLICT, BELOW_FLOOR, ROLLED_BACK ->
         new CommitEvent.Conflicted(
-            part, Bytes.of(refusal.getConflict().getKey()), refusal.getMessage());
+            part,
+            Bytes.of(refusal.getConflict().getKey()),
+            refusal.getConflict().getRevision(),
+            refusal.getMessage());
       case COMMIT_TOO_LOW -> new CommitEvent.Pushed(part, revision, refusal.getMinCommit());
       case TXN_UNKNOWN -> new CommitEvent.Vanished(part);
       default -> new CommitEvent.Refused(part, refusal.getCode(), refusal.getMessage());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.RangeOptions;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.Transaction;
 import io.quorate.client.txn.TransactionClient;
@@ -15,6 +16,7 @@ import io.quorate.embedded.check.SeenTxn.Read;
 import io.quorate.embedded.check.SeenTxn.Step;
 import io.quorate.embedded.check.StrictSerializability;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
 import io.quorate.proto.Request;
@@ -105,6 +107,14 @@ class TxnSimulation {
     new Run(seed, 4, 4, true, true).play();
   }
 
+  /** The same with a read of the whole range, after whose conflicts transactions reserve their keys. */
+  @Seeds(20)
+  void transactionsThatReserveRanges(long seed) {
+    Run run = new Run(seed, 4, 4, true, true);
+    run.scans = true;
+    run.play();
+  }
+
   /**
    * Regression: the right region of an aborted merge stayed frozen forever. It received the result only after the left
    * region had been merged into a third one.
@@ -130,6 +140,7 @@ class TxnSimulation {
     private long nextValue;
     private int busy;
     private boolean over;
+    private boolean scans;
 
     Run(long seed, int clients, int each, boolean bad, boolean shapes) {
       this.clients = clients;
@@ -341,11 +352,14 @@ class TxnSimulation {
                   // process.
                   history.set(
                       place, new SeenTxn(id, List.of(), Outcome.ABORTED, started[0], started[0]));
-                  return body(tx, drawn, 0, steps).thenApply(done -> {
-                    history.set(
-                        place, new SeenTxn(id, steps, Outcome.UNKNOWN, started[0], SeenTxn.NEVER));
-                    return done;
-                  });
+                  return scan(tx, steps)
+                      .thenCompose(read -> body(tx, drawn, 0, steps))
+                      .thenApply(done -> {
+                        history.set(
+                            place,
+                            new SeenTxn(id, steps, Outcome.UNKNOWN, started[0], SeenTxn.NEVER));
+                        return done;
+                      });
                 },
                 SimTxnCalls.never())
             .whenComplete((committed, failure) -> {
@@ -395,6 +409,17 @@ class TxnSimulation {
           cause = cause.getCause();
         }
         return cause instanceof OutcomeUnknownException || cause instanceof SimWire.NoResponse;
+      }
+
+      private CompletableFuture<Void> scan(Transaction tx, List<Step> steps) {
+        return !scans
+            ? CompletableFuture.allOf()
+            : tx.range(KeyRange.of(key("b"), key("zz")), RangeOptions.DEFAULT)
+                .thenAccept(found -> KEYS.forEach(name -> steps.add(new Read(
+                    name,
+                    values(found.kvs().stream()
+                        .filter(kv -> kv.key().equals(key(name)))
+                        .findFirst())))));
       }
 
       /** Selects two to four steps. Each contains the number of the key and whether to append to it. */

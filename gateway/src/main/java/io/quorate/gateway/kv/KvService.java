@@ -34,7 +34,6 @@ import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -134,17 +133,15 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Returns whether a request may succeed with a large response. Regions refuse a response above their own limits as an
-   * invalid argument. A request that is invalid for another reason fails again.
+   * Returns whether a request may succeed with a large response.
    */
   private static boolean isTooLarge(Throwable failure) {
     return Futures.cause(failure) instanceof MemoryExhaustedException
-        || isRefusedAsInvalid(failure);
+        || isRefusedAsTooLarge(failure);
   }
 
-  private static boolean isRefusedAsInvalid(Throwable failure) {
-    return Futures.cause(failure) instanceof RefusedException refused
-        && refused.code() == RefusalCode.INVALID_ARGUMENT;
+  private static boolean isRefusedAsTooLarge(Throwable failure) {
+    return Futures.cause(failure) instanceof RefusedException refused && refused.isTooLarge();
   }
 
   private CompletableFuture<Object> large(
@@ -351,7 +348,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         .thenCompose(fits -> fits
             ? whole
                 .get()
-                .exceptionallyCompose(failure -> isRefusedAsInvalid(failure)
+                .exceptionallyCompose(failure -> isRefusedAsTooLarge(failure)
                     ? split.get()
                     : CompletableFuture.failedFuture(failure))
             : split.get());

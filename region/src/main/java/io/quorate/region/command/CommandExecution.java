@@ -113,7 +113,7 @@ public final class CommandExecution {
               count(found.get(found.size() - 1).weight());
             }
             if (mutations.size() + found.size() > MAX_DELETED) {
-              refusal = Refusal.invalid(
+              refusal = Refusal.tooLarge(
                   "quorate: one request may delete at most " + MAX_DELETED + " keys");
             }
           }
@@ -143,7 +143,7 @@ public final class CommandExecution {
   private void count(long bytes) {
     responseBytes += bytes;
     if (responseBytes > MAX_ANSWER_BYTES) {
-      refusal = Refusal.invalid("quorate: the response would exceed " + MAX_ANSWER_BYTES
+      refusal = Refusal.tooLarge("quorate: the response would exceed " + MAX_ANSWER_BYTES
           + " bytes; use a limit or a smaller range");
     }
   }

@@ -172,7 +172,7 @@ public final class LockConflicts {
           // and all must decide alike.
           if (walk.isLive() && ++visited > MAX_LOOKED_AT) {
             return Optional.of(
-                Refusal.invalid("quorate: a distributed transaction may read at most "
+                Refusal.tooLarge("quorate: a distributed transaction may read at most "
                     + MAX_LOOKED_AT + " keys of a region"));
           }
         }

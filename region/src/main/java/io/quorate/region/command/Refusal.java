@@ -129,4 +129,9 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
   public static Refusal invalid(String message) {
     return of(RefusalCode.INVALID_ARGUMENT, message);
   }
+
+  /** The request is valid, but exceeds a limit on its keys or its response. It may succeed in parts. */
+  public static Refusal tooLarge(String message) {
+    return of(RefusalCode.INVALID_ARGUMENT, message, new TxnKeyError.TooLarge());
+  }
 }

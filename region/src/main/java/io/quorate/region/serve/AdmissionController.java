@@ -265,6 +265,13 @@ final class AdmissionController {
   }
 
   private void admitWrite(Call call, Command command) {
+    if (command instanceof TransactionCommand
+        || !paths.lockWaits().delay(call, command, () -> admitUnreserved(call, command))) {
+      admitUnreserved(call, command);
+    }
+  }
+
+  private void admitUnreserved(Call call, Command command) {
     if (!admitted(call, true)) {
       return;
     }

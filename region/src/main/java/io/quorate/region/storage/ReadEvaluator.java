@@ -72,7 +72,7 @@ final class ReadEvaluator {
   static Outcome outcome(Optional<RangeResult> result, long current, MvccReader.Bounds bounds) {
     return result.isPresent()
         ? new Outcome.Done(current, new Result.Found(result.get()))
-        : new Outcome.Refused(Refusal.invalid("quorate: the sorted response would exceed "
+        : new Outcome.Refused(Refusal.tooLarge("quorate: the sorted response would exceed "
             + bounds.bytes() + " bytes; add a limit or narrow the range"));
   }
 

@@ -19,16 +19,22 @@ public interface LockView {
   List<WriteLock> writes(KeyRange range, int limit);
 
   /** Same, for the locks that pass the test. */
-  List<WriteLock> writes(KeyRange range, int limit, Predicate<WriteLock> wanted);
+  default List<WriteLock> writes(KeyRange range, int limit, Predicate<WriteLock> wanted) {
+    return writes(range, Integer.MAX_VALUE).stream().filter(wanted).limit(limit).toList();
+  }
 
   /** Returns the read locks that overlap the range, in any order. */
   List<ReadLock> reads(KeyRange range);
 
   /** Returns the write locks of one transaction that overlap the range, in key order. */
-  List<WriteLock> writesOf(TxnId txn, KeyRange range);
+  default List<WriteLock> writesOf(TxnId txn, KeyRange range) {
+    return writes(range, Integer.MAX_VALUE, lock -> lock.txn().equals(txn));
+  }
 
   /** Returns the read locks of one transaction that overlap the range, in any order. */
-  List<ReadLock> readsOf(TxnId txn, KeyRange range);
+  default List<ReadLock> readsOf(TxnId txn, KeyRange range) {
+    return reads(range).stream().filter(lock -> lock.txn().equals(txn)).toList();
+  }
 
   @Nullable
   TxnRecord record(Bytes key, TxnId txn);

@@ -26,4 +26,7 @@ public sealed interface TxnKeyError {
 
   /** The transaction was committed at this revision. */
   record Committed(long revision) implements TxnKeyError {}
+
+  /** The request concerns too many keys, or its response would be too large. */
+  record TooLarge() implements TxnKeyError {}
 }

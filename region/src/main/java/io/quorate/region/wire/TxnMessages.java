@@ -15,6 +15,7 @@ import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.PrewriteRequest;
 import io.quorate.proto.PrewriteResponse;
 import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.ResolveLocksResponse;
 import io.quorate.proto.Response;
@@ -87,6 +88,19 @@ public final class TxnMessages {
     KeyRange range = Wire.range(request.getRange());
     if (request.getSince() > 0 && (!range.isSingle() || request.getTxnId().isEmpty())) {
       throw malformed("a lock wait needs exactly one transaction and one key");
+    }
+    List<KeyRange> reserved =
+        request.getReservation().getRangesList().stream().map(Wire::range).toList();
+    if (reserved.size() > TxnLimits.MAX_SPANS
+        || reserved.stream().anyMatch(one -> one.isEmpty() || !range.contains(one))) {
+      throw malformed("a reservation may have at most " + TxnLimits.MAX_SPANS
+          + " ranges, not empty and within the range of its request");
+    }
+    if (request.hasReservation() || !request.getTxnId().isEmpty()) {
+      TxnId unused = id(request.getTxnId());
+    }
+    if (!request.getReservation().getPreviousTxnId().isEmpty()) {
+      TxnId unused = id(request.getReservation().getPreviousTxnId());
     }
     return new Parsed.Txns(Footprint.of(range), 0);
   }
@@ -333,6 +347,9 @@ public final class TxnMessages {
 
   /** Adds the details of a transaction conflict to a refusal. */
   static void add(Refusal.Builder refusal, TxnKeyError txnKeyError) {
+    if (refusal.getCode() == RefusalCode.INVALID_ARGUMENT) {
+      refusal.setTooLarge(txnKeyError instanceof TxnKeyError.TooLarge);
+    }
     if (txnKeyError instanceof TxnKeyError.Locks locks) {
       locks.locks().forEach(lock -> refusal.addLocks(lock(lock)));
     } else if (txnKeyError instanceof TxnKeyError.Conflict conflict) {

@@ -43,6 +43,9 @@ public final class AccessGuard {
   private volatile LeaseAccess.KeyFinder leaseKeys = (lease, ranges) ->
       CompletableFuture.failedFuture(new IllegalStateException("the store is starting"));
 
+  /** Null while the store is starting. */
+  private volatile @Nullable ForeignLocks foreignLocks;
+
   public AccessGuard(RegionDispatch regions, Optional<AuthView> view, DataAudit audit) {
     this.regions = regions;
     this.view = view.orElse(null);
@@ -57,6 +60,11 @@ public final class AccessGuard {
   /** Sets the function that finds the keys of a lease in all regions. */
   public void findLeaseKeysBy(LeaseAccess.KeyFinder finder) {
     leaseKeys = finder;
+  }
+
+  /** Sets the handler of the locks that users meet. */
+  public void handleLocksBy(ForeignLocks handler) {
+    foreignLocks = handler;
   }
 
   /** Returns the unchecked dispatch for the store's own requests. */
@@ -115,23 +123,50 @@ public final class AccessGuard {
       PermissionChecker permissionChecker,
       Principal principal,
       Consumer<AuthError> onAuthFailure) {
-    RequestRules rules() {
-      return new RequestRules(permissionChecker, principal);
+    UserRights rights() {
+      return new UserRights(permissionChecker, principal);
+    }
+
+    /** Returns the same request, whose response will not name keys of others. */
+    GuardedRequest concealing() {
+      return new GuardedRequest(
+          envelope,
+          request,
+          response -> sink.accept(ForeignLocks.conceal(response, rights())),
+          permissionChecker,
+          principal,
+          onAuthFailure);
     }
   }
 
   private void admit(GuardedRequest request) {
+    Request message = request.request();
     Optional<AuthError> authFailure = request.permissionChecker().refusal(request.principal());
-    Optional<AuthError> refusal =
-        authFailure.isPresent() ? authFailure : request.rules().refusal(request.request());
+    if (authFailure.isPresent()) {
+      request.sink().accept(refused(message, authFailure.get().text()));
+      request.onAuthFailure().accept(authFailure.get());
+    } else if (request
+            .permissionChecker()
+            .refusalToAdminister(request.principal())
+            .isPresent()
+        || (request.permissionChecker().image().enabled()
+            && (message.hasLeaseRegister() || message.hasLeaseStrip()))) {
+      admitUser(request.concealing());
+    } else {
+      regions.handle(request.envelope(), message, request.sink());
+    }
+  }
+
+  private void admitUser(GuardedRequest request) {
+    ForeignLocks locks = foreignLocks;
+    Optional<String> refusal = new RequestRules(request.rights())
+        .refusal(request.request())
+        .filter(
+            denied -> locks == null || !locks.countsDeletion(request.request(), request.rights()));
     if (refusal.isPresent()) {
       request.sink().accept(refused(request.request(), refusal.get()));
-      authFailure.ifPresent(request.onAuthFailure());
-    } else if (request
-        .permissionChecker()
-        .refusalToAdminister(request.principal())
-        .isEmpty()) {
-      regions.handle(request.envelope(), request.request(), request.sink());
+    } else if (request.request().getCheckTxn().hasMet()) {
+      checkLock(request, locks);
     } else if (request.request().hasLeaseKeepAlive()) {
       keepAlive(request);
     } else if (request.request().hasLeaseKeys()) {
@@ -159,6 +194,23 @@ public final class AccessGuard {
     }
   }
 
+  private static void checkLock(GuardedRequest request, @Nullable ForeignLocks locks) {
+    if (locks == null) {
+      request.sink().accept(unavailable(request.request(), "the store is starting; retry"));
+      return;
+    }
+    var unused = locks
+        .check(request.request())
+        .whenComplete((response, failure) -> request
+            .sink()
+            .accept(
+                failure == null
+                    ? response
+                    : unavailable(
+                        request.request(),
+                        "the state of the lock's transaction could not be read; retry")));
+  }
+
   private LeaseAccess writeAccess(GuardedRequest request) {
     return LeaseAccess.toWrite(request.permissionChecker(), request.principal(), leaseKeys);
   }
@@ -169,11 +221,16 @@ public final class AccessGuard {
       if (failure != null) {
         request.sink().accept(leaseKeysUnknown(request.request()));
       } else if (refusal.isPresent()) {
-        request.sink().accept(refused(request.request(), refusal.get()));
+        request.sink().accept(leaseRefused(request));
       } else {
         then.run();
       }
     });
+  }
+
+  private static Response leaseRefused(GuardedRequest request) {
+    return refused(
+        request.request(), request.rights().denied("lacks the permission for a key of the lease"));
   }
 
   /** One request renews many leases. Those without the permission must not make the others expire. */
@@ -183,7 +240,7 @@ public final class AccessGuard {
       if (failure != null) {
         request.sink().accept(leaseKeysUnknown(request.request()));
       } else if (!leases.isEmpty() && denied.containsAll(leases)) {
-        request.sink().accept(refused(request.request(), AuthError.PERMISSION_DENIED));
+        request.sink().accept(leaseRefused(request));
       } else {
         Request.Builder allowed = request.request().toBuilder();
         allowed
@@ -213,18 +270,17 @@ public final class AccessGuard {
 
   private static Response shown(GuardedRequest request, Response response) {
     List<ByteString> keys = response.getLeaseKeys().getKeysList();
-    return request
-        .rules()
-        .refusalToShow(keys.stream().map(Bytes::of).toList())
-        .map(refusal -> refused(request.request(), refusal))
-        .orElse(response);
+    // The message must not name the key.
+    return UserRights.all(keys, key -> request.rights().read(KeyRange.single(Bytes.of(key))))
+            .isPresent()
+        ? leaseRefused(request)
+        : response;
   }
 
-  private static Response refused(Request request, AuthError why) {
+  private static Response refused(Request request, String why) {
     return Response.newBuilder()
         .setRequestId(request.getRequestId())
-        .setRefusal(
-            Refusal.newBuilder().setCode(RefusalCode.PERMISSION_DENIED).setMessage(why.text()))
+        .setRefusal(Refusal.newBuilder().setCode(RefusalCode.PERMISSION_DENIED).setMessage(why))
         .build();
   }
 
@@ -275,7 +331,7 @@ public final class AccessGuard {
      */
     void checked(
         WatchRequest request,
-        Consumer<Function<KeyRange, Optional<AuthError>>> then,
+        Consumer<Function<KeyRange, Optional<String>>> then,
         Consumer<Status> unreachable) {
       AuthView rules = view;
       if (rules == null || principal.isSystem()) {
@@ -288,7 +344,10 @@ public final class AccessGuard {
       CompletableFuture<Boolean> own;
       synchronized (this) {
         own = before.thenCombine(permissionChecker, (done, known) -> {
-          then.accept(range -> known.refusalToRead(principal, range));
+          then.accept(range -> known
+              .refusal(principal)
+              .map(AuthError::text)
+              .or(() -> new UserRights(known, principal).read(range)));
           return done;
         });
         before = own.exceptionally(failure -> false);

@@ -3,7 +3,6 @@ package io.quorate.store.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.auth.AuthError;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionError.Misdirected;
@@ -84,12 +83,11 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   /** Executes a message. The guard calls this in the order of arrival, even if a permission check had to wait. */
-  private void execute(WatchRequest request, Function<KeyRange, Optional<AuthError>> refusal) {
+  private void execute(WatchRequest request, Function<KeyRange, Optional<String>> refusal) {
     for (WatchCreate create : request.getCreatesList()) {
-      Optional<AuthError> denied = refusal.apply(Wire.range(create.getRange()));
+      Optional<String> denied = refusal.apply(Wire.range(create.getRange()));
       if (denied.isPresent()) {
-        connection.refuse(
-            create.getWatchId(), RefusalCode.PERMISSION_DENIED, denied.get().text());
+        connection.refuse(create.getWatchId(), RefusalCode.PERMISSION_DENIED, denied.get());
       } else {
         create(create);
       }

@@ -7,6 +7,7 @@ import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.LockWaitResponse;
 import io.quorate.proto.Response;
 import io.quorate.region.command.LockConflicts;
+import io.quorate.region.command.Operation;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
@@ -14,6 +15,7 @@ import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockQueue;
+import io.quorate.region.transaction.RangeReservations;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.wire.TxnMessages;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Queues requests that wait for locks at a region's leader. Rejects prewrites of keys that another transaction has its
@@ -45,13 +48,18 @@ public final class LockWaitLoop {
   private static final long RESERVATION_NANOS = 400_000_000;
 
   private static final int MAX_TIMEOUT_MILLIS = 1000;
+  /** A client that dies with a reservation delays the writes of others by at most this time. */
+  private static final int MAX_RESERVATION_MILLIS = 3000;
+
   private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
   private final RegionContext context;
   private final RegionStore store;
   private final ToLongFunction<TxnId> ages;
   private final LockQueue<Parked> queue = new LockQueue<>(RESERVATION_NANOS);
+  private final RangeReservations<Parked> reservations = new RangeReservations<>();
   private volatile boolean awaited;
+  private volatile boolean reserved;
 
   /**
    * @param ages returns the age of a transaction's locks in milliseconds
@@ -64,7 +72,7 @@ public final class LockWaitLoop {
 
   /** Returns whether no request waits, so that a tick has no work. Thread-safe. */
   boolean isIdle() {
-    return !awaited;
+    return !awaited && !reserved;
   }
 
   /** Called on the apply thread after locks were added or released. */
@@ -105,6 +113,64 @@ public final class LockWaitLoop {
     if (awaited) {
       serve(queue.due(store.locks(), now));
     }
+    if (reserved) {
+      serveReservations(now);
+    }
+  }
+
+  private void serveReservations(long now) {
+    List<LockQueue.Served<Parked>> due = reservations.due(now);
+    reserved = !reservations.isIdle();
+    due.forEach(served -> served.what().then().send(served.free()));
+  }
+
+  /**
+   * Delays a write outside of transactions while one of its keys is reserved.
+   *
+   * @param then continues the write after the wait
+   * @return false if the write need not wait
+   */
+  public boolean delay(Call call, Operation write, Runnable then) {
+    if (!reserved) {
+      return false;
+    }
+    List<KeyRange> written = new ArrayList<>();
+    write.addWritten(written::add);
+    Optional<KeyRange> taken =
+        written.stream().filter(range -> reservations.isTaken(range, null)).findFirst();
+    // The rejection of a retry would not say what became of its earlier attempts.
+    if (taken.isEmpty() || (reservations.isFull() && call.idempotencyKey().repeated())) {
+      return false;
+    }
+    if (reservations.isFull()) {
+      call.fail(context.errors().busy("lock wait queue is full"));
+      return true;
+    }
+    return reservations.delay(taken.get(), new Parked(call, free -> then.run()));
+  }
+
+  private void reserve(Call call, LockWaitRequest request, TxnId self) {
+    LockWaitRequest.Reservation wanted = request.getReservation();
+    long now = context.now();
+    Served respond = free -> respond(call, LockWaitResponse.newBuilder().setFree(free));
+    if (!wanted.getPreviousTxnId().isEmpty()) {
+      reservations.transfer(TxnMessages.id(wanted.getPreviousTxnId()), self);
+    }
+    if (request.getOver()) {
+      reservations.end(self, now);
+      respond.send(/* free= */ true);
+    } else if (reservations.isFull() && !reservations.holds(self)) {
+      call.fail(context.errors().busy("lock wait queue is full"));
+    } else {
+      reservations.add(new RangeReservations.Claim<>(
+          self,
+          wanted.getRangesList().stream().map(Wire::range).toList(),
+          wanted.getSince(),
+          Math.min(wanted.getTtlMs(), MAX_RESERVATION_MILLIS) * 1_000_000L,
+          now + Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS) * 1_000_000L,
+          new Parked(call, respond)));
+    }
+    serveReservations(now);
   }
 
   private void serve(List<LockQueue.Served<Parked>> due) {
@@ -114,6 +180,8 @@ public final class LockWaitLoop {
 
   void onLeadershipLost() {
     awaited = false;
+    reserved = false;
+    reservations.takeAll().forEach(parked -> parked.call().fail(context.errors().notLeader()));
     queue.takeAll().forEach(parked -> parked.call().fail(context.errors().notLeader()));
   }
 
@@ -145,6 +213,10 @@ public final class LockWaitLoop {
     LockWaitRequest request = call.request().message().getLockWait();
     KeyRange range = Wire.range(request.getRange());
     TxnId self = request.getTxnId().isEmpty() ? NO_TRANSACTION : TxnMessages.id(request.getTxnId());
+    if (request.hasReservation()) {
+      reserve(call, request, self);
+      return;
+    }
     if (request.getOver()) {
       leave(List.of(range.start()), self);
       send(call, range, self, /* free= */ true);
@@ -179,6 +251,10 @@ public final class LockWaitLoop {
           .forEach(lock ->
               response.addLocks(TxnMessages.lock(lock).setAgeMs(ages.applyAsLong(lock.txn()))));
     }
+    respond(call, response);
+  }
+
+  private void respond(Call call, LockWaitResponse.Builder response) {
     if (context.ownsKeys(call)) {
       call.respond(Response.newBuilder().setLockWait(response));
     } else {
@@ -187,12 +263,23 @@ public final class LockWaitLoop {
   }
 
   /**
-   * Returns a refusal if another transaction has its turn at one of the keys.
+   * Returns a refusal if another transaction has its turn at one of the keys, or has reserved it.
    *
    * @param atOnce whether the write commits immediately without locks; it then gives up its turns at these keys
    */
   public Optional<Refusal> check(TxnId txn, ReadWriteSet what, boolean atOnce) {
-    if (!awaited) {
+    if (reserved) {
+      Optional<KeyRange> taken = Stream.concat(
+              what.writes().stream().map(ReadWriteSet.Write::keys), what.reads().stream())
+          .filter(range -> reservations.isTaken(range, txn)
+              && store.locks().locksOf(txn, range).isEmpty())
+          .findFirst();
+      if (taken.isPresent()) {
+        return Optional.of(Refusal.turn(taken.get().start()));
+      }
+    }
+    // Transactions that have their turn at a reserved key wait for the end of the reservation.
+    if (!awaited || reservations.holds(txn)) {
       return Optional.empty();
     }
     for (ReadWriteSet.Write write : what.writes()) {

@@ -1,0 +1,160 @@
+package io.quorate.client.txn;
+
+import io.quorate.client.RefusedException;
+import io.quorate.client.TxnOp;
+import io.quorate.client.txn.CommitRequests.Head;
+import io.quorate.client.txn.CommitStep.Conflict;
+import io.quorate.client.txn.CommitStep.Done;
+import io.quorate.client.txn.CommitStep.Refusal;
+import io.quorate.client.txn.CommitStep.Verdict;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
+import io.quorate.model.SequentialKeys;
+import io.quorate.proto.RefusalCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Commits the reads and writes of one attempt: by one log entry if they are in one region, otherwise in two phases. Thread-safe. */
+final class Committer {
+  /** Upper bound for the size of a commit request without its keys and its append. */
+  private static final int COMMIT_BYTES = 256;
+
+  private final CommitSession.Context context;
+  private final CommitRequests requests;
+  private final TransactionLimits limits;
+  private final RetryBackoff retryBackoff;
+
+  Committer(CommitSession.Context context, RetryBackoff retryBackoff) {
+    this.context = context;
+    this.requests = context.requests();
+    this.limits = context.limits();
+    this.retryBackoff = retryBackoff;
+  }
+
+  /** Returns the refusal if the writes exceed a limit. */
+  Optional<RefusedException> check(List<KeyWrite> writes) {
+    long bytes = 0;
+    int appends = 0;
+    for (KeyWrite write : writes) {
+      bytes += write.weight();
+      appends += write.isAppend() ? 1 : 0;
+      if (appends > 1) {
+        return TxnRules.refusal(
+            RefusalCode.INVALID_ARGUMENT, "quorate: a transaction may append only one key");
+      }
+      // The commit names the placeholder three more times.
+      if (write.isAppend()
+          && write.weight() + 3 * write.key().length() + COMMIT_BYTES
+              > Protocol.MAX_REQUEST_BYTES) {
+        return TxnRules.refusal(RefusalCode.REQUEST_TOO_LARGE, "etcdserver: request is too large");
+      }
+    }
+    return writes.size() > limits.maxKeys() || bytes > limits.maxBytes()
+        ? Optional.of(TxnRules.tooLarge("quorate: a distributed transaction may write at most "
+            + limits.maxKeys() + " keys and " + limits.maxBytes() + " bytes"))
+        : Optional.empty();
+  }
+
+  /**
+   * Commits known writes.
+   *
+   * @return the commit revision; fails with {@link ConflictException} if the transaction can run again
+   */
+  CompletableFuture<Long> commit(
+      Attempt attempt,
+      long start,
+      List<KeyWrite> writes,
+      List<KeyRange> readSet,
+      long deadlineNanos) {
+    return ConflictException.accessing(
+            send(attempt, start, writes, readSet, deadlineNanos),
+            () -> Stream.concat(readSet.stream(), writes.stream().map(Committer::mayLock))
+                .toList())
+        .thenApply(revision -> {
+          retryBackoff.onCommitted(attempt);
+          return revision;
+        });
+  }
+
+  /** The placeholder of an append is another key in each attempt. */
+  private static KeyRange mayLock(KeyWrite write) {
+    return write.evaluated() instanceof TxnOp.Append append
+        ? SequentialKeys.after(append.prefix(), 0)
+        : write.keys();
+  }
+
+  private CompletableFuture<Long> send(
+      Attempt attempt,
+      long start,
+      List<KeyWrite> writes,
+      List<KeyRange> readSet,
+      long deadlineNanos) {
+    List<KeyRange> reads = unwritten(readSet, writes);
+    retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
+    boolean keyOperations =
+        writes.stream().anyMatch(write -> write.evaluated() != null || write.ttlMillis() != 0);
+    KeyWrite primary = primary(writes);
+    return (keyOperations
+            ? requests.requireKeyOperations(deadlineNanos)
+            : CompletableFuture.allOf())
+        .thenCompose(supported -> new RegionPartitioner(
+                requests, limits.partBytes(), writes, reads, deadlineNanos)
+            .partition())
+        .thenCompose(parts -> {
+          TransactionId id = new TransactionId(attempt.id(), start, primary.key());
+          Head head = new Head(id, limits.lockTtl().toMillis(), Part.spans(parts));
+          return parts.size() == 1 && !primary.isAppend()
+              ? atOnce(attempt, head, parts.get(0), deadlineNanos)
+              : new CommitSession(context, head, deadlineNanos)
+                  .run(parts)
+                  .thenCompose(verdict -> Verdicts.revision(requests, id, verdict, writes));
+        });
+  }
+
+  /** Returns the write of the primary key. An append must be it. A blind write costs its region a dedupe record. */
+  static KeyWrite primary(List<KeyWrite> writes) {
+    return writes.stream()
+        .filter(KeyWrite::isAppend)
+        .findFirst()
+        .or(() -> writes.stream().filter(write -> !write.blind()).findFirst())
+        .orElse(writes.get(0));
+  }
+
+  private CompletableFuture<Long> atOnce(
+      Attempt attempt, Head head, Part part, long deadlineNanos) {
+    return requests.atOnce(head, part, deadlineNanos).thenCompose(event -> {
+      if (event instanceof CommitEvent.Moved) {
+        return send(attempt, head.id().start(), part.writes(), part.reads(), deadlineNanos);
+      }
+      Verdict verdict;
+      if (event instanceof CommitEvent.Committed committed) {
+        verdict = new Done(committed.revision());
+      } else if (event instanceof CommitEvent.Locked locked) {
+        verdict = new Conflict("another transaction holds a lock", locked.locks());
+      } else if (event instanceof CommitEvent.Conflicted conflicted) {
+        verdict = new Conflict(conflicted);
+      } else if (event instanceof CommitEvent.Refused refused) {
+        verdict = new Refusal(refused.code(), refused.message());
+      } else {
+        throw new IllegalStateException("a one-phase transaction returned " + event);
+      }
+      return Verdicts.revision(requests, head.id(), verdict, part.writes());
+    });
+  }
+
+  /** Removes the reads of written keys, which have a write lock anyway. */
+  private static List<KeyRange> unwritten(List<KeyRange> readSet, List<KeyWrite> writes) {
+    List<KeyRange> kept = new ArrayList<>(readSet);
+    if (kept.stream().anyMatch(KeyRange::isSingle)) {
+      Set<Bytes> written = writes.stream().map(KeyWrite::key).collect(Collectors.toSet());
+      kept.removeIf(range -> range.isSingle() && written.contains(range.start()));
+    }
+    return kept;
+  }
+}

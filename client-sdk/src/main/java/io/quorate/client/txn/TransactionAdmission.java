@@ -1,0 +1,131 @@
+package io.quorate.client.txn;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.UnavailableException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the first attempts that a client runs at the same time. Further transactions wait in the order of their arrival, without a
+ * start revision and without locks. Later attempts need no admission: they wait for latches or in the queues of their keys.
+ * Thread-safe.
+ */
+final class TransactionAdmission {
+  static final int MAX_RUNNING = 256;
+  static final int MAX_WAITING = 65_536;
+
+  /** A function that takes longer stops counting, since it may wait for other transactions. */
+  private static final long SLOW_FUNCTION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** A transaction does not start with less than this time left, or a quarter of its timeout if that is less. */
+  private static final long ENOUGH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The permission for one attempt to run. */
+  final class Ticket {
+    private final AtomicBoolean held = new AtomicBoolean(true);
+    private volatile @Nullable CompletableFuture<Void> slow;
+
+    void onFunctionStarted() {
+      CompletableFuture<Void> timer = pause.apply(SLOW_FUNCTION_NANOS);
+      slow = timer;
+      var unused = timer.thenRun(this::release);
+    }
+
+    void onFunctionEnded() {
+      CompletableFuture<Void> timer = slow;
+      if (timer != null) {
+        timer.cancel(false);
+      }
+    }
+
+    /** Idempotent. */
+    void release() {
+      onFunctionEnded();
+      if (held.getAndSet(false)) {
+        admitNext();
+      }
+    }
+  }
+
+  private final LongFunction<CompletableFuture<Void>> pause;
+
+  @GuardedBy("this")
+  private final Map<Ticket, CompletableFuture<Ticket>> waiting = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private int running;
+
+  /** One thread at a time starts waiting transactions, so that those that end immediately cause no recursion. */
+  @GuardedBy("this")
+  private boolean admitting;
+
+  /** @param pause see {@link CommitRequests#pause} */
+  TransactionAdmission(LongFunction<CompletableFuture<Void>> pause) {
+    this.pause = pause;
+  }
+
+  /** Returns a ticket when the transaction may start. Fails as busy if too many wait, or if too little of its time remains. */
+  CompletableFuture<Ticket> enter(long timeoutNanos) {
+    Ticket ticket = new Ticket();
+    CompletableFuture<Ticket> admitted = new CompletableFuture<>();
+    synchronized (this) {
+      if (running < MAX_RUNNING && waiting.isEmpty()) {
+        running++;
+        return CompletableFuture.completedFuture(ticket);
+      }
+      if (waiting.size() >= MAX_WAITING) {
+        return CompletableFuture.failedFuture(
+            busy(MAX_WAITING + " transactions of this client already wait"));
+      }
+      waiting.put(ticket, admitted);
+    }
+    CompletableFuture<Void> timer =
+        pause.apply(timeoutNanos - Math.min(ENOUGH_NANOS, timeoutNanos / 4));
+    var unused = timer.whenComplete((over, closed) -> {
+      if (leave(ticket)) {
+        admitted.completeExceptionally(
+            closed == null
+                ? busy("earlier transactions of this client used up its timeout")
+                : closed);
+      }
+    });
+    return admitted.whenComplete((same, failure) -> timer.cancel(false));
+  }
+
+  private static UnavailableException busy(String reason) {
+    return new UnavailableException(
+        "the transaction was not started: " + reason + "; send fewer at once", /* busy= */ true);
+  }
+
+  private synchronized boolean leave(Ticket ticket) {
+    return waiting.remove(ticket) != null;
+  }
+
+  private void admitNext() {
+    synchronized (this) {
+      running--;
+      if (admitting) {
+        return;
+      }
+      admitting = true;
+    }
+    for (var next = takeNext(); next != null; next = takeNext()) {
+      next.getValue().complete(next.getKey());
+    }
+  }
+
+  private synchronized Map.@Nullable Entry<Ticket, CompletableFuture<Ticket>> takeNext() {
+    if (running >= MAX_RUNNING || waiting.isEmpty()) {
+      admitting = false;
+      return null;
+    }
+    running++;
+    Ticket first = waiting.keySet().iterator().next();
+    return Map.entry(first, waiting.remove(first));
+  }
+}

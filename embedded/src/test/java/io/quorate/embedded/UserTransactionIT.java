@@ -1,0 +1,189 @@
+package io.quorate.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.TextFormat;
+import com.google.protobuf.TextFormat.ParseException;
+import io.quorate.auth.ClusterKey;
+import io.quorate.client.BulkImport;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.RefusedException;
+import io.quorate.client.TxnOp;
+import io.quorate.client.txn.CommitStep;
+import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.TransactionLimits;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.AdministerRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions of users other than root. The user web may read and write app/, which spans two regions; wipe may only write it. */
+class UserTransactionIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private static EmbeddedCluster cluster;
+  private static QuorateClient web;
+
+  @BeforeAll
+  static void start() throws ParseException {
+    cluster = EmbeddedCluster.builder()
+        .stores(1)
+        .splitKeys("app/m", "y")
+        .clusterKey(ClusterKey.random())
+        .start();
+    administer("user_add {name: 'root' password: 'secret'}");
+    administer("grant_role {user: 'root' role: 'root'}");
+    addUser("web", "READWRITE");
+    addUser("wipe", "WRITE");
+    administer("enable {}");
+    web = QuorateClient.open(config("web"));
+  }
+
+  private static void addUser(String name, String permission) throws ParseException {
+    administer("user_add {name: '%s' password: 'secret'}".formatted(name));
+    administer("role_add {name: '%s'}".formatted(name));
+    administer("grant_permission {name: '%s' perm {permType: %s key: 'app/' range_end: 'app0'}}"
+        .formatted(name, permission));
+    administer("grant_role {user: '%s' role: '%s'}".formatted(name, name));
+  }
+
+  private static void administer(String request) throws ParseException {
+    assertThat(cluster
+            .client()
+            .placement()
+            .auth()
+            .administer(TextFormat.parse(request, AdministerRequest.class))
+            .join()
+            .getRefusal())
+        .isEmpty();
+  }
+
+  @AfterAll
+  static void stop() {
+    web.close();
+    cluster.close();
+  }
+
+  private static ClientConfig anonymous() {
+    return ClientConfig.of(cluster.pdAddresses()).withTimeouts(TIMEOUT, Duration.ofSeconds(10));
+  }
+
+  private static ClientConfig config(String user) {
+    return anonymous().withCredentials(Credentials.user(user, "secret"));
+  }
+
+  private static Bytes key(String text) {
+    return Bytes.utf8(text);
+  }
+
+  @Test
+  void aUserRunsTransactionsOverRegionsOnItsKeysOnly() {
+    long lease = web.blocking().leases().grant(TIMEOUT.toSeconds()).id();
+    Committed<Long> done = web.blocking().transact(tx -> {
+      tx.put(key("app/a/leased"), key("1"), lease);
+      tx.add(key("app/z/sum"), 2);
+      tx.append(key("app/z/log/"), key("entry"));
+      return (long) tx.range(KeyRange.of(key("app/l"), key("app/n"))).size();
+    });
+    assertThat(web.get(key("app/z/sum")).join().orElseThrow().modRevision())
+        .isEqualTo(done.revision());
+    assertThatThrownBy(() -> web.blocking()
+            .txn()
+            .then(TxnOp.put(key("app/a/half"), key("1")), TxnOp.put(key("z"), key("1")))
+            .commit())
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContainingAll("user web has no write permission for key", "z");
+    assertThat(web.get(key("app/a/half")).join()).isEmpty();
+  }
+
+  @Test
+  void anImportAndADeletionOverRegionsNeedOnlyThePermissionsForTheirKeys(@TempDir Path temporary)
+      throws Exception {
+    try (BulkImport bulk = BulkImport.open(web, temporary)) {
+      bulk.add(key("app/l1"), key("1"));
+      bulk.add(key("app/m1"), key("1"));
+      assertThat(bulk.run(BulkImport.Options.DEFAULT, progress -> {})).isEqualTo(2);
+    }
+    KeyRange both = KeyRange.of(key("app/l"), key("app/n"));
+    try (QuorateClient wipe = QuorateClient.open(config("wipe"))) {
+      assertThatThrownBy(() -> wipe.blocking().count(both))
+          .hasMessageContaining("no read permission");
+      assertThat(wipe.blocking().deleteRange(both, DeleteOptions.DEFAULT).deleted())
+          .isEqualTo(2);
+    }
+    assertThat(web.blocking().count(both)).isZero();
+  }
+
+  /** The locks live longer than the test, so that the store's loop does not resolve them. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUserReadsPastTheLockOfATransactionWhosePrimaryKeyItMayNotRead(boolean committed) {
+    Bytes locked = key("app/b/" + committed);
+    Class<?> last = committed ? CommitStep.Commit.class : CommitStep.CommitPrimary.class;
+    try (QuorateClient crashing = QuorateClient.open(config("root")
+        .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofMinutes(1)))
+        .withCommitSteps(step -> !last.isInstance(step)))) {
+      var unused = crashing
+          .txn()
+          .then(TxnOp.put(key("z/" + committed), key("1")), TxnOp.put(locked, key("1")))
+          .commit()
+          .exceptionally(unknown -> null)
+          .join();
+      assertThat(crashing.locks(KeyRange.single(locked), 1).join()).hasSize(1);
+      assertThat(web.blocking().count(KeyRange.prefix(locked))).isEqualTo(committed ? 1 : 0);
+      assertThat(web.get(locked).join().isPresent()).isEqualTo(committed);
+      assertThat(crashing.locks(KeyRange.single(locked), 1).join()).hasSize(committed ? 0 : 1);
+    }
+  }
+
+  /** A client that retried would end with UnavailableException. */
+  @Test
+  void missingAndWrongCredentialsAreRefusals() {
+    Map.of(
+            "user name is empty",
+            anonymous(),
+            "invalid user ID or password",
+            anonymous().withCredentials(Credentials.user("web", "wrong")))
+        .forEach((cause, config) -> {
+          try (QuorateClient client = QuorateClient.open(config)) {
+            assertThatThrownBy(() -> client.blocking().put(key("app/a"), key("1")))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(cause);
+            assertThatThrownBy(() -> client.blocking().transact(tx -> tx.get(key("app/a"))))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining(cause);
+          }
+        });
+  }
+
+  @Test
+  void fiveHundredTransactionsOnOneKeyAllFinishInTurn() {
+    Bytes counter = key("app/counter");
+    List<CompletableFuture<Committed<Integer>>> all = IntStream.range(0, 500)
+        .mapToObj(i -> web.transact(tx -> tx.get(counter).thenApply(before -> {
+          int next = before.map(kv -> Integer.parseInt(kv.value().toUtf8())).orElse(0) + 1;
+          tx.put(counter, key(String.valueOf(next)), 0);
+          return next;
+        })))
+        .toList();
+    List<Committed<Integer>> done = all.stream().map(CompletableFuture::join).toList();
+    assertThat(done.stream().map(Committed::value).sorted().toList())
+        .isEqualTo(IntStream.rangeClosed(1, 500).boxed().toList());
+    assertThat(done.stream().mapToInt(Committed::attempts).sum()).isLessThan(3 * 500);
+  }
+}

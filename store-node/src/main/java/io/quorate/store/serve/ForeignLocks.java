@@ -1,0 +1,124 @@
+package io.quorate.store.serve;
+
+import io.quorate.client.txn.ForeignLock;
+import io.quorate.client.txn.LockResolver;
+import io.quorate.client.txn.PrimaryState;
+import io.quorate.client.txn.TransactionId;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.model.Wire;
+import io.quorate.proto.CheckTxnRequest;
+import io.quorate.proto.LockInfo;
+import io.quorate.proto.LockWaitResponse;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import io.quorate.proto.TxnStateResponse;
+import io.quorate.region.serve.txn.TxnLoop;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Handles the locks that users other than root meet. Such a user learns neither the primary key of a transaction nor its other keys,
+ * and cannot decide it. The store queries the primary for the user, with the facts of the lock itself, and applies the decision.
+ * Thread-safe, never blocks.
+ *
+ * @param regions returns the transactions of a region on this store
+ * @param resolver sends the store's own requests
+ */
+public record ForeignLocks(Function<RegionId, Optional<TxnLoop>> regions, LockResolver resolver) {
+  private static final long MAX_TIMEOUT_MILLIS = 5000;
+
+  /** Answers a query about the lock that a user has met. */
+  CompletableFuture<Response> check(Request request) {
+    CheckTxnRequest check = request.getCheckTxn();
+    Response.Builder response = Response.newBuilder().setRequestId(request.getRequestId());
+    List<LockInfo> locks = region(request)
+        .filter(region -> check.getTxnId().size() == TransactionId.ID_BYTES)
+        .map(region -> region.locksOf(Bytes.of(check.getTxnId()), Wire.range(check.getMet())))
+        .orElse(List.of());
+    if (locks.isEmpty()) {
+      return CompletableFuture.completedFuture(response
+          .setRefusal(Refusal.newBuilder()
+              .setCode(RefusalCode.TXN_UNKNOWN)
+              .setMessage("quorate: the lock is gone; repeat the request that met it"))
+          .build());
+    }
+    long millis = request.getTimeoutMs() > 0
+        ? Math.min(request.getTimeoutMs(), MAX_TIMEOUT_MILLIS)
+        : MAX_TIMEOUT_MILLIS;
+    return resolver
+        .checkFor(
+            locks.stream().map(ForeignLock::of).toList(),
+            check.getPushAbove(),
+            System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis))
+        .thenApply(state -> response.setTxnState(message(state)).build());
+  }
+
+  private Optional<TxnLoop> region(Request request) {
+    return request.getRegionId() > 0
+        ? regions.apply(new RegionId(request.getRegionId()))
+        : Optional.empty();
+  }
+
+  private static TxnStateResponse.Builder message(PrimaryState state) {
+    TxnStateResponse.Builder message = TxnStateResponse.newBuilder();
+    if (state instanceof PrimaryState.Committed committed) {
+      return message.setCommitted(committed.revision());
+    }
+    if (state instanceof PrimaryState.Live live) {
+      return message.setLive(TxnStateResponse.Live.newBuilder()
+          .setTtlLeftMs((int) live.leftMillis())
+          .setMinCommit(live.minCommit()));
+    }
+    return state instanceof PrimaryState.RolledBack
+        ? message.setRolledBack(TxnStateResponse.RolledBack.getDefaultInstance())
+        : message.setAbsent(TxnStateResponse.Absent.getDefaultInstance());
+  }
+
+  /** Returns whether a request counts keys that are locked for their deletion. The response of a deletion shows that number, too. */
+  boolean countsDeletion(Request request, UserRights rights) {
+    KeyRange range = Wire.range(request.getRange().getRange());
+    return request.getRange().getCountOnly()
+        && rights.write(range, /* reads= */ false).isEmpty()
+        && region(request).filter(region -> region.isLockedForDeletion(range)).isPresent();
+  }
+
+  /** Removes the keys of others from the locks and transactions that a response names. */
+  static Response conceal(Response response, UserRights rights) {
+    if (response.getRefusal().getLocksCount() > 0) {
+      Refusal refusal = response.getRefusal();
+      return response.toBuilder()
+          .setRefusal(
+              refusal.toBuilder().clearLocks().addAllLocks(conceal(refusal.getLocksList(), rights)))
+          .build();
+    }
+    if (response.getLockWait().getLocksCount() > 0) {
+      LockWaitResponse wait = response.getLockWait();
+      return response.toBuilder()
+          .setLockWait(
+              wait.toBuilder().clearLocks().addAllLocks(conceal(wait.getLocksList(), rights)))
+          .build();
+    }
+    return response.hasTxnState()
+        ? response.toBuilder()
+            .setTxnState(response.getTxnState().toBuilder().clearSpans())
+            .build()
+        : response;
+  }
+
+  private static List<LockInfo> conceal(List<LockInfo> locks, UserRights rights) {
+    return locks.stream()
+        .flatMap(lock -> rights
+            .firstAccessible(Wire.range(lock.getRange()))
+            .map(visible ->
+                lock.toBuilder().clearPrimary().setRange(Wire.range(visible)).build())
+            .stream())
+        .toList();
+  }
+}

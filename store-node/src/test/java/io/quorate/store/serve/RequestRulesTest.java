@@ -1,0 +1,125 @@
+package io.quorate.store.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import com.google.protobuf.TextFormat.ParseException;
+import io.quorate.auth.AuthImage;
+import io.quorate.auth.PermissionChecker;
+import io.quorate.auth.Principal;
+import io.quorate.auth.Role;
+import io.quorate.auth.TxnSecret;
+import io.quorate.auth.User;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import io.quorate.proto.etcd.auth.Permission;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The user web may read and write keys that begin with a, read those with r, and write those with w. */
+class RequestRulesTest {
+  private static final TxnSecret SECRET = TxnSecret.random();
+  private static final ByteString OWN = SECRET.id(1).toByteString();
+  private static final ByteString FOREIGN = TxnSecret.random().id(1).toByteString();
+  private static final UserRights WEB = web();
+
+  private static UserRights web() {
+    Role role = new Role(
+        "app",
+        List.of(
+            grant(Permission.Type.READWRITE, "a", "b"),
+            grant(Permission.Type.READ, "r", "s"),
+            grant(Permission.Type.WRITE, "w", "x")));
+    User user = new User("web", "", true, new TreeSet<>(List.of("app")), 1);
+    AuthImage image = new AuthImage(
+        1, true, new TreeMap<>(Map.of("web", user)), new TreeMap<>(Map.of("app", role)), 0);
+    return new UserRights(new PermissionChecker(image), Principal.user("web", 1));
+  }
+
+  private static Permission grant(Permission.Type type, String key, String end) {
+    return Permission.newBuilder()
+        .setPermType(type)
+        .setKey(key(key))
+        .setRangeEnd(key(end))
+        .build();
+  }
+
+  private static ByteString key(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+
+  /** Parses a request in protobuf's text format, in which ID stands for the transaction id. */
+  private static Optional<String> refusal(String text, ByteString id) throws ParseException {
+    Request.Builder request = Request.newBuilder().setTxnSecret(SECRET.bytes());
+    TextFormat.merge(text.replace("ID", "'" + TextFormat.escapeBytes(id) + "'"), request);
+    return new RequestRules(WEB).refusal(request.build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "prewrite {txn_id: ID primary: 'a' mutations {key: 'w' put {}} reads {start: 'r' end: 's'}}",
+        "commit {txn_id: ID primary: 'a'}",
+        "rollback {txn_id: ID key: 'r'}",
+        "txn_heartbeat {txn_id: ID primary: 'a'}",
+        "check_txn {txn_id: ID primary: 'a' push_above: 5}",
+        "check_txn {txn_id: ID primary: 'a' roll_back_absent: true}",
+        "resolve_locks {resolutions {txn_id: ID rolled_back: true}}",
+        "forget_txn {txns {txn_id: ID primary: 'a'}}",
+        "lock_wait {txn_id: ID range {start: 'a' end: 'b'} over: true}",
+        "lock_wait {reservation {previous_txn_id: ID ranges {start: 'r' end: 's'}}}"
+      })
+  void onlyItsCoordinatorSendsTheStepsOfATransaction(String request) throws ParseException {
+    assertThat(refusal(request, OWN)).isEmpty();
+    assertThat(refusal(request, FOREIGN).orElseThrow())
+        .contains("user web did not start transaction");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "prewrite {txn_id: ID primary: 'a' mutations {key: 'r' put {}}} | write",
+        "prewrite {txn_id: ID primary: 'r' mutations {key: 'a' put {}}} | write",
+        "prewrite {txn_id: ID primary: 'a' mutations {key: 'a1' delete_range {end: 'c'}}} | write",
+        "prewrite {txn_id: ID primary: 'a' mutations {key: 'w' update {add: 1}}} | read",
+        "prewrite {txn_id: ID primary: 'a' reads {start: 'w' end: 'x'}} | read",
+        "commit {txn_id: ID primary: 'a' append {prefix: 'r'}} | write",
+        "rollback {txn_id: ID key: 'z'} | read or write",
+        "check_txn {txn_id: ID primary: 'r'} | write",
+        "check_txn {txn_id: ID met {start: 'a' end: 'c'}} | read or write",
+        "lock_wait {range {start: 'y' end: 'z'}} | read or write",
+        "lock_wait {txn_id: ID reservation {ranges {start: 'a' end: 'c'}}} | read or write",
+        "import_keys {kvs {key: 'a'} kvs {key: 'r'}} | write",
+        "import_keys {kvs {key: 'w'}} | read"
+      })
+  void aStepNeedsThePermissionsForItsKeys(String request, String permission) throws ParseException {
+    assertThat(refusal(request, OWN).orElseThrow())
+        .startsWith(
+            "etcdserver: permission denied: user web has no " + permission + " permission for ");
+  }
+
+  @Test
+  void locksAreListedAndRevisionsRestoredByRootOnly() throws ParseException {
+    assertThat(refusal("scan_locks {range {start: 'a' end: 'b'}}", OWN)).isPresent();
+    assertThat(refusal("restore {}", OWN)).isPresent();
+  }
+
+  @Test
+  void aLockRevealsNoKeyOfOthers() throws ParseException {
+    String locks =
+        "refusal {locks {primary: 'z' range {start: 'c' end: 'y'}} locks {range {start: 'y' end: 'z'}}}";
+    assertThat(ForeignLocks.conceal(TextFormat.parse(locks, Response.class), WEB))
+        .isEqualTo(
+            TextFormat.parse("refusal {locks {range {start: 'r' end: 's'}}}", Response.class));
+  }
+}
