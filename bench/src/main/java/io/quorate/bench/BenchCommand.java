@@ -11,6 +11,8 @@ import io.quorate.bench.load.SummaryCommand;
 import io.quorate.bench.load.TxnLoadCommand;
 import io.quorate.bench.micro.MicroCommand;
 import io.quorate.bench.multiraft.GroupCostCommand;
+import io.quorate.bench.overload.LightClientCommand;
+import io.quorate.bench.overload.OverloadCommand;
 import io.quorate.bench.watch.CatchUpCommand;
 import io.quorate.bench.watch.ExpiryCommand;
 import io.quorate.bench.watch.FanOutCommand;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Command;
       PlacementLoadCommand.class,
       GroupCostCommand.class,
       MicroCommand.class,
+      OverloadCommand.class,
+      LightClientCommand.class,
       RehearsalCommand.class
     })
 public final class BenchCommand {}

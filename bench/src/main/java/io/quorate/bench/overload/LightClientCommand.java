@@ -1,0 +1,45 @@
+package io.quorate.bench.overload;
+
+import io.quorate.bench.setup.BenchTarget;
+import io.quorate.client.QuorateClient;
+import io.quorate.model.Bytes;
+import java.util.ArrayDeque;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code quorate bench light-client}: a process of its own, so that the garbage collections of a flood do not delay it. */
+@Command(
+    name = "light-client",
+    description =
+        "Sends 200 small gets and puts a second, and prints their times for bench overload until its output is closed.",
+    mixinStandardHelpOptions = true)
+public final class LightClientCommand implements Callable<Integer> {
+  private static final long EVERY_NANOS = 5_000_000;
+
+  @Mixin
+  private BenchTarget target = new BenchTarget();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (QuorateClient client = target.open()) {
+      ArrayDeque<CompletableFuture<LightSamples.Sample>> running = new ArrayDeque<>();
+      long began = System.nanoTime();
+      for (long sent = 0; !System.out.checkError(); sent++) {
+        long due = began + sent * EVERY_NANOS;
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        Bytes key = Bytes.utf8("a/light/" + sent % 101);
+        CompletableFuture<?> request =
+            sent % 2 == 0 ? client.get(key) : client.put(key, RequestKind.VALUE);
+        running.add(request.handle((result, failure) ->
+            new LightSamples.Sample(due, System.nanoTime() - due, failure == null)));
+        while (!running.isEmpty() && running.element().isDone()) {
+          System.out.println(running.remove().join().line());
+        }
+      }
+    }
+    return 0;
+  }
+}
