@@ -60,6 +60,7 @@ import io.quorate.store.serve.EnvelopeCheck;
 import io.quorate.store.serve.ForeignLocks;
 import io.quorate.store.serve.InProcessStoreServer;
 import io.quorate.store.serve.StoreService;
+import io.quorate.store.serve.TenantReport;
 import io.quorate.store.serve.WatchService;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -83,6 +84,7 @@ public final class StoreNode implements AutoCloseable {
   private static final Duration STREAM_END_GRACE = Duration.ofMillis(200);
 
   private final StoreConfig config;
+  private final TenantReport tenants = new TenantReport();
 
   @GuardedBy("this")
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -297,7 +299,7 @@ public final class StoreNode implements AutoCloseable {
         addresses,
         space,
         recovery,
-        new CommitLatency(metrics).andThen(dispatch::addTo),
+        new CommitLatency(metrics).andThen(dispatch::addTo).andThen(tenants::addTo),
         processors,
         response -> {
           space.setFullStores(response.getFullStoresList());
@@ -322,6 +324,7 @@ public final class StoreNode implements AutoCloseable {
     opened.push(orders[0]);
     reporter.reportTo(heartbeats);
     engine.start();
+    tenants.include("sdk", exchange.gate());
     clients.serve(exchange);
     clients.serve(watches);
     serveEtcd(metrics, opened);
@@ -362,6 +365,7 @@ public final class StoreNode implements AutoCloseable {
             Optional.of(space::alarm),
             memory));
     opened.push(gateway);
+    tenants.include("etcd", gateway.gate());
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
     guard.findLeaseKeysBy(gateway.client().leases()::keysWithin);

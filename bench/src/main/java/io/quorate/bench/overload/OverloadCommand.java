@@ -86,7 +86,10 @@ public final class OverloadCommand implements Callable<Integer> {
         if (kind.equals(BACKGROUND)) {
           measureBackground(probe);
         } else {
-          measure(RequestKind.values()[known.indexOf(kind)], probe, setup.config());
+          measure(
+              RequestKind.valueOf(kind.toUpperCase(Locale.ROOT).replace('-', '_')),
+              probe,
+              setup.config());
         }
       }
     }

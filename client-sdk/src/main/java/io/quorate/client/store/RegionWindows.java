@@ -14,12 +14,14 @@ import java.util.function.Consumer;
  */
 final class RegionWindows {
   static final int WINDOW_REQUESTS = 1024;
+  static final int MIN_WINDOW_REQUESTS = 32;
   static final long WINDOW_BYTES = 4 << 20;
 
   /** The requests of one region. */
   static final class Window {
     private final long region;
     private final ArrayDeque<StoreCall> held = new ArrayDeque<>(0);
+    private int limit = WINDOW_REQUESTS;
     private int requests;
     private long bytes;
 
@@ -28,7 +30,7 @@ final class RegionWindows {
     }
 
     private boolean hasRoom() {
-      return requests < WINDOW_REQUESTS && bytes < WINDOW_BYTES;
+      return requests < limit && bytes < WINDOW_BYTES;
     }
   }
 
@@ -44,6 +46,7 @@ final class RegionWindows {
   /** Passes the request on, or holds it. Returns whether it is held. */
   boolean add(StoreCall call, long now) {
     call.sinceNanos = now;
+    call.timeoutNanos = call.attemptDeadlineNanos - now;
     if (call.isUrgent()) {
       send.accept(call);
       return false;
@@ -74,6 +77,10 @@ final class RegionWindows {
     window.requests--;
     window.bytes -= call.bytes;
     long latency = now - call.sinceNanos;
+    // The window follows the speed of the region, so that attempts need a quarter of their time.
+    window.limit = latency > call.timeoutNanos / 4
+        ? Math.max(MIN_WINDOW_REQUESTS, window.limit - 1)
+        : Math.min(WINDOW_REQUESTS, window.limit + 1);
     while (window.hasRoom() && !window.held.isEmpty()) {
       StoreCall next = window.held.remove();
       long waited = now - next.sinceNanos;
@@ -84,8 +91,7 @@ final class RegionWindows {
         late.add(next);
       } else {
         // The timeout of an attempt measures the store, not this queue.
-        next.attemptDeadlineNanos =
-            now + Math.min(left, next.attemptDeadlineNanos - next.sinceNanos);
+        next.attemptDeadlineNanos = now + Math.min(left, next.timeoutNanos);
         next.sinceNanos = now;
         admit(window, next);
       }

@@ -27,6 +27,9 @@ public abstract class StoreCall {
 
   long sinceNanos;
 
+  /** The time that this attempt had when it arrived. */
+  long timeoutNanos;
+
   long requestId;
   long attemptDeadlineNanos;
 

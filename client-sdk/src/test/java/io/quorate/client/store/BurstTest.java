@@ -93,6 +93,17 @@ class BurstTest {
   }
 
   @Test
+  void theWindowOfASlowRegionShrinks() {
+    for (int i = 0; i < 3 * RegionWindows.WINDOW_REQUESTS; i++) {
+      add(1, 1, false);
+    }
+    for (int i = 0; i < RegionWindows.WINDOW_REQUESTS; i++) {
+      windows.ended(sent.remove(), SECOND / 2);
+    }
+    assertThat(sent).hasSize(RegionWindows.MIN_WINDOW_REQUESTS);
+  }
+
+  @Test
   void aHeldRequestEndsAtItsDeadline() {
     add(1, FULL, false);
     Call held = add(1, 1, false);

@@ -3,6 +3,7 @@ package io.quorate.console.json;
 import io.quorate.proto.OperationStats;
 import io.quorate.proto.RecentRequests;
 import io.quorate.proto.SlowRequest;
+import io.quorate.proto.TenantUsage;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -16,6 +17,16 @@ public final class RequestsJson {
     json.put(
         "operations", recent.getOperationsList().stream().map(RequestsJson::of).toList());
     json.put("slow", recent.getSlowList().stream().map(RequestsJson::of).toList());
+    json.put("tenants", recent.getTenantsList().stream().map(RequestsJson::of).toList());
+    return json;
+  }
+
+  private static Map<String, Object> of(TenantUsage tenant) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("name", tenant.getName());
+    json.put("api", tenant.getApi());
+    json.put("bytes_per_second", tenant.getBytesPerSecond());
+    json.put("waiting", tenant.getWaiting());
     return json;
   }
 

@@ -1,7 +1,7 @@
-// Tables of the stores' recent requests: percentiles and errors by operation, and slow requests.
+// Tables of the stores' recent requests: percentiles and errors by operation, slow requests, and clients.
 
 import { el } from './dom.js';
-import { amount, count, duration } from './format.js';
+import { amount, count, duration, size } from './format.js';
 import { table } from './table.js';
 
 export const storeLink = id => el('a', { href: `#/stores/${id}` }, String(id));
@@ -26,6 +26,13 @@ const SLOW = [
   { title: 'Ended', align: 'right', cell: row => `${duration(row.age_ms)} ago` },
 ];
 
+const TENANTS = [
+  { title: 'User or client', cell: row => row.name },
+  { title: 'API', cell: row => row.api },
+  { title: 'Load', align: 'right', cell: row => `${size(row.bytes_per_second)}/s` },
+  { title: 'Waiting', align: 'right', cell: row => count(row.waiting) },
+];
+
 /** The last report of a store that is not up would be outdated. */
 const live = stores => stores.filter(store => store.silence_ms < 10_000);
 
@@ -42,6 +49,11 @@ export function operations(stores) {
     }
   }
   return table(OPERATIONS, [...rows.values()].sort((a, b) => b.rate - a.rate), 'None in the last minute.');
+}
+
+export function busiestClients(store) {
+  const rows = live([store]).flatMap(({ requests }) => requests.tenants);
+  return table(TENANTS, rows.sort((a, b) => b.bytes_per_second - a.bytes_per_second), 'None.');
 }
 
 export function slowRequests(stores) {

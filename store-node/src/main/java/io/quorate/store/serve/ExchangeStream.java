@@ -30,6 +30,7 @@ import io.quorate.store.StoreIdentity;
 import io.quorate.store.StoreLimits;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -253,15 +254,31 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       }
     }
     long expected = request.hasRange() ? expectedBytes(request.getRange()) : 0;
-    if (expected > 0 && !memory.tryReserve(expected)) {
-      sink.accept(error(
-          request,
-          busy("this store already has " + memory.limit() + " bytes of queued responses")));
+    if (expected == 0) {
+      regions.handle(from, request, sink);
       return;
     }
-    regions.handle(from, request, response -> {
+    Runnable read = () -> regions.handle(from, request, response -> {
       sink.accept(response);
       memory.release(expected);
+    });
+    CompletableFuture<Void> reserved = memory.reserve(expected);
+    if (reserved.isDone() && !reserved.isCompletedExceptionally()) {
+      read.run();
+      return;
+    }
+    var unused = reserved.whenComplete((granted, failure) -> {
+      if (failure != null) {
+        sink.accept(error(
+            request,
+            busy("this store already has " + memory.limit() + " bytes of queued responses")));
+        return;
+      }
+      try {
+        loop.execute(read);
+      } catch (RejectedExecutionException connectionClosed) {
+        read.run();
+      }
     });
   }
 
