@@ -35,6 +35,11 @@ public final class Spool {
     return new Spool(directory, DEFAULT_BYTES);
   }
 
+  /** Returns a spool in an existing directory that only the free space limits. */
+  public static Spool unlimited(Path directory) {
+    return new Spool(directory, Long.MAX_VALUE);
+  }
+
   /** Returns a spool of 4 GiB in {@code java.io.tmpdir}. */
   public static Spool temporary() {
     return in(Path.of(System.getProperty("java.io.tmpdir")));

@@ -76,7 +76,7 @@ final class ScanCache {
       long readMark,
       VersionScan versions,
       List<NotedChange> first) {
-    SortedChanges changes = new SortedChanges(spool.create());
+    SortedChanges changes = new SortedChanges(spool);
     try {
       changes.addRun(first);
     } catch (RuntimeException e) {
