@@ -1,48 +1,62 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.bulk.BatchJobs;
 import io.quorate.client.bulk.ImportBatches;
+import io.quorate.client.bulk.ImportEntries;
 import io.quorate.client.bulk.ImportSender;
-import io.quorate.client.bulk.SortedEntries;
 import io.quorate.client.placement.RegionSpread;
-import io.quorate.concurrent.DaemonThreads;
+import io.quorate.memory.Spool;
+import io.quorate.memory.SpoolFile;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
-import io.quorate.proto.ImportRequest;
 import io.quorate.proto.PutRequest;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Loads many keys into an empty range, several times faster than puts. Add the keys in any order, then call {@link #run}. They are
- * sorted in temporary files, which need up to twice their size. The range is split and spread over the stores, which ingest sorted
- * files.
+ * Loads many keys, several times faster than puts. Add the keys in any order, then call {@link #run}. They are sorted in temporary
+ * files, which need free space of three times their size, and which not even a killed process leaves behind. The range is split and
+ * spread over the stores, which ingest sorted files.
  *
- * <p>An import is not atomic: each batch of up to 1 MiB has its own revision, and watchers receive its events. With
- * authentication it needs the role root. Not thread-safe. Blocks. Must be closed.
+ * <p>An import is not atomic: each batch of up to 1 MiB has its own revision, and watchers receive its events. A key that exists with
+ * the same value remains as it is, so an import can be repeated. It needs the permissions to read and write its keys. Not thread-safe.
+ * Blocks. Must be closed.
  */
 @Api
 public final class BulkImport implements AutoCloseable {
-  private static final long MAX_RUN_BYTES = 128L << 20;
+  private static final int NAMED_KEYS = 10;
   private static final long MIN_REGION_BYTES = 64L << 20;
   private static final long MAX_REGION_BYTES = 512L << 20;
   private static final int REGIONS_PER_STORE = 2;
 
   private final QuorateClient client;
-  private final Path directory;
-  private final SortedEntries entries;
+  private final ImportEntries entries;
+  private final SpoolFile batchFile;
+  private Existing existing = Existing.REFUSE;
+  private @Nullable ImportSender sender;
   private boolean started;
+
+  /** What happens to a key that exists with another value. */
+  public enum Existing {
+    /** The import fails, before it writes anything unless the key is created meanwhile. */
+    REFUSE,
+    /** The key keeps its value. */
+    SKIP,
+    /** The key gets the imported value, as by a put. */
+    REPLACE
+  }
 
   /**
    * Progress of an import.
@@ -55,7 +69,7 @@ public final class BulkImport implements AutoCloseable {
   /**
    * How an import runs.
    *
-   * @param resume whether the range may contain keys of an interrupted import of the same data
+   * @param resume whether to omit the search for keys with another value before the first write, which an interrupted import has done
    * @param parallel maximum number of batches in progress, at least 1. Fewer leave more to other clients
    */
   public record Options(boolean resume, int parallel) {
@@ -70,14 +84,22 @@ public final class BulkImport implements AutoCloseable {
 
   private BulkImport(QuorateClient client, Path directory) {
     this.client = client;
-    this.directory = directory;
-    this.entries = new SortedEntries(
-        directory, Math.min(MAX_RUN_BYTES, Runtime.getRuntime().maxMemory() / 8));
+    this.entries = new ImportEntries(Spool.unlimited(directory));
+    this.batchFile = Spool.unlimited(directory).create();
   }
 
-  /** Starts an import whose temporary files are in a new directory inside the given one. */
+  /** Starts an import whose temporary files are in the given directory. */
   public static BulkImport open(QuorateClient client, Path temporary) throws IOException {
-    return new BulkImport(client, Files.createTempDirectory(temporary, "quorate-import"));
+    if (!Files.isDirectory(temporary) || !Files.isWritable(temporary)) {
+      throw new IOException(temporary + " is not a writable directory");
+    }
+    return new BulkImport(client, temporary);
+  }
+
+  /** Sets what happens to keys that exist with another value. Default: {@link Existing#REFUSE}. */
+  public void onExisting(Existing choice) {
+    requireNotStarted();
+    existing = choice;
   }
 
   /**
@@ -86,6 +108,11 @@ public final class BulkImport implements AutoCloseable {
    * @throws IllegalArgumentException if the key is empty, or too large for a put together with its value
    */
   public void add(Bytes key, Bytes value) throws IOException {
+    add(key, value, "");
+  }
+
+  /** Same, with the place where the key was read, such as a file and a line. The failure for a repeated key names it. */
+  public void add(Bytes key, Bytes value, String origin) throws IOException {
     requireNotStarted();
     if (key.isEmpty()) {
       throw new IllegalArgumentException("the key is empty");
@@ -100,7 +127,11 @@ public final class BulkImport implements AutoCloseable {
       throw new IllegalArgumentException(
           "key and value exceed the request limit of " + Protocol.MAX_REQUEST_BYTES + " bytes");
     }
-    entries.add(key, value);
+    try {
+      entries.add(key, value, origin);
+    } catch (UncheckedIOException e) {
+      throw new IOException(e.getMessage(), e);
+    }
   }
 
   private void requireNotStarted() {
@@ -110,44 +141,84 @@ public final class BulkImport implements AutoCloseable {
   }
 
   /**
-   * Writes all keys to the cluster. After a {@link QuorateException} some of them may be there: import the same data again with
-   * {@link Options#resume}.
+   * Writes all keys to the cluster. After a failure some of them may be there ({@link #mayHaveWritten}): import the same data again.
    *
    * @param progress called on this thread after each batch
-   * @return the number of keys
-   * @throws IllegalArgumentException if a key was added twice, or the cluster has a key between the first and the last one;
-   *     nothing is written then
+   * @return the number of keys, including those that existed
+   * @throws IllegalArgumentException if a key was added twice, or exists with another value and is refused; nothing is written then
    */
   public long run(Options options, Consumer<Progress> progress)
       throws IOException, InterruptedException {
     requireNotStarted();
     started = true;
-    ImportBatches batches = ImportBatches.write(entries, directory.resolve("batches"));
-    if (batches.all().isEmpty()) {
-      return 0;
+    try {
+      ImportBatches batches = ImportBatches.write(entries, batchFile);
+      entries.close();
+      return batches.all().isEmpty() ? 0 : send(batches, options, progress);
+    } catch (UncheckedIOException e) {
+      throw new IOException(e.getMessage(), e);
     }
-    if (!options.resume()) {
-      requireEmpty(batches.span());
+  }
+
+  private long send(ImportBatches batches, Options options, Consumer<Progress> progress)
+      throws InterruptedException {
+    ImportSender to = new ImportSender(client, client.regions(), existing);
+    sender = to;
+    if (existing == Existing.REFUSE && !options.resume()) {
+      requireNoOtherValues(batches, to, options.parallel());
     }
     RegionSpread spread = new RegionSpread(client.placement());
-    long bytes = Files.size(batches.file()) / ((long) REGIONS_PER_STORE * spread.stores()) + 1;
+    long bytes = batches.bytes() / ((long) REGIONS_PER_STORE * spread.stores()) + 1;
     List<List<ImportBatches.Batch>> regions =
         batches.groups(Math.max(MIN_REGION_BYTES, Math.min(MAX_REGION_BYTES, bytes)));
     spread.splitAt(
-        regions.stream().skip(1).map(region -> region.get(0).span().start()).toList());
-    return send(batches, inTurn(regions), options, progress);
+        regions.stream().skip(1).map(region -> region.get(0).firstKey()).toList());
+    long total = batches.keys();
+    AtomicLong done = new AtomicLong();
+    BatchJobs.run(
+        inTurn(regions),
+        options.parallel(),
+        batch -> to.send(batches.read(batch)),
+        batch -> progress.accept(new Progress(done.addAndGet(batch.keys()), total)));
+    return total;
   }
 
-  private void requireEmpty(KeyRange span) {
-    List<KeyValue> found = client
-        .blocking()
-        .range(span, RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withoutCount())
-        .kvs();
-    if (!found.isEmpty()) {
+  private static void requireNoOtherValues(
+      ImportBatches batches, ImportSender cluster, int parallel) throws InterruptedException {
+    AtomicLong count = new AtomicLong();
+    NavigableSet<Bytes> first = new TreeSet<>();
+    BatchJobs.run(
+        batches.all(),
+        parallel,
+        batch -> {
+          Set<Bytes> different =
+              cluster.compare(batches.read(batch)).different().keySet();
+          count.addAndGet(different.size());
+          synchronized (first) {
+            first.addAll(different);
+            while (first.size() > NAMED_KEYS) {
+              first.pollLast();
+            }
+          }
+        },
+        batch -> {});
+    if (count.get() > 0) {
       throw new IllegalArgumentException(
-          "the cluster has the key " + found.get(0).key() + " within the imported range " + span
-              + ": delete the range, import each prefix separately, or resume an interrupted import");
+          (count.get() == 1 ? "a key exists" : count + " keys exist") + " with another value: "
+              + first.stream().map(Bytes::toString).collect(Collectors.joining(", "))
+              + (count.get() > NAMED_KEYS ? ", …" : "")
+              + "; nothing was imported. Choose to skip or replace them (--existing, or onExisting in Java)");
     }
+  }
+
+  /** Returns whether {@link #run} has written a key, or has sent a write whose outcome is unknown. Not final after an interrupt. */
+  public boolean mayHaveWritten() {
+    return sender != null && sender.mayHaveWritten();
+  }
+
+  /** Returns the number of keys that have kept another value because of {@link Existing#SKIP}. */
+  public long skipped() {
+    return sender == null ? 0 : sender.skipped();
   }
 
   /** Returns the batches so that consecutive ones go to different regions. */
@@ -160,53 +231,11 @@ public final class BulkImport implements AutoCloseable {
         .toList();
   }
 
-  private long send(
-      ImportBatches batches,
-      List<ImportBatches.Batch> order,
-      Options options,
-      Consumer<Progress> progress)
-      throws IOException, InterruptedException {
-    long total = order.stream().mapToLong(ImportBatches.Batch::keys).sum();
-    ImportSender sender = new ImportSender(client, client.regions());
-    ExecutorService threads =
-        Executors.newFixedThreadPool(options.parallel(), DaemonThreads.numbered("quorate-import"));
-    try {
-      CompletionService<Integer> sent = new ExecutorCompletionService<>(threads);
-      for (ImportBatches.Batch batch : order) {
-        var unused = sent.submit(() -> {
-          ImportRequest request = batches.read(batch);
-          if (!options.resume() || !sender.isImported(batch.span(), request)) {
-            sender.send(request);
-          }
-          return batch.keys();
-        });
-      }
-      for (long done = 0; done < total; ) {
-        done += sent.take().get();
-        progress.accept(new Progress(done, total));
-      }
-      return total;
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        throw failure;
-      }
-      throw new IOException("reading the sorted keys failed: " + e.getCause(), e.getCause());
-    } finally {
-      threads.shutdownNow();
-    }
-  }
-
   /** Deletes the temporary files. */
   @Override
   public void close() throws IOException {
     started = true;
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        for (Path file : files.toList()) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(directory);
-    }
+    entries.close();
+    batchFile.close();
   }
 }

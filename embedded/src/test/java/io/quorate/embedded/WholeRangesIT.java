@@ -7,12 +7,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.BulkImport;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
+import io.quorate.client.RefusedException;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.client.watch.WatchEvent;
@@ -28,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +41,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Imports and deletes ranges over several regions that are too large for a transaction. */
 class WholeRangesIT {
@@ -186,5 +194,51 @@ class WholeRangesIT {
     assertThat(found).allMatch(kv -> kv.version() == 1);
     assertThat(found.stream().collect(Collectors.toMap(KeyValue::key, KeyValue::value)))
         .isEqualTo(data);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anImportAmongOtherKeysRespectsWritersAndSplits(BulkImport.Existing existing)
+      throws Exception {
+    String prefix = "e" + existing + "/";
+    IntFunction<Bytes> key = i -> utf8(prefix + (1_000 + i));
+    Bytes value = utf8("v".repeat(10_000));
+    Bytes other = utf8("other");
+    client.put(key.apply(1), other).join();
+    client.put(key.apply(2), value).join();
+    List<CompletableFuture<TxnResult>> racing = new ArrayList<>();
+    try (BulkImport load = BulkImport.open(client, directory)) {
+      load.onExisting(existing);
+      for (int i = 0; i < 800; i += 2) {
+        load.add(key.apply(i), value);
+      }
+      Consumer<BulkImport.Progress> disturb = progress -> {
+        if (racing.isEmpty()) {
+          for (int i = 798; i > 200; i -= 6) {
+            racing.add(client
+                .txn()
+                .when(Compare.absent(key.apply(i)))
+                .then(TxnOp.put(key.apply(i), other))
+                .commit());
+          }
+          var unused = client.placement().admin().split(List.of(key.apply(501)), false);
+        }
+      };
+      try {
+        load.run(new BulkImport.Options(false, 1), disturb);
+      } catch (RefusedException e) {
+        assertThat(existing).isEqualTo(BulkImport.Existing.REFUSE);
+        assertThat(e).hasMessageContaining("exists with another value");
+        assertThat(load.mayHaveWritten()).isTrue();
+      }
+      long won = racing.stream().filter(put -> put.join().succeeded()).count();
+      List<KeyValue> found = client.range(KeyRange.prefix(utf8(prefix))).join().kvs();
+      assertThat(found.stream().filter(kv -> kv.value().equals(other)))
+          .hasSize(1 + (existing == BulkImport.Existing.REPLACE ? 0 : (int) won));
+      assertThat(load.skipped()).isEqualTo(existing == BulkImport.Existing.SKIP ? won : 0);
+      if (existing != BulkImport.Existing.REFUSE || won == 0) {
+        assertThat(found).hasSize(401);
+      }
+    }
   }
 }

@@ -1,15 +1,14 @@
 package io.quorate.client.bulk;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.memory.SpoolFile;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.ImportRequest;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Path;
+import io.quorate.proto.KeyValue;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -18,7 +17,7 @@ import java.util.stream.Collectors;
  *
  * @param all the batches without their content
  */
-public record ImportBatches(Path file, List<Batch> all) {
+public record ImportBatches(SpoolFile file, List<Batch> all) {
   private static final int BATCH_KEYS = 10_000;
   private static final int BATCH_BYTES = 1 << 20;
 
@@ -30,36 +29,42 @@ public record ImportBatches(Path file, List<Batch> all) {
    *
    * @param offset position in the file
    */
-  public record Batch(KeyRange span, int keys, long offset, int bytes) {}
+  public record Batch(Bytes firstKey, int keys, long offset, int bytes) {}
 
   /**
    * Writes the entries as requests.
    *
    * @throws IllegalArgumentException if a key occurs twice
    */
-  public static ImportBatches write(SortedEntries entries, Path file) throws IOException {
-    try (DataOutputStream out = SortedEntries.output(file)) {
-      Writer writer = new Writer(out);
-      entries.drain(writer);
-      writer.endBatch();
-      return new ImportBatches(file, List.copyOf(writer.batches));
+  public static ImportBatches write(ImportEntries entries, SpoolFile file) {
+    Writer writer = new Writer(file);
+    entries.forEach(writer::add);
+    writer.endBatch();
+    return new ImportBatches(file, List.copyOf(writer.batches));
+  }
+
+  /** Returns the keys and values of a batch. Thread-safe. */
+  public List<KeyValue> read(Batch batch) {
+    try {
+      return ImportRequest.parseFrom(file.read(batch.offset(), batch.bytes())).getKvsList();
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException("a temporary file is corrupt", e);
     }
   }
 
-  /** Thread-safe. */
-  public ImportRequest read(Batch batch) throws IOException {
-    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-      byte[] bytes = new byte[batch.bytes()];
-      in.seek(batch.offset());
-      in.readFully(bytes);
-      return ImportRequest.parseFrom(bytes);
-    }
+  public long keys() {
+    return all.stream().mapToLong(Batch::keys).sum();
   }
 
-  /** Returns the range from the first key to the last. There must be a batch. */
-  public KeyRange span() {
+  public long bytes() {
+    return all.stream().mapToLong(Batch::bytes).sum();
+  }
+
+  /** Returns the range from the first key to the last. */
+  static KeyRange span(List<KeyValue> sorted) {
     return new KeyRange(
-        all.get(0).span().start(), all.get(all.size() - 1).span().end());
+        Bytes.of(sorted.get(0).getKey()),
+        Bytes.of(sorted.get(sorted.size() - 1).getKey()).next());
   }
 
   /** Divides the batches into consecutive groups of about this size. */
@@ -70,45 +75,34 @@ public record ImportBatches(Path file, List<Batch> all) {
         .values());
   }
 
-  private static final class Writer implements SortedEntries.Sink {
-    private final DataOutputStream out;
+  private static final class Writer {
+    private final SpoolFile file;
     private final List<Batch> batches = new ArrayList<>();
     private final ImportRequest.Builder request = ImportRequest.newBuilder();
-    private Bytes last = Bytes.EMPTY;
-    private long offset;
     private int bytes;
 
-    Writer(DataOutputStream out) {
-      this.out = out;
+    Writer(SpoolFile file) {
+      this.file = file;
     }
 
-    @Override
-    public void accept(Map.Entry<Bytes, Bytes> entry) throws IOException {
-      if (entry.getKey().equals(last)) {
-        throw new IllegalArgumentException(
-            "key " + last + " occurs more than once; nothing was imported");
-      }
-      int more = ENTRY_BYTES + entry.getKey().length() + entry.getValue().length();
+    void add(Bytes key, Bytes value) {
+      int more = ENTRY_BYTES + key.length() + value.length();
       if (request.getKvsCount() == BATCH_KEYS || bytes + more > BATCH_BYTES) {
         endBatch();
       }
-      last = entry.getKey();
-      request.addKvs(io.quorate.proto.KeyValue.newBuilder()
-          .setKey(last.toByteString())
-          .setValue(entry.getValue().toByteString()));
+      request.addKvs(
+          KeyValue.newBuilder().setKey(key.toByteString()).setValue(value.toByteString()));
       bytes += more;
     }
 
-    void endBatch() throws IOException {
+    void endBatch() {
       if (request.getKvsCount() > 0) {
         byte[] encoded = request.build().toByteArray();
-        out.write(encoded);
         batches.add(new Batch(
-            new KeyRange(Bytes.of(request.getKvs(0).getKey()), last.next()),
+            Bytes.of(request.getKvs(0).getKey()),
             request.getKvsCount(),
-            offset,
+            file.append(encoded),
             encoded.length));
-        offset += encoded.length;
         request.clear();
         bytes = 0;
       }

@@ -1,10 +1,9 @@
 package io.quorate.client.bulk;
 
-import io.quorate.client.KeyValue;
+import io.quorate.client.BulkImport;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
-import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.call.CallResults;
@@ -12,67 +11,137 @@ import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.kv.Restoring;
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.proto.ImportRequest;
+import io.quorate.proto.KeyValue;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.IntStream;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
-/** Sends single batches of an import. Thread-safe. Blocks. */
-public record ImportSender(QuorateClient client, RegionClient regions) {
+/**
+ * Writes the batches of an import. A store refuses a batch with a key that has another value, so a concurrent write is never
+ * replaced unless that was requested. Thread-safe. Blocks.
+ */
+public final class ImportSender {
   /** Number of request timeouts after which a batch has failed. */
   private static final int ATTEMPTS = 6;
 
-  /** Returns whether the range of the batch has exactly its keys and values. */
-  public boolean isImported(KeyRange span, ImportRequest batch) {
-    List<KeyValue> found = client
-        .blocking()
-        .range(span, RangeOptions.DEFAULT.withLimit(batch.getKvsCount() + 1L).withoutCount())
-        .kvs();
-    return found.size() == batch.getKvsCount()
-        && IntStream.range(0, found.size())
-            .allMatch(i -> found.get(i).key().equals(Bytes.of(batch.getKvs(i).getKey()))
-                && found.get(i).value().equals(Bytes.of(batch.getKvs(i).getValue())));
+  private final QuorateClient client;
+  private final RegionClient regions;
+  private final BulkImport.Existing existing;
+  private final LongAdder skipped = new LongAdder();
+  private volatile boolean written;
+
+  public ImportSender(QuorateClient client, RegionClient regions, BulkImport.Existing existing) {
+    this.client = client;
+    this.regions = regions;
+    this.existing = existing;
   }
 
-  /** Writes a batch, in parts if it spans regions or exceeds the limit of their stores. */
-  public void send(ImportRequest batch) {
-    for (int attempt = 1; ; attempt++) {
+  /** Returns whether a write has succeeded or has an unknown outcome. */
+  public boolean mayHaveWritten() {
+    return written;
+  }
+
+  /** Returns the number of keys that have kept another value. */
+  public long skipped() {
+    return skipped.sum();
+  }
+
+  /** Compares keys, which are in key order, with the cluster. */
+  public ImportComparison compare(List<KeyValue> batch) {
+    // Before the first write, an unreachable cluster is reported at once.
+    return written
+        ? retried(() -> ImportComparison.of(client.blocking(), batch))
+        : ImportComparison.of(client.blocking(), batch);
+  }
+
+  /** Writes keys that are in key order. Those that exist with the same value remain as they are. */
+  public void send(List<KeyValue> batch) {
+    if (existing == BulkImport.Existing.REFUSE) {
+      create(withoutEqual(batch));
+      return;
+    }
+    List<KeyValue> left = batch;
+    for (int fruitless = 0; ; ) {
+      ImportComparison now = compare(left);
+      if (existing == BulkImport.Existing.SKIP) {
+        skipped.add(now.different().size());
+      } else if (!now.different().isEmpty()) {
+        write(() -> client.putAll(now.different()));
+      }
+      fruitless += now.missing().size() == left.size() ? 1 : 0;
+      left = now.missing();
       try {
-        var unused = execute(batch).join();
+        create(left);
         return;
+      } catch (RefusedException e) {
+        // Another client may have created one of the keys since the comparison.
+        if (e.code() != RefusalCode.INVALID_ARGUMENT || fruitless == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Leaves out the keys that the cluster has already. A batch with a conflict remains whole, for the store to refuse. */
+  private List<KeyValue> withoutEqual(List<KeyValue> batch) {
+    ImportComparison now = compare(batch);
+    return now.different().isEmpty() ? now.missing() : batch;
+  }
+
+  /** Creates keys, in parts if they span regions or exceed the limit of their stores. */
+  private void create(List<KeyValue> keys) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    try {
+      write(() -> execute(ImportRequest.newBuilder().addAllKvs(keys).build()));
+    } catch (RefusedException e) {
+      if (!Restoring.needsHalves(e) || keys.size() == 1) {
+        throw e;
+      }
+      create(keys.subList(0, keys.size() / 2));
+      create(keys.subList(keys.size() / 2, keys.size()));
+    }
+  }
+
+  private void write(Supplier<CompletableFuture<?>> request) {
+    var unused = retried(() -> {
+      try {
+        var result = request.get().join();
+        written = true;
+        return result;
       } catch (CompletionException e) {
         Throwable cause = CallResults.unwrap(e);
-        if (cause instanceof RefusedException refused
-            && Restoring.needsHalves(refused)
-            && batch.getKvsCount() > 1) {
-          int middle = batch.getKvsCount() / 2;
-          send(ImportRequest.newBuilder()
-              .addAllKvs(batch.getKvsList().subList(0, middle))
-              .build());
-          send(ImportRequest.newBuilder()
-              .addAllKvs(batch.getKvsList().subList(middle, batch.getKvsCount()))
-              .build());
-          return;
+        if (!(cause instanceof RefusedException || cause instanceof UnavailableException)) {
+          written = true;
         }
-        boolean temporary =
-            cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
-        if (!temporary || attempt == ATTEMPTS) {
-          throw cause instanceof QuorateException failure ? failure : e;
+        throw cause instanceof QuorateException failure ? failure : e;
+      }
+    });
+  }
+
+  private static <T> T retried(Supplier<T> call) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.get();
+      } catch (UnavailableException | OutcomeUnknownException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
         }
       }
     }
   }
 
   private CompletableFuture<Boolean> execute(ImportRequest batch) {
-    KeyRange span = new KeyRange(
-        Bytes.of(batch.getKvs(0).getKey()),
-        Bytes.of(batch.getKvs(batch.getKvsCount() - 1).getKey()).next());
+    KeyRange span = ImportBatches.span(batch.getKvsList());
     long deadline = regions.deadlineNanos(Optional.empty());
     return regions
         .features()
