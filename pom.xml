@@ -454,6 +454,7 @@
                 <sourceFileInclude>io/quorate/client/txn/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/client/typed/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/client/watch/*.java</sourceFileInclude>
+                <sourceFileInclude>io/quorate/datamove/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/datamove/archive/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/datamove/backup/*.java</sourceFileInclude>
                 <sourceFileInclude>io/quorate/datamove/etcd/*.java</sourceFileInclude>

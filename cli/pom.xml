@@ -14,7 +14,7 @@
   <properties>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
-    <tools.artifacts>quorate-soak,commons-math3,jackson-dataformat-csv</tools.artifacts>
+    <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
   </properties>
 
   <dependencies>
@@ -29,7 +29,6 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>

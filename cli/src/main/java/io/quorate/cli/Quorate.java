@@ -43,7 +43,9 @@ import picocli.CommandLine.Spec;
       "4:the cluster rejected the request; nothing was written",
       "5:a write was sent but its outcome is unknown",
       "6:a process could not start (data directory, port, identity)",
-      "7:standard output is closed or full; the command may have been executed"
+      "7:standard output is closed or full; the command may have been executed",
+      "8:the command failed after it had begun to write; the message says how to continue",
+      "9:a local file could not be used, or an unexpected error; the command may have been executed"
     })
 public final class Quorate implements Runnable {
   @Spec
@@ -74,7 +76,15 @@ public final class Quorate implements Runnable {
       System.exit(usage(err, String.valueOf(e.getMessage())));
       return;
     }
-    System.exit(execute(new StandardOutput(), err, typed));
+    int exitCode = ExitCode.FAILED;
+    try {
+      exitCode = execute(new StandardOutput(), err, typed);
+    } catch (RuntimeException | Error e) {
+      // The JVM would exit with 1, which means a negative result.
+      err.println("quorate: unexpected: " + e);
+      e.printStackTrace(err);
+    }
+    System.exit(exitCode);
   }
 
   /** Executes one command line and returns its exit code. */
@@ -139,10 +149,16 @@ public final class Quorate implements Runnable {
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.AUTO))
         .registerConverter(Duration.class, Quantities::duration)
         .setExecutionExceptionHandler((failure, at, parsed) -> {
-          Failure what = Failure.of(failure);
+          Failure what =
+              startsProcesses(at.getCommandSpec()) ? Failure.ofStart(failure) : Failure.of(failure);
           at.getErr().println("quorate: " + oneLine(what.message()));
           return what.exitCode();
         });
+  }
+
+  private static boolean startsProcesses(CommandSpec command) {
+    return command.findOption(ConfigFile.OPTION) != null
+        || command.qualifiedName().matches("quorate (dev|console|cluster start|lock|soak)");
   }
 
   private static boolean isVersionRequest(List<String> arguments) {

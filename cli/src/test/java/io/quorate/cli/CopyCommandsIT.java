@@ -107,11 +107,39 @@ class CopyCommandsIT {
     Path file = Files.writeString(directory.resolve("keys." + format), exported);
     try (EmbeddedCluster target = EmbeddedCluster.builder().stores(1).start()) {
       assertThat(on(target, "import", file).ok()).startsWith("imported 10 keys");
-      assertThat(on(target, "import", file).err).contains("has the key k/0");
+      assertThat(on(target, "import", file).ok()).startsWith("imported 10 keys");
+      on(target, "put", "k/3", "other").ok();
+      assertThat(on(target, "import", file).err).contains("a key exists with another value: k/3;");
+      assertThat(on(target, "import", file, "--resume").exitCode).isEqualTo(ExitCode.REFUSED);
+      assertThat(on(target, "import", file, "--existing", "skip", "--json").ok().strip())
+          .isEqualTo("{\"keys\":9,\"skipped\":1}");
+      on(target, "import", file, "--existing", "replace").ok();
       assertThat(on(target, "import", file, file, "--resume").err)
-          .contains("k/0 occurs more than once");
+          .contains("k/0 occurs more than once (keys." + format + ", line ");
       assertThat(on(target, "import", file, "--resume").ok()).startsWith("imported 10 keys");
       assertThat(on(target, "range", "--format", format).ok()).isEqualTo(exported);
+    }
+  }
+
+  @Test
+  void aFailureAfterTheFirstWriteHasItsOwnExitCode() throws IOException {
+    // Each value fills a batch, and the second one meets another value.
+    String value = "v".repeat(600_000);
+    Path file =
+        Files.writeString(directory.resolve("two.csv"), "key,value\na," + value + "\nb," + value);
+    try (EmbeddedCluster target = EmbeddedCluster.builder().stores(1).start()) {
+      on(target, "put", "b", "other").ok();
+      assertThat(on(target, "import", file).exitCode).isEqualTo(ExitCode.USAGE);
+      assertThat(on(target, "get", "a").exitCode).isEqualTo(ExitCode.NO);
+      Ended partial = on(target, "import", file, "--resume", "--parallel", "1");
+      assertThat(partial.exitCode).as(partial.err).isEqualTo(ExitCode.PARTIAL);
+
+      Path backup = directory.resolve("backup-of-others");
+      on(cluster, "backup", backup).ok();
+      assertThat(on(target, "restore", backup).exitCode).isEqualTo(ExitCode.REFUSED);
+      // Its final count finds the two other keys.
+      Ended restore = on(target, "restore", backup, "--resume");
+      assertThat(restore.exitCode).as(restore.err).isEqualTo(ExitCode.PARTIAL);
     }
   }
 

@@ -1,12 +1,15 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.Failure;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.client.QuorateClient;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,9 +51,10 @@ public final class CompactCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     return cluster.withClient(client -> {
-      long to = revision == 0 ? client.snapshot().join().revision() : revision;
+      long newest = client.snapshot().join().revision();
+      long to = revision == 0 ? newest : revision;
       if (physical) {
-        client.compactAndRemove(to, timeout).join();
+        compactAndRemove(client, to);
       } else {
         client.compact(to).join();
       }
@@ -59,5 +63,17 @@ public final class CompactCommand implements Callable<Integer> {
       output.print(json, out -> out.println("compacted revision " + to));
       return ExitCode.OK;
     });
+  }
+
+  private void compactAndRemove(QuorateClient client, long to) {
+    try {
+      client.compactAndRemove(to, timeout).join();
+    } catch (CompletionException e) {
+      // Also the failure of the wait that follows the compaction.
+      if (Failure.of(e).exitCode() == ExitCode.UNAVAILABLE) {
+        cluster.markWritten("'quorate safepoint' shows the compacted revision");
+      }
+      throw e;
+    }
   }
 }

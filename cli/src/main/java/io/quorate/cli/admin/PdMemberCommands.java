@@ -105,11 +105,16 @@ public final class PdMemberCommands {
       return cluster.withPlacement(this::change);
     }
 
+    private ChangeMemberResponse marked(ChangeMemberResponse step) {
+      cluster.markWritten("members may have changed: see 'quorate pd list'");
+      return step;
+    }
+
     int change(PlacementClient pd) {
       PrintWriter err = spec.commandLine().getErr();
       WaitLoop wait = new WaitLoop(pd, err, timeout);
       for (long id : ids) {
-        if (!wait.member(() -> step(pd.group(), id))) {
+        if (!wait.member(() -> step(pd.group(), id).thenApply(this::marked))) {
           err.println("quorate: the change of PD member " + id
               + " is not complete: run the command again to continue it");
           return ExitCode.NO;

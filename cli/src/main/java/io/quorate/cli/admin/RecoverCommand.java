@@ -93,7 +93,7 @@ public final class RecoverCommand implements Runnable {
           Duration timeout) {
     RecoveryTable table = new RecoveryTable(cluster);
     RecoveryResponse left = cluster.withPlacement(pd -> accepted
-        ? recover(pd, ids(lost), timeout, table)
+        ? recover(cluster, pd, ids(lost), timeout, table)
         : reported(pd.recovery(), ids(lost), REPORT_TIMEOUT));
     output.print(table.json(left), out -> {
       table.print(out, left);
@@ -105,11 +105,17 @@ public final class RecoverCommand implements Runnable {
   }
 
   private RecoveryResponse recover(
-      PlacementClient pd, List<StoreId> lost, Duration timeout, RecoveryTable table) {
+      ClientOptions cluster,
+      PlacementClient pd,
+      List<StoreId> lost,
+      Duration timeout,
+      RecoveryTable table) {
     RecoveryResponse before = reported(pd.recovery(), lost, REPORT_TIMEOUT);
     table.print(spec.commandLine().getErr(), before);
     spec.commandLine().getErr().flush();
     pd.recovery().giveUp(lost).join();
+    cluster.markWritten(
+        "the stores were removed and the recovery continues: see 'quorate recover show'");
     return poll(pd.recovery(), lost, timeout, RecoverCommand::isDone);
   }
 

@@ -272,6 +272,7 @@ public final class RegionCommand implements Runnable {
       Function<AdminClient, CompletableFuture<List<OperatorStatus>>> order) {
     List<OperatorStatus> operators = cluster.withPlacement(pd -> {
       List<OperatorStatus> ordered = order.apply(pd.admin()).join();
+      cluster.markWritten("the operators were created: see 'quorate operator list'");
       return wait.wanted()
           ? new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()).operators(ordered)
           : ordered;

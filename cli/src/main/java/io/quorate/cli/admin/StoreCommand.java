@@ -138,6 +138,7 @@ public final class StoreCommand implements Runnable {
     record Changed(StoreState state, boolean done) {}
     Changed changed = cluster.withPlacement(pd -> {
       StoreState state = pd.admin().changeStore(new StoreId(id), change).join();
+      cluster.markWritten("store " + id + " is " + state + " nevertheless");
       boolean over = !wait.wanted()
           || done.test(new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()));
       return new Changed(

@@ -3,7 +3,8 @@ package io.quorate.cli.datamove;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.datamove.archive.ArchiveLoop;
+import io.quorate.datamove.Archive;
+import io.quorate.datamove.storage.FileStorage;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,10 +83,18 @@ public final class ArchiveCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "the directory of the archive is missing");
     }
     PrintWriter err = spec.commandLine().getErr();
-    ArchiveLoop.Settings settings = new ArchiveLoop.Settings(
-        storage.open(to), name, baseEvery, keep, keepHistory, transfer.parallel(), transfer.rate());
+    FileStorage target = storage.open(to);
+    int parallel = transfer.parallel();
     return cluster.withClient(client -> {
-      new ArchiveLoop(client, settings, err::println).run();
+      Archive.of(client, target)
+          .name(name)
+          .baseEvery(baseEvery)
+          .keep(keep)
+          .keepHistory(keepHistory)
+          .parallel(parallel)
+          .bytesPerSecond(transfer.rate())
+          .listener(new TransferReport(err, cluster, "the archive keeps what it has stored"))
+          .run();
       return ExitCode.OK;
     });
   }

@@ -3,7 +3,7 @@ package io.quorate.cli.datamove;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.datamove.backup.BackupLoop;
+import io.quorate.datamove.Backup;
 import io.quorate.datamove.storage.FileStorage;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -50,8 +50,12 @@ public final class BackupCommand implements Callable<Integer> {
     int parallel = transfer.parallel();
     PrintWriter err = spec.commandLine().getErr();
     FileStorage target = storage.open(directory);
-    BackupLoop.Taken taken = cluster.withClient(
-        client -> new BackupLoop(client, target, parallel, transfer.rate(), err::println).run());
+    Backup.Result taken = cluster.withClient(client -> Backup.of(client, target)
+        .parallel(parallel)
+        .bytesPerSecond(transfer.rate())
+        .listener(new TransferReport(
+            err, cluster, target + " may contain an incomplete backup: delete it"))
+        .run());
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("revision", taken.revision());
     json.put("keys", taken.keys());

@@ -14,6 +14,7 @@ import io.quorate.datamove.sink.ChangeJson;
 import io.quorate.datamove.sink.ChangeTarget;
 import io.quorate.datamove.sink.ChangeTargetLoop;
 import io.quorate.datamove.sink.FeedPlan;
+import io.quorate.datamove.transfer.ProgressListener;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -144,7 +145,7 @@ public final class ChangesCommand implements Callable<Integer> {
               ChangeSinkOptions.DEFAULT
                   .withRetryFor(sink.retryFor().orElse(keepHistory))
                   .withCopyOnly(copyOnly),
-              err::println)
+              new TransferReport(err, cluster, "the destination keeps what it has stored"))
           .run();
     }
   }
@@ -167,7 +168,7 @@ public final class ChangesCommand implements Callable<Integer> {
               client,
               named,
               ChangeSinkOptions.DEFAULT.withLinger(Duration.ZERO).withCopyOnly(copyOnly),
-              err::println,
+              ProgressListener.ofLines(err::println),
               status -> status.stalled().ifPresent(time -> err.println(status.text("printed"))))
           .run(printer);
     }

@@ -5,9 +5,8 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.migration.MigrationKeys;
+import io.quorate.datamove.Migration;
 import io.quorate.datamove.etcd.EtcdClient;
-import io.quorate.datamove.migrate.EtcdSource;
-import io.quorate.datamove.migrate.MigrationLoop;
 import io.quorate.model.Bytes;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -127,18 +126,20 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     PrintWriter err = spec.commandLine().getErr();
     try (EtcdClient etcd = etcdOptions.open(from)) {
-      EtcdSource source = new EtcdSource(etcd);
-
-      MigrationLoop.Opened opened = new MigrationLoop(
-              source,
-              client,
-              new MigrationLoop.Settings(
-                  cutOver, parallel, keepHistory, gatewayTimeout, withoutAuth),
-              err::println)
+      long last = Migration.of(etcd, client)
+          .cutOver(cutOver)
+          .parallel(parallel)
+          .keepHistory(keepHistory)
+          .gatewayTimeout(gatewayTimeout)
+          .withoutAuth(withoutAuth)
+          .listener(new TransferReport(
+              err,
+              cluster,
+              "this cluster has a part of the migration: the same command continues it"))
           .run();
-      err.println("This cluster continues after revision " + opened.revision() + " of etcd.");
+      err.println("This cluster continues after revision " + last + " of etcd.");
       err.println("To keep a way back, copy its changes into the old cluster:");
-      err.println("  quorate mirror --to-etcd " + from + " --from-revision " + opened.revision());
+      err.println("  quorate mirror --to-etcd " + from + " --from-revision " + last);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -5,12 +5,8 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.server.MetricsOptions;
 import io.quorate.cli.server.Observed;
-import io.quorate.client.QuorateClient;
+import io.quorate.datamove.Mirror;
 import io.quorate.datamove.etcd.EtcdClient;
-import io.quorate.datamove.mirror.ClusterTarget;
-import io.quorate.datamove.mirror.EtcdTarget;
-import io.quorate.datamove.mirror.MirrorLoop;
-import io.quorate.datamove.mirror.MirrorTarget;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -113,29 +109,28 @@ public final class MirrorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Bytes from = cluster.bytes(prefix);
-    MirrorLoop.Settings settings = new MirrorLoop.Settings(
-        name,
-        from,
-        into == null ? from : cluster.bytes(into),
-        keepHistory,
-        Optional.ofNullable(equalAt),
-        withoutAuth);
+    Bytes replaced = into == null ? from : cluster.bytes(into);
     return cluster.withClient(source -> {
       if (target.toEtcd != null) {
         try (EtcdClient to = etcd.open(target.toEtcd)) {
-          return run(source, new EtcdTarget(to), settings);
+          return run(Mirror.of(source, to).prefix(from, replaced));
         }
       }
       return cluster.withClient(
-          String.valueOf(target.to), toUser, to -> run(source, new ClusterTarget(to), settings));
+          String.valueOf(target.to),
+          toUser,
+          to -> run(Mirror.of(source, to).prefix(from, replaced)));
     });
   }
 
-  private int run(QuorateClient source, MirrorTarget to, MirrorLoop.Settings settings) {
-    MirrorLoop mirror = new MirrorLoop(source, to, settings, spec.commandLine().getErr()::println);
+  private int run(Mirror mirror) {
+    TransferReport report = new TransferReport(
+        spec.commandLine().getErr(), cluster, "the target keeps what has been mirrored");
+    mirror.name(name).keepHistory(keepHistory).withoutAuth(withoutAuth).listener(report);
+    Optional.ofNullable(equalAt).ifPresent(mirror::fromRevision);
     try (Observed<AutoCloseable> served = metrics.start(
         registry -> {
-          Gauge.builder("quorate.mirror.behind", mirror, MirrorLoop::behind)
+          Gauge.builder("quorate.mirror.behind", report, TransferReport::behind)
               .baseUnit("revisions")
               .description("revisions of the source that are not in the target yet")
               .register(registry);
@@ -143,9 +138,7 @@ public final class MirrorCommand implements Callable<Integer> {
         },
         node -> new CompletableFuture<>(),
         node -> "")) {
-      spec.commandLine()
-          .getErr()
-          .println("mirror " + settings.name() + " started" + served.metricsText());
+      spec.commandLine().getErr().println("mirror " + name + " started" + served.metricsText());
       mirror.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -3,15 +3,13 @@ package io.quorate.cli.datamove;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.client.QuorateClient;
+import io.quorate.datamove.Restore;
 import io.quorate.datamove.archive.ArchiveSource;
 import io.quorate.datamove.backup.BackupSource;
-import io.quorate.datamove.backup.PrefixRestore;
-import io.quorate.datamove.backup.RestoreLoop;
-import io.quorate.datamove.backup.RestoreOptions;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -104,10 +102,9 @@ public final class RestoreCommand implements Callable<Integer> {
     if (intoPrefix != null && prefix == null) {
       throw new IllegalArgumentException("--into-prefix needs --prefix");
     }
-    RestoreOptions options =
-        new RestoreOptions(transfer.parallel(), transfer.rate(), resume, bumpRevision, withoutAuth);
+    int parallel = transfer.parallel();
     try (BackupSource source = from.archive().map(this::openArchive).orElseGet(this::openBackup)) {
-      return restore(source, options);
+      return restore(source, parallel);
     }
   }
 
@@ -120,7 +117,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
     }
-    SourceOptions.loadRocksDb();
+
     BackupSource source = ArchiveSource.at(
         archive, time == null ? revision : ArchiveSource.revisionAt(archive, time));
     spec.commandLine()
@@ -137,13 +134,25 @@ public final class RestoreCommand implements Callable<Integer> {
     return from.open(leaseTtl);
   }
 
-  private int restore(BackupSource source, RestoreOptions options) {
-    PrintWriter err = spec.commandLine().getErr();
+  private Restore prepare(BackupSource source, QuorateClient client, int parallel) {
+    return Restore.of(source, client)
+        .parallel(parallel)
+        .bytesPerSecond(transfer.rate())
+        .resume(resume)
+        .bumpRevision(bumpRevision)
+        .withoutAuth(withoutAuth)
+        .listener(new TransferReport(
+            spec.commandLine().getErr(),
+            cluster,
+            "the restore is incomplete: continue it with --resume"));
+  }
+
+  private int restore(BackupSource source, int parallel) {
     if (prefix != null) {
       Bytes old = cluster.bytes(prefix);
       Bytes into = intoPrefix == null ? old : cluster.bytes(intoPrefix);
-      long keys = cluster.withClient(
-          client -> new PrefixRestore(client, source, old, into, options, err::println).run());
+      long keys =
+          cluster.withClient(client -> prepare(source, client, parallel).runPrefix(old, into));
       long of = source.manifest().revision();
       output.print(
           Map.of("revision", of, "keys", keys),
@@ -151,8 +160,8 @@ public final class RestoreCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
 
-    RestoreLoop.Restored restored =
-        cluster.withClient(client -> new RestoreLoop(client, source, options, err::println).run());
+    Restore.Result restored =
+        cluster.withClient(client -> prepare(source, client, parallel).run());
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("revision", restored.revision());
     json.put("keys", restored.keys());

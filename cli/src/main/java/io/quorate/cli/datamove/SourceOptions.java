@@ -8,7 +8,6 @@ import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.EtcdSnapshotSource;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
-import io.quorate.raft.storage.NativeLibrary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -62,7 +61,7 @@ final class SourceOptions {
       throw new BackupException(
           path + " is not a snapshot of Quorate or etcd: for a backup, give its directory");
     }
-    loadRocksDb();
+
     return new EtcdSnapshotSource(path, !skipHashCheck);
   }
 
@@ -72,11 +71,6 @@ final class SourceOptions {
     } catch (IOException e) {
       throw new BackupException("cannot read " + path + ": " + e, e);
     }
-  }
-
-  /** RocksDB's own loader leaves a copy of its library behind if the process is killed. */
-  static void loadRocksDb() {
-    NativeLibrary.load(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
   @Override

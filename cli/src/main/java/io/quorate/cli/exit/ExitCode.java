@@ -28,16 +28,11 @@ public final class ExitCode {
   /** Standard output is closed or full. The command may have been executed. */
   public static final int OUTPUT_FAILED = 7;
 
-  static final String[] HELP = {
-    "0:done",
-    "1:the result is negative (key not found, conditions of the transaction not met, cluster not running)",
-    "2:invalid command line",
-    "3:the cluster could not be reached or did not respond in time; nothing was written",
-    "4:the cluster rejected the request; nothing was written",
-    "5:a write was sent but its outcome is unknown",
-    "6:a process could not start (data directory, port, identity)",
-    "7:standard output is closed or full; the command may have been executed"
-  };
+  /** The command failed after it had begun to write. Its message says what remains and how to continue. */
+  public static final int PARTIAL = 8;
+
+  /** A local file could not be used, or an unexpected error occurred. The command may have been executed. */
+  public static final int FAILED = 9;
 
   private ExitCode() {}
 }

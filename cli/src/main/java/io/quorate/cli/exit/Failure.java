@@ -69,8 +69,30 @@ public record Failure(String message, int exitCode) {
       return new Failure(message, ExitCode.NO);
     }
     if (cause instanceof UncheckedIOException) {
-      return new Failure(message, ExitCode.NOT_STARTED);
+      return new Failure(message, ExitCode.FAILED);
     }
-    return new Failure("unexpected: " + cause, ExitCode.NOT_STARTED);
+    return new Failure("unexpected: " + cause, ExitCode.FAILED);
+  }
+
+  /** Returns the failure of a command that starts processes or opens their files, where a local file prevents the start. */
+  public static Failure ofStart(Throwable thrown) {
+    Failure failure = of(thrown);
+    return Futures.cause(thrown) instanceof UncheckedIOException
+        ? new Failure(failure.message(), ExitCode.NOT_STARTED)
+        : failure;
+  }
+
+  /**
+   * Returns this failure for a command that has begun to write, with no code that promises the opposite.
+   *
+   * @param state what has been written, and what to do
+   */
+  public Failure afterWrites(String state) {
+    boolean admitsWrites = exitCode == ExitCode.UNKNOWN
+        || exitCode == ExitCode.OUTPUT_FAILED
+        || exitCode == ExitCode.FAILED;
+    return message.endsWith(state)
+        ? this
+        : new Failure(message + "; " + state, admitsWrites ? exitCode : ExitCode.PARTIAL);
   }
 }

@@ -1,122 +1,171 @@
 package io.quorate.cli.file;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
-import io.quorate.model.Bytes;
-import java.io.BufferedReader;
+import io.quorate.cli.file.ReadOptions.Quotes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.regex.Pattern;
 
-/**
- * Rows as in RFC 4180, under a header with the columns {@code key}, {@code value} and optionally {@code encoding}, which is
- * {@code hex} for a binary row. The header also shows the separator. Stateless.
- */
+/** Reads the keys of a table. Its header names the columns and shows the separator. Used once. */
 final class CsvRows {
-  static final String HEADER = "key,value,encoding\n";
+  private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
+  private static final int MAX_LINES_ABOVE_HEADER = 20;
+  private static final int MAX_HEADER_CHARS = 64 << 10;
+  private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\ufeff?\"?sep=.?\"?");
 
-  private static final CsvFactory CSV = new CsvFactory();
-  private static final String HEX = "hex";
-  private static final String SEPARATORS = ",;\t|";
-  private static final int HEADER_CHARS = 256;
+  private final TextInput text;
+  private final ReadOptions options;
+  private final KeyFormat.Sink sink;
 
-  private CsvRows() {}
-
-  static String row(Bytes key, Bytes value) {
-    Optional<String> keyText = quoted(key);
-    Optional<String> valueText = quoted(value);
-    return keyText.isPresent() && valueText.isPresent()
-        ? keyText.get() + "," + valueText.get() + ",\n"
-        : key.toHex() + "," + value.toHex() + "," + HEX + "\n";
-  }
-
-  /** Returns the field for text without control characters that other programs would change. */
-  private static Optional<String> quoted(Bytes bytes) {
-    return UnicodeText.decode(bytes)
-        .filter(text -> text.chars().noneMatch(c -> c < ' ' && c != '\n' && c != '\t'))
-        .map(text -> '"' + text.replace("\"", "\"\"") + '"');
-  }
-
-  static void read(BufferedReader text, KeyFormat.Sink sink) throws IOException {
-    char separator = separator(text);
-    try (CsvParser parser = CSV.createParser(text)) {
-      parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
-      int line = 1;
-      try {
-        List<String> header = List.of();
-        while (parser.nextToken() != null) {
-          line = parser.currentLocation().getLineNr();
-          List<String> row = row(parser);
-          // Spreadsheets write empty rows as separators only.
-          if (row.stream().allMatch(String::isEmpty)) {
-            continue;
-          }
-          if (header.isEmpty()) {
-            header = header(row);
-          } else {
-            accept(header, row, sink);
-          }
+  /** A line up to the header. */
+  private record Line(long number, String text) {
+    /** Divides it at the separators outside of quotes. */
+    List<String> fields(char separator) {
+      List<String> fields = new ArrayList<>();
+      boolean quoted = false;
+      int start = 0;
+      for (int i = 0; i < text.length(); i++) {
+        quoted ^= text.charAt(i) == '"';
+        if (!quoted && text.charAt(i) == separator) {
+          fields.add(text.substring(start, i));
+          start = i + 1;
         }
-      } catch (JsonProcessingException | IllegalArgumentException e) {
-        String reason =
-            e instanceof JsonProcessingException csv ? csv.getOriginalMessage() : e.getMessage();
-        throw new IllegalArgumentException("line " + line + ": " + reason, e);
+      }
+      fields.add(text.substring(start));
+      return fields;
+    }
+  }
+
+  CsvRows(TextInput text, ReadOptions options, KeyFormat.Sink sink) {
+    this.text = text;
+    this.options = options;
+    this.sink = sink;
+  }
+
+  void read() throws IOException {
+    List<Line> above = new ArrayList<>();
+    while (text.peek() >= 0 && above.size() <= MAX_LINES_ABOVE_HEADER) {
+      Line line = nextLine();
+      for (char separator : SEPARATORS) {
+        Optional<CsvHeader> header = CsvHeader.of(line.fields(separator), options);
+        if (header.isPresent()) {
+          skip(above, header.get(), separator);
+          // Many programs write tabs and never quote. A quoted header shows that this one does.
+          boolean doubtful = separator == '\t' && !line.text().contains("\"");
+          Optional<Quotes> quotes =
+              options.quotes().or(() -> doubtful ? Optional.empty() : Optional.of(Quotes.REMOVE));
+          readRows(new CsvFields(text, separator, quotes), adopt(header.get(), line.number()));
+          return;
+        }
+      }
+      if (!line.text().chars().allMatch(c -> c <= ' ' || SEPARATORS.contains((char) c))
+          && !SEPARATOR_LINE.matcher(line.text()).lookingAt()) {
+        above.add(line);
+      }
+    }
+    if (!above.isEmpty()) {
+      throw noHeader(above);
+    }
+  }
+
+  private InvalidLineException noHeader(List<Line> lines) {
+    Line likely = lines.stream()
+        .filter(line -> line.text().chars().anyMatch(c -> SEPARATORS.contains((char) c)))
+        .findFirst()
+        .orElse(lines.get(0));
+    return new InvalidLineException(
+        likely.number(),
+        "no header names the columns '" + options.keyColumn() + "' and '"
+            + options.valueColumn() + "'; found '" + UnicodeText.excerpt(likely.text())
+            + "'. Add a header, or choose columns with --key-column and --value-column");
+  }
+
+  private Line nextLine() throws IOException {
+    long number = text.line();
+    StringBuilder line = new StringBuilder();
+    for (int c = text.read(); c >= 0 && c != '\n' && c != '\r'; c = text.read()) {
+      if (line.length() == MAX_HEADER_CHARS) {
+        throw new InvalidLineException(
+            number,
+            "expected a header, found a line of more than " + MAX_HEADER_CHARS + " characters");
+      }
+      line.append((char) c);
+    }
+    if (text.peek() == '\n') {
+      text.read();
+    }
+    return new Line(number, line.toString());
+  }
+
+  private void skip(List<Line> above, CsvHeader header, char separator) {
+    for (Line line : above) {
+      List<String> row = line.fields(separator);
+      String shown = "'" + UnicodeText.excerpt(line.text()) + "'";
+      if (header.fits(row)
+          && !row.get(header.key()).isBlank()
+          && !row.get(header.value()).isBlank()) {
+        throw new InvalidLineException(
+            line.number(),
+            shown + " is above the header, but may be a key and a value: move or delete it");
+      }
+      sink.warn("line " + line.number() + ": skipped " + shown + " above the header");
+    }
+  }
+
+  private CsvHeader adopt(CsvHeader header, long line) {
+    try {
+      header.requireUnique();
+    } catch (IllegalArgumentException e) {
+      throw new InvalidLineException(line, e.getMessage());
+    }
+    if (!header.ignored().isEmpty()) {
+      sink.warn("line " + line + ": not imported: "
+          + UnicodeText.excerpt(String.join(", ", header.ignored())));
+    }
+    return header;
+  }
+
+  private void readRows(CsvFields rows, CsvHeader first) throws IOException {
+    CsvHeader header = first;
+    for (List<String> row = rows.next(); !row.isEmpty(); row = rows.next()) {
+      if (isEmpty(row, header)) {
+        continue;
+      }
+      Optional<CsvHeader> repeated =
+          header.marksAsData(row) ? Optional.empty() : CsvHeader.of(row, options);
+      if (repeated.isPresent()) {
+        sink.warn("line " + rows.line() + ": skipped a repeated header");
+        header = adopt(repeated.get(), rows.line());
+      } else {
+        try {
+          accept(header, row, rows.line());
+        } catch (IllegalArgumentException e) {
+          throw new InvalidLineException(rows.line(), e.getMessage());
+        }
       }
     }
   }
 
-  /** Returns the first possible separator in the text, without consuming it. */
-  private static char separator(BufferedReader text) throws IOException {
-    text.mark(HEADER_CHARS);
-    int c = 0;
-    for (int i = 0; i < HEADER_CHARS && c >= 0 && SEPARATORS.indexOf(c) < 0; i++) {
-      c = text.read();
-    }
-    text.reset();
-    return c >= 0 && SEPARATORS.indexOf(c) >= 0 ? (char) c : ',';
+  /** Spreadsheets write empty rows as separators only. A key may consist of blanks. */
+  private static boolean isEmpty(List<String> row, CsvHeader header) {
+    return row.stream().allMatch(String::isBlank)
+        && (!header.fits(row) || row.get(header.key()).isEmpty());
   }
 
-  private static List<String> row(CsvParser parser) throws IOException {
-    List<String> row = new ArrayList<>(3);
-    while (parser.nextToken() == JsonToken.VALUE_STRING) {
-      row.add(parser.getText());
-    }
-    return row;
-  }
-
-  private static List<String> header(List<String> row) {
-    List<String> names =
-        row.stream().map(name -> name.strip().toLowerCase(Locale.ROOT)).toList();
-    List<String> sorted = names.stream().sorted().toList();
-    if (!sorted.equals(List.of("key", "value"))
-        && !sorted.equals(List.of("encoding", "key", "value"))) {
+  private void accept(CsvHeader header, List<String> row, long line) throws IOException {
+    if (!header.fits(row)) {
       throw new IllegalArgumentException(
-          "the first row must name the columns: key,value or key,value,encoding");
+          "expected " + header.names().size() + " fields as in the header, found " + row.size()
+              + " in '" + UnicodeText.excerpt(String.join("', '", row))
+              + "'; a field with a separator or a line break needs quotes");
     }
-    return names;
-  }
-
-  private static void accept(List<String> header, List<String> row, KeyFormat.Sink sink)
-      throws IOException {
-    if (row.size() != header.size()) {
-      throw new IllegalArgumentException("expected " + header.size() + " fields, found "
-          + row.size() + "; a field with a separator or a line break needs quotes");
+    String key = row.get(header.key());
+    String value = row.get(header.value());
+    if (header.isHex(row)) {
+      sink.accept(UnicodeText.fromHex(key), UnicodeText.fromHex(value), line);
+    } else {
+      sink.accept(options.decode(key), options.decode(value), line);
     }
-    String encoding = header.contains("encoding") ? row.get(header.indexOf("encoding")) : "";
-    if (!encoding.isEmpty() && !encoding.equals(HEX)) {
-      throw new IllegalArgumentException(
-          "the encoding must be empty or hex, not '" + encoding + "'");
-    }
-    Function<String, Bytes> decode =
-        encoding.isEmpty() ? UnicodeText::encode : UnicodeText::fromHex;
-    sink.accept(
-        decode.apply(row.get(header.indexOf("key"))),
-        decode.apply(row.get(header.indexOf("value"))));
   }
 }

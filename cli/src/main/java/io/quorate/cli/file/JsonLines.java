@@ -8,68 +8,111 @@ import io.quorate.cli.option.Output;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.model.Bytes;
 import java.io.IOException;
-import java.io.Reader;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One object per line, with {@code key} or {@code key_hex}, and {@code value} or {@code value_hex}. Stateless. */
+/**
+ * Objects with {@code key} or {@code key_hex}, and {@code value} or {@code value_hex}: one per line, or in an array. Used once.
+ */
 final class JsonLines {
   private static final JsonFactory JSON = new JsonFactory();
   private static final String HEX = "_hex";
   private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"1\"}";
 
-  private JsonLines() {}
+  private final JsonParser parser;
+  private final ReadOptions options;
+  private final KeyFormat.Sink sink;
 
-  static String line(Bytes key, Bytes value) {
+  private JsonLines(JsonParser parser, ReadOptions options, KeyFormat.Sink sink) {
+    this.parser = parser;
+    this.options = options;
+    this.sink = sink;
+  }
+
+  static String line(Bytes key, Bytes value, boolean hex) {
     Map<String, Object> object = new LinkedHashMap<>();
-    BytesWriter.TEXT.put(object, "key", key);
-    BytesWriter.TEXT.put(object, "value", value);
+    if (hex) {
+      object.put("key" + HEX, key.toHex());
+      object.put("value" + HEX, value.toHex());
+    } else {
+      BytesWriter.TEXT.put(object, "key", key);
+      BytesWriter.TEXT.put(object, "value", value);
+    }
     return Output.text(object) + "\n";
   }
 
-  static void read(Reader text, KeyFormat.Sink sink) throws IOException {
+  static void read(TextInput text, ReadOptions options, KeyFormat.Sink sink) throws IOException {
     try (JsonParser parser = JSON.createParser(text)) {
       try {
-        while (parser.nextToken() != null) {
-          readObject(parser, sink);
-        }
+        new JsonLines(parser, options, sink).readAll();
       } catch (JsonProcessingException | IllegalArgumentException e) {
-        String reason =
-            e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage();
-        throw new IllegalArgumentException(
-            "line " + parser.currentLocation().getLineNr() + ": " + reason, e);
+        throw new InvalidLineException(
+            parser.currentLocation().getLineNr(),
+            e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.getMessage());
       }
     }
   }
 
-  private static void readObject(JsonParser parser, KeyFormat.Sink sink) throws IOException {
+  private void readAll() throws IOException {
+    while (parser.nextToken() != null) {
+      if (parser.hasToken(JsonToken.START_ARRAY)) {
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          readObject();
+        }
+      } else {
+        readObject();
+      }
+    }
+  }
+
+  private void readObject() throws IOException {
     if (!parser.hasToken(JsonToken.START_OBJECT)) {
-      throw new IllegalArgumentException("expected one object per line, such as " + EXAMPLE);
+      throw new IllegalArgumentException("expected an object such as " + EXAMPLE);
+    }
+    long line = parser.currentLocation().getLineNr();
+    String field = parser.nextFieldName();
+    if ("header".equals(field) && !options.choosesColumns()) {
+      new EtcdJson(parser, sink).read(options);
+      return;
     }
     Bytes key = null;
     Bytes value = null;
-    for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
-      if (key == null && (field.equals("key") || field.equals("key" + HEX))) {
-        key = bytes(parser, field);
-      } else if (value == null && (field.equals("value") || field.equals("value" + HEX))) {
-        value = bytes(parser, field);
+    for (; field != null; field = parser.nextFieldName()) {
+      boolean isKey = names(field, options.keyColumn());
+      boolean isValue = names(field, options.valueColumn());
+      if (isKey || isValue) {
+        if ((isKey && key != null) || (isValue && value != null)) {
+          throw new IllegalArgumentException("field '" + field + "' is repeated");
+        }
+        Bytes bytes = bytes(field);
+        key = isKey ? bytes : key;
+        value = isValue ? bytes : value;
+      } else if (options.choosesColumns()) {
+        parser.nextToken();
+        parser.skipChildren();
       } else {
-        throw new IllegalArgumentException("field '" + field
-            + "' is unknown or repeated; expected only a key and a value, such as " + EXAMPLE);
+        throw new IllegalArgumentException(
+            "field '" + field + "' is unknown; expected only a key and a value, such as " + EXAMPLE
+                + ", or choose fields with --key-column and --value-column");
       }
     }
     if (key == null || value == null) {
-      throw new IllegalArgumentException("expected a key and a value, such as " + EXAMPLE);
+      throw new IllegalArgumentException("expected a key and a value, but field '"
+          + (key == null ? options.keyColumn() : options.valueColumn()) + "' is missing");
     }
-    sink.accept(key, value);
+    sink.accept(key, value, line);
   }
 
-  private static Bytes bytes(JsonParser parser, String field) throws IOException {
+  private static boolean names(String field, String column) {
+    return field.equals(column) || field.equals(column + HEX);
+  }
+
+  private Bytes bytes(String field) throws IOException {
     if (parser.nextToken() != JsonToken.VALUE_STRING) {
       throw new IllegalArgumentException("field '" + field + "' must be a string in quotes");
     }
     return field.endsWith(HEX)
         ? UnicodeText.fromHex(parser.getText())
-        : UnicodeText.encode(parser.getText());
+        : options.decode(parser.getText());
   }
 }

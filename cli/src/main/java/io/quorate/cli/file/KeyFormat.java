@@ -1,13 +1,13 @@
 package io.quorate.cli.file;
 
 import io.quorate.model.Bytes;
-import java.io.BufferedReader;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.charset.CharacterCodingException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.zip.ZipException;
 
 /** A format of files with keys and values. */
 public enum KeyFormat {
@@ -16,16 +16,27 @@ public enum KeyFormat {
   /** Comma-separated values with a header. */
   CSV;
 
-  /** Receives the keys of a file. It may throw {@link IllegalArgumentException} for one. */
+  /** Receives the content of a file. */
   public interface Sink {
-    void accept(Bytes key, Bytes value) throws IOException;
+    /** Receives a key. It may throw {@link IllegalArgumentException} for an invalid one. */
+    void accept(Bytes key, Bytes value, long line) throws IOException;
+
+    /** Receives a message about a part of the file that is left out. */
+    void warn(String message);
   }
 
-  /** Returns the format that the name of a file shows. */
+  /**
+   * Returns the format that the name of a file shows.
+   *
+   * @throws IllegalArgumentException if it is the name of a spreadsheet
+   */
   public static Optional<KeyFormat> ofFile(String name) {
-    return switch (name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
+    String plain = name.toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
+    return switch (plain.substring(plain.lastIndexOf('.') + 1)) {
       case "jsonl", "ndjson", "json" -> Optional.of(JSONL);
       case "csv", "tsv" -> Optional.of(CSV);
+      case "xlsx", "xls", "ods", "zip" ->
+        throw new IllegalArgumentException(name + ": " + TextInput.SPREADSHEET);
       default -> Optional.empty();
     };
   }
@@ -35,30 +46,31 @@ public enum KeyFormat {
    *
    * @throws IllegalArgumentException with the name and the line, if the content is invalid
    */
-  public void read(String name, InputStream in, Sink sink) throws IOException {
-    try {
-      BufferedReader text = UnicodeText.reader(in);
+  public void read(String name, InputStream in, ReadOptions options, Sink sink) throws IOException {
+    try (TextInput text = TextInput.open(in)) {
       if (this == JSONL) {
-        JsonLines.read(text, sink);
+        JsonLines.read(text, options, sink);
       } else {
-        CsvRows.read(text, sink);
+        new CsvRows(text, options, sink).read();
       }
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException(
-          name + " is not valid UTF-8: save it as UTF-8, and give binary data in hexadecimal", e);
-    } catch (IllegalArgumentException e) {
+    } catch (ZipException | EOFException e) {
+      throw new IllegalArgumentException(name + ": the gzip data are corrupt or incomplete", e);
+    } catch (InvalidLineException e) {
       throw new IllegalArgumentException(name + ", " + e.getMessage(), e);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
     }
   }
 
   /** Writes what precedes the first key. */
   public void writeHeader(PrintWriter out) {
     if (this == CSV) {
-      out.print(CsvRows.HEADER);
+      out.print(CsvExport.HEADER);
     }
   }
 
-  public void write(PrintWriter out, Bytes key, Bytes value) {
-    out.print(this == JSONL ? JsonLines.line(key, value) : CsvRows.row(key, value));
+  /** Writes a key. With {@code hex}, text is written in hexadecimal, too. */
+  public void write(PrintWriter out, Bytes key, Bytes value, boolean hex) {
+    out.print(this == JSONL ? JsonLines.line(key, value, hex) : CsvExport.row(key, value, hex));
   }
 }

@@ -1,41 +1,21 @@
 package io.quorate.cli.file;
 
 import io.quorate.model.Bytes;
-import java.io.BufferedInputStream;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Converts between text and bytes without replacing anything. Stateless. */
 final class UnicodeText {
-  private static final int BUFFER_BYTES = 64 << 10;
-  private static final int BYTE_ORDER_MARK = 0xfeff;
+  private static final int EXCERPT_CHARS = 100;
 
   private UnicodeText() {}
 
-  /** Returns a reader of UTF-8, or of UTF-16 with a byte order mark. It throws on invalid bytes. */
-  static BufferedReader reader(InputStream raw) throws IOException {
-    InputStream in = new BufferedInputStream(raw, BUFFER_BYTES);
-    in.mark(2);
-    int first = in.read() << 8 | in.read();
-    in.reset();
-    Charset charset = first == BYTE_ORDER_MARK || first == 0xfffe
-        ? StandardCharsets.UTF_16
-        : StandardCharsets.UTF_8;
-    BufferedReader text =
-        new BufferedReader(new InputStreamReader(in, charset.newDecoder()), BUFFER_BYTES);
-    text.mark(1);
-    if (text.read() != BYTE_ORDER_MARK) {
-      text.reset();
-    }
-    return text;
+  /** Returns the start of a text, for a message. */
+  static String excerpt(String text) {
+    return text.length() <= EXCERPT_CHARS ? text : text.substring(0, EXCERPT_CHARS) + "…";
   }
 
   /** @throws IllegalArgumentException if the text has half of a surrogate pair */
@@ -67,7 +47,8 @@ final class UnicodeText {
     try {
       return Bytes.fromHex(digits);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("expected pairs of hexadecimal digits", e);
+      throw new IllegalArgumentException(
+          "expected pairs of hexadecimal digits, found '" + excerpt(digits) + "'", e);
     }
   }
 }

@@ -2,11 +2,12 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.file.KeyFormat;
+import io.quorate.cli.file.ReadOptions;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.BulkImport;
-import io.quorate.client.QuorateException;
 import io.quorate.datamove.transfer.Progress;
+import io.quorate.model.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -31,17 +31,18 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Loads keys from files into an empty range, several times faster than puts. The keys may be in any order.",
+      "Loads keys from files, several times faster than puts. The keys may be in any order.",
       "JSON lines: {\"key\":\"a\",\"value\":\"1\"}. CSV: the header key,value. range --format writes both."
     })
 public final class ImportCommand implements Callable<Integer> {
   private static final String STANDARD_INPUT = "-";
+  private static final int MAX_WARNINGS = 30;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Files to import; - is standard input.")
+      description = "Files to import, which may be compressed with gzip; - is standard input.")
   private List<String> files = new ArrayList<>();
 
   @Option(
@@ -50,7 +51,39 @@ public final class ImportCommand implements Callable<Integer> {
       description = "jsonl or csv. Default: by the end of each file's name.")
   private @Nullable KeyFormat format;
 
-  @Option(names = "--resume", description = "Continue an interrupted import of the same files.")
+  @Option(
+      names = "--key-column",
+      paramLabel = "NAME",
+      defaultValue = "key",
+      description = "Column or JSON field with the keys. Default: ${DEFAULT-VALUE}.")
+  private String keyColumn = "";
+
+  @Option(
+      names = "--value-column",
+      paramLabel = "NAME",
+      defaultValue = "value",
+      description = "Column or JSON field with the values. Default: ${DEFAULT-VALUE}.")
+  private String valueColumn = "";
+
+  @Option(
+      names = "--quotes",
+      paramLabel = "WHAT",
+      description =
+          "keep or remove the quotes around the fields of a table. Default: remove; a doubtful file with tabs is refused.")
+  private ReadOptions.@Nullable Quotes quotes;
+
+  @Option(
+      names = "--existing",
+      paramLabel = "WHAT",
+      defaultValue = "refuse",
+      description =
+          "refuse, skip or replace keys that exist with another value. Default: refuse, before anything is written.")
+  private BulkImport.Existing existing = BulkImport.Existing.REFUSE;
+
+  @Option(
+      names = "--resume",
+      description =
+          "Continue an interrupted import without first searching for keys with another value.")
   private boolean resume;
 
   @Option(
@@ -66,7 +99,7 @@ public final class ImportCommand implements Callable<Integer> {
       paramLabel = "DIR",
       defaultValue = "${sys:java.io.tmpdir}",
       description =
-          "Where the keys are sorted; needs up to twice their size. Default: the system's temporary directory.")
+          "Where the keys are sorted; needs free space of three times their size. Default: the system's temporary directory.")
   private Path temporary = Path.of("");
 
   @Mixin
@@ -85,31 +118,80 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     BulkImport.Options options = new BulkImport.Options(resume, parallel);
-    files.forEach(this::formatOf);
-    long keys = cluster.withClient(client -> {
+    ReadOptions reading =
+        new ReadOptions(keyColumn, valueColumn, cluster.isHex(), Optional.ofNullable(quotes));
+    if (!files.stream().map(this::formatOf).toList().contains(KeyFormat.CSV) && quotes != null) {
+      throw new IllegalArgumentException("--quotes applies only to csv");
+    }
+    Imported done = cluster.withClient(client -> {
       try (BulkImport load = BulkImport.open(client, temporary)) {
+        load.onExisting(existing);
         for (String file : files) {
           try (InputStream in =
               file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(Path.of(file))) {
-            formatOf(file).read(file, in, load::add);
+            formatOf(file).read(file, in, reading, new FileSink(file, load));
           }
         }
-        return load.run(options, this::report);
+        return run(load, options);
       } catch (IOException e) {
         throw new UncheckedIOException(
-            "the import cannot read its input or write to " + temporary + ": " + e, e);
-      } catch (QuorateException e) {
-        spec.commandLine()
-            .getErr()
-            .println("the import may be incomplete: continue it with --resume");
-        throw e;
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("the import was interrupted: continue it with --resume", e);
+            "the import cannot read its input or write to " + temporary + ": " + e.getMessage(), e);
       }
     });
-    output.print(Map.of("keys", keys), out -> out.println("imported " + keys + " keys"));
+    output.print(
+        done,
+        out -> out.println("imported " + done.keys() + " keys"
+            + (done.skipped() == 0
+                ? ""
+                : ", skipped " + done.skipped() + " that exist with another value")));
     return ExitCode.OK;
+  }
+
+  private Imported run(BulkImport load, BulkImport.Options options) throws IOException {
+    try {
+      long all = load.run(options, this::report);
+      return new Imported(all - load.skipped(), load.skipped());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the import was interrupted", e);
+    } finally {
+      if (load.mayHaveWritten()) {
+        cluster.markWritten("the import is incomplete: the same command continues it");
+      }
+    }
+  }
+
+  private record Imported(long keys, long skipped) {}
+
+  /** Adds the keys of one file, and prints its warnings. */
+  private final class FileSink implements KeyFormat.Sink {
+    private final String file;
+    private final BulkImport load;
+    /** Without the directory, since it is sorted with every key. */
+    private final String name;
+
+    private long warnings;
+
+    FileSink(String file, BulkImport load) {
+      this.file = file;
+      this.name = String.valueOf(Path.of(file).getFileName());
+      this.load = load;
+    }
+
+    @Override
+    public void accept(Bytes key, Bytes value, long line) throws IOException {
+      load.add(key, value, name + ", line " + line);
+    }
+
+    @Override
+    public void warn(String message) {
+      if (++warnings <= MAX_WARNINGS + 1) {
+        spec.commandLine()
+            .getErr()
+            .println("quorate: warning: " + file + ", "
+                + (warnings <= MAX_WARNINGS ? message : "and more"));
+      }
+    }
   }
 
   private KeyFormat formatOf(String file) {

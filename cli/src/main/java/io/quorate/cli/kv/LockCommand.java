@@ -105,6 +105,8 @@ public final class LockCommand implements Callable<Integer> {
       // A process that has lost the lock must not continue.
       var unused = held.lost().thenAccept(why -> process.destroy());
       int status = process.waitFor();
+      cluster.markWritten(
+          "the command has run and exited with " + status + "; the lock ends with its lease");
       boolean kept = held.isHeld();
       held.release().join();
       return kept ? status : ExitCode.NO;

@@ -134,7 +134,7 @@ public final class RangeCommand implements Callable<Integer> {
     String separator = first ? "" : ",";
     for (KeyValue kv : kvs) {
       if (format != null) {
-        format.write(out, kv.key(), kv.value());
+        format.write(out, kv.key(), kv.value(), cluster.isHex());
       } else if (output.isJson()) {
         out.print(separator + Output.text(cluster.json(kv)));
         separator = ",";

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -53,8 +54,15 @@ public final class ClientOptions {
   @Mixin
   private ClientTlsOptions tls = new ClientTlsOptions();
 
+  /** Null until the command has begun to write. */
+  private volatile @Nullable String written;
+
   public Duration timeout() {
     return timeout;
+  }
+
+  public boolean isHex() {
+    return hex;
   }
 
   /** Runs a function with a client of the cluster. */
@@ -76,15 +84,32 @@ public final class ClientOptions {
         : anonymous.withCredentials(Credentials.user(Passwords.name(user), Passwords.of(user)));
     try (QuorateClient client = QuorateClient.open(config)) {
       return work.apply(client);
-    } catch (QuorateException | PlacementException | CompletionException e) {
+    } catch (RuntimeException e) {
       Failure failure = Failure.of(e);
-      throw failure.exitCode() == ExitCode.UNAVAILABLE
+      String state = written;
+      if (state != null) {
+        throw new CommandFailedException(failure.afterWrites(state));
+      }
+      boolean ofCluster = e instanceof QuorateException
+          || e instanceof PlacementException
+          || e instanceof CompletionException;
+      throw ofCluster && failure.exitCode() == ExitCode.UNAVAILABLE
           ? new CommandFailedException(new Failure(
               failure.message() + "; check that the cluster is running and that --pd " + pd
                   + " is right",
               failure.exitCode()))
           : e;
     }
+  }
+
+  /**
+   * Records that the command has begun to write. A later failure of {@link #withClient} then has no exit code that means
+   * "nothing was written". Thread-safe.
+   *
+   * @param state ends the message of such a failure: what has been written, and what to do
+   */
+  public void markWritten(String state) {
+    written = state;
   }
 
   /** Runs a function with a client of the placement drivers. */

@@ -6,25 +6,59 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.Bytes;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyFormatTest {
+  private static final Map<Bytes, Bytes> CLEAN = Map.of(utf8("a"), utf8("1"), utf8("b"), utf8("2"));
+
+  private static final class Found implements KeyFormat.Sink {
+    final Map<Bytes, Bytes> keys = new HashMap<>();
+    final List<String> warnings = new ArrayList<>();
+
+    @Override
+    public void accept(Bytes key, Bytes value, long line) {
+      keys.put(key, value);
+    }
+
+    @Override
+    public void warn(String message) {
+      warnings.add(message);
+    }
+  }
+
+  private static Found read(KeyFormat format, byte[] file, ReadOptions options) throws IOException {
+    Found found = new Found();
+    format.read("in", new ByteArrayInputStream(file), options, found);
+    return found;
+  }
+
+  private static Map<Bytes, Bytes> read(KeyFormat format, String text, ReadOptions options)
+      throws IOException {
+    return read(format, text.getBytes(StandardCharsets.UTF_8), options).keys;
+  }
+
   private static Map<Bytes, Bytes> read(KeyFormat format, String text, Charset charset)
       throws IOException {
-    Map<Bytes, Bytes> found = new HashMap<>();
-    format.read("in", new ByteArrayInputStream(text.getBytes(charset)), found::put);
-    return found;
+    return read(format, text.getBytes(charset), ReadOptions.DEFAULT).keys;
   }
 
   @ParameterizedTest
@@ -39,6 +73,9 @@ class KeyFormatTest {
         "\r\n",
         "\0",
         "007",
+        " ",
+        "=1+1",
+        "-5",
         "1e3",
         "#",
         "\\n",
@@ -47,12 +84,13 @@ class KeyFormatTest {
         "x".repeat(1_500_000))) {
       all.put(utf8(text), utf8(text));
     }
+    all.put(utf8("key"), utf8("value"));
     all.put(Bytes.fromHex("ff00"), Bytes.EMPTY);
     all.put(utf8("binary value"), Bytes.fromHex("c3"));
     StringWriter file = new StringWriter();
     PrintWriter out = new PrintWriter(file);
     format.writeHeader(out);
-    all.forEach((key, value) -> format.write(out, key, value));
+    all.forEach((key, value) -> format.write(out, key, value, false));
     assertThat(read(format, file.toString(), StandardCharsets.UTF_8)).isEqualTo(all);
   }
 
@@ -78,11 +116,25 @@ class KeyFormatTest {
 
   @Test
   void doubtfulInputIsRefusedWithItsLine() {
-    isRefused(KeyFormat.CSV, "a,1\n", "line 1: the first row must name the columns");
+    isRefused(
+        KeyFormat.CSV,
+        "a,1\n",
+        "line 1: no header names the columns 'key' and 'value'; found 'a,1'");
     isRefused(KeyFormat.CSV, "key,value\na,1\nb,1,5\n", "line 3: expected 2 fields");
-    isRefused(KeyFormat.CSV, "key,value\na,\"open\nb,2\n", "line 2: Missing closing quote");
+    isRefused(KeyFormat.CSV, "key,value\na,\"open\nb,2\n", "line 2: the closing quote is missing");
     isRefused(KeyFormat.CSV, "key,value,encoding\nabc,00,hex\n", "line 2: expected pairs");
-    isRefused(KeyFormat.CSV, "key,value\né,1\n", "not valid UTF-8");
+    isRefused(KeyFormat.CSV, "key,value\né,1\n", "line 2: the byte 0xe9 is not valid UTF-8");
+    isRefused(KeyFormat.CSV, "a,1\nkey,value\n", "line 1: 'a,1' is above the header");
+    isRefused(KeyFormat.CSV, "key,value,,\na,1,5\n", "line 2: expected 4 fields");
+    isRefused(KeyFormat.CSV, "key,value,Key\n", "'key' twice");
+    isRefused(KeyFormat.CSV, "key\tvalue\na\t\"on\"\n", "line 2: the quotes of \"on\"");
+    isRefused(KeyFormat.CSV, "PK\3\4", "spreadsheet");
+    isRefused(
+        KeyFormat.CSV,
+        "key,value\n" + "a,".repeat(20_000),
+        "line 2: the row has more than 16384 fields");
+    isRefused(
+        KeyFormat.CSV, "key,value\n\"" + "a".repeat(9 << 20), "line 2: the row has more than");
     isRefused(
         KeyFormat.JSONL,
         "{\"key\":\"a\",\"value\":\"\"}\n{\"key\":\"b\",\"value\":1.0}",
@@ -92,6 +144,74 @@ class KeyFormatTest {
     isRefused(KeyFormat.JSONL, "{\"key\":\"a\"}", "expected a key and a value");
     isRefused(KeyFormat.JSONL, "{\"key\":\"\\ud800\",\"value\":\"\"}", "not valid Unicode");
     isRefused(KeyFormat.JSONL, "{\"key\":\"a\",\"val", "line 1");
-    isRefused(KeyFormat.JSONL, "[{\"key\":\"a\",\"value\":\"\"}]", "one object per line");
+    isRefused(KeyFormat.JSONL, "[{\"key\":\"a\",\"value\":\"\"}", "line 1");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '#',
+      value = {
+        "key,value~a,1~value,key~2,b # line 3: skipped a repeated header",
+        "Export of March~~key,value~a,1~b,2 # line 1: skipped 'Export of March' above the header",
+        ",key,value~0,a,1~1,b,2 # line 1: not imported: column 1",
+        "key,value,comment,~a,1,x,~b,2 # line 1: not imported: 'comment', column 4",
+        "sep=;~key;value~a;1~  ~b;2 #",
+        "key,value,encoding~61,31,hex~b,2 #"
+      })
+  void whatIsLeftOutIsNamed(String lines, @Nullable String warning) throws IOException {
+    Found found = read(
+        KeyFormat.CSV,
+        lines.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8),
+        ReadOptions.DEFAULT);
+    assertThat(found.keys).isEqualTo(CLEAN);
+    assertThat(found.warnings).isEqualTo(Stream.ofNullable(warning).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[{'key':'a','value':'1'},\n{'key':'b','value':'2'}]",
+        "{'header':{'revision':3},'kvs':[{'key':'YQ==','version':1,'value':'MQ=='},{'key':'Yg==','value':'Mg=='}],'count':2}"
+      })
+  void otherFormsOfJsonAreRead(String json) throws IOException {
+    assertThat(read(KeyFormat.JSONL, json.replace('\'', '"'), ReadOptions.DEFAULT))
+        .isEqualTo(CLEAN);
+  }
+
+  @Test
+  void optionsChooseColumnsEncodingAndQuotes() throws IOException {
+    ReadOptions hex = new ReadOptions("Id", "data", true, Optional.empty());
+    assertThat(read(KeyFormat.CSV, "data,id\n31,61\n32,62", hex)).isEqualTo(CLEAN);
+    assertThat(read(KeyFormat.JSONL, "{\"Id\":\"61\",\"x\":[1],\"data\":\"31\"}", hex))
+        .isEqualTo(Map.of(utf8("a"), utf8("1")));
+    for (ReadOptions.Quotes quotes : ReadOptions.Quotes.values()) {
+      assertThat(read(
+              KeyFormat.CSV,
+              "key\tvalue\na\t\"on\"",
+              new ReadOptions("key", "value", false, Optional.of(quotes))))
+          .containsValue(utf8(quotes == ReadOptions.Quotes.KEEP ? "\"on\"" : "on"));
+    }
+  }
+
+  @Test
+  void allMembersOfGzipAreReadAndAMissingEndIsNoticed() throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    for (String member : List.of("key,value\na,1\n", "b,2\n")) {
+      try (GZIPOutputStream out = new GZIPOutputStream(file)) {
+        out.write(member.getBytes(StandardCharsets.UTF_8));
+      }
+    }
+    assertThat(read(KeyFormat.CSV, file.toByteArray(), ReadOptions.DEFAULT).keys)
+        .isEqualTo(CLEAN);
+    assertThatThrownBy(() -> read(
+            KeyFormat.CSV, Arrays.copyOf(file.toByteArray(), file.size() - 4), ReadOptions.DEFAULT))
+        .hasMessageContaining("incomplete");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"=1+1", " +A1", "-1+1", "@SUM(A1)", "\t=1", "a;=1+1"})
+  void aFormulaIsExportedInHexadecimal(String formula) {
+    assertThat(CsvExport.row(utf8("a"), utf8(formula), false)).matches("61,\\p{XDigit}+,hex\n");
+    assertThat(CsvExport.row(utf8(formula), utf8("a"), false)).matches("\\p{XDigit}+,61,hex\n");
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.datamove.feed.FeedStatus;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.StorageException;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -23,6 +24,7 @@ public final class ArchiveLoop {
 
   private final QuorateClient client;
   private final Settings settings;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
 
   /**
@@ -46,10 +48,15 @@ public final class ArchiveLoop {
       long bytesPerSecond) {}
 
   public ArchiveLoop(QuorateClient client, Settings settings, Consumer<String> progress) {
+    this(client, settings, ProgressListener.ofLines(progress));
+  }
 
+  /** Same, with typed progress. */
+  public ArchiveLoop(QuorateClient client, Settings settings, ProgressListener listener) {
     this.client = client;
     this.settings = settings;
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
   }
 
   /**
@@ -63,6 +70,7 @@ public final class ArchiveLoop {
     var unused = client.placement().oracle().current().join();
     ArchiveStore store = new ArchiveStore(settings.storage());
     try (WriterLock lock = settings.storage().lock("archive.lock")) {
+      listener.onWriting();
       settings.storage().removeUnfinished();
       ChangeFeedOptions feed = ChangeFeedOptions.of(
               FeedNames.of(
@@ -84,7 +92,7 @@ public final class ArchiveLoop {
         ChangeSinkOptions.DEFAULT.withLinger(Duration.ZERO).withRetryFor(settings.keepHistory());
     while (true) {
       try {
-        new FeedRunner(client, feed, options, progress, this::report).run(sink);
+        new FeedRunner(client, feed, options, listener, this::report).run(sink);
       } catch (ChangeSinkException e) {
         if (!e.isCompacted()) {
           throw e;

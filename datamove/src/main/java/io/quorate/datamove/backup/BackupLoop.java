@@ -15,6 +15,7 @@ import io.quorate.concurrent.ByteRate;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.Progress;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -44,6 +45,7 @@ public final class BackupLoop {
   private final BackupStore store;
   private final int parallel;
   private final ByteRate rate;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
   private final AtomicLong keys = new AtomicLong();
@@ -81,11 +83,22 @@ public final class BackupLoop {
       int parallel,
       long bytesPerSecond,
       Consumer<String> progress) {
+    this(client, storage, parallel, bytesPerSecond, ProgressListener.ofLines(progress));
+  }
+
+  /** Same, with typed progress. */
+  public BackupLoop(
+      QuorateClient client,
+      FileStorage storage,
+      int parallel,
+      long bytesPerSecond,
+      ProgressListener listener) {
     this.client = client;
     this.store = BackupStore.create(storage);
     this.parallel = parallel;
     this.rate = new ByteRate(bytesPerSecond);
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
     this.retries = new Retries(progress);
   }
 
@@ -100,6 +113,7 @@ public final class BackupLoop {
           retries.join(() -> LeaseListing.read(client.leases(), barrier.revision()));
       Optional<AuthImage> auth = auth();
       List<KeyRange> parts = parts();
+      listener.onWriting();
       List<Callable<Manifest.BackupFile>> jobs = new ArrayList<>();
       for (int i = 0; i < parts.size(); i++) {
         String name = String.format("keys-%06d.qbk", i + 1);
@@ -109,7 +123,7 @@ public final class BackupLoop {
       Progress done = new Progress(() ->
           client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count));
       List<Manifest.BackupFile> files = new ArrayList<>(
-          ParallelJobs.run(parallel, jobs, () -> progress.accept(done.report(keys.get()))));
+          ParallelJobs.run(parallel, jobs, () -> done.report(keys.get(), listener)));
       files.add(store.writeAuth(auth));
       barrier.check();
       // The time to live of a lease that ended meanwhile is unknown.

@@ -11,6 +11,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.transfer.Batcher;
 import io.quorate.datamove.transfer.Progress;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -42,6 +43,7 @@ public final class PrefixRestore {
   private final Bytes prefix;
   private final Bytes into;
   private final RestoreOptions options;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
   private final ByteRate rate;
@@ -71,6 +73,17 @@ public final class PrefixRestore {
       Bytes into,
       RestoreOptions options,
       Consumer<String> progress) {
+    this(client, source, prefix, into, options, ProgressListener.ofLines(progress));
+  }
+
+  /** Same, with typed progress. */
+  public PrefixRestore(
+      QuorateClient client,
+      BackupSource source,
+      Bytes prefix,
+      Bytes into,
+      RestoreOptions options,
+      ProgressListener listener) {
     if (options.bumpRevision() > 0) {
       throw new IllegalArgumentException("--bump-revision cannot be used with --prefix");
     }
@@ -79,7 +92,8 @@ public final class PrefixRestore {
     this.prefix = prefix;
     this.into = into;
     this.options = options;
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
     this.retries = new Retries(progress);
     this.rate = new ByteRate(options.bytesPerSecond());
   }
@@ -101,7 +115,7 @@ public final class PrefixRestore {
     // The number of keys with the prefix is not known in advance.
     Progress done = new Progress(() -> CompletableFuture.completedFuture(0L));
     ParallelJobs.run(
-        1, List.<Callable<Long>>of(this::putAll), () -> progress.accept(done.report(keys.get())));
+        1, List.<Callable<Long>>of(this::putAll), () -> done.report(keys.get(), listener));
     retries.run(() -> LeaseGrants.forEach(
         held.entrySet(),
         lease -> client.leases().release(lease.getKey(), Duration.ofSeconds(lease.getValue()))));
@@ -123,6 +137,7 @@ public final class PrefixRestore {
   }
 
   private void put(List<KeyValue> kvs) {
+    listener.onWriting();
     Map<Long, Long> named = new HashMap<>();
     kvs.forEach(kv -> Optional.ofNullable(unnamed.remove(kv.lease()))
         .ifPresent(ttl -> named.put(kv.lease(), ttl)));

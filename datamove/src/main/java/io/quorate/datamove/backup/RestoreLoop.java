@@ -13,6 +13,7 @@ import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.transfer.Batcher;
 import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.Progress;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -50,6 +51,7 @@ public final class RestoreLoop {
   private final BackupSource source;
   private final RestoreOptions options;
   private final ByteRate rate;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
   private final AuthTarget target;
@@ -93,12 +95,19 @@ public final class RestoreLoop {
    */
   public RestoreLoop(
       QuorateClient client, BackupSource from, RestoreOptions options, Consumer<String> progress) {
+    this(client, from, options, ProgressListener.ofLines(progress));
+  }
+
+  /** Same, with typed progress. */
+  public RestoreLoop(
+      QuorateClient client, BackupSource from, RestoreOptions options, ProgressListener listener) {
     this.client = client;
     this.spread = new RegionSpread(client.placement());
     this.source = from;
     this.options = options;
     this.rate = new ByteRate(options.bytesPerSecond());
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
     this.retries = new Retries(progress);
     this.target = new AuthTarget(client);
   }
@@ -125,6 +134,7 @@ public final class RestoreLoop {
     AuthImage auth = auth();
     target.requireRestorable(auth);
     try (BackupBarrier barrier = BackupBarrier.ofRestore(client)) {
+      listener.onWriting();
       retries.run(() -> target.copy(auth));
       restore(barrier, manifest);
       barrier.complete();
@@ -165,7 +175,7 @@ public final class RestoreLoop {
     List<Callable<Long>> jobs = new ArrayList<>();
     manifest.files().forEach(file -> jobs.add(() -> restore(barrier, file)));
     Progress done = new Progress(() -> CompletableFuture.completedFuture(manifest.keys()));
-    ParallelJobs.run(options.parallel(), jobs, () -> progress.accept(done.report(keys.get())));
+    ParallelJobs.run(options.parallel(), jobs, () -> done.report(keys.get(), listener));
     long here = retries.join(() -> client.count(KeyRange.ALL));
     if (here != manifest.keys()) {
       throw new BackupException("the backup has " + manifest.keys() + " keys, the cluster has "

@@ -11,6 +11,7 @@ import io.quorate.client.changes.Outage;
 import io.quorate.client.placement.OracleState;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.datamove.transfer.Progress;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public final class FeedRunner {
   private final QuorateClient client;
   private final ChangeFeedOptions feed;
   private final ChangeSinkOptions options;
-  private final Consumer<String> retries;
+  private final ProgressListener listener;
   private final Consumer<FeedStatus> reports;
   private final List<ChangeSinkLoop> loops = new ArrayList<>();
   private final List<KeyRange> ranges = new ArrayList<>();
@@ -61,19 +62,19 @@ public final class FeedRunner {
    * Creates a runner without parts.
    *
    * @param feed options of the whole feed; large revisions always arrive in fragments
-   * @param retries receives the reason of each retry, on the thread of the part
+   * @param listener receives the numbers, and the reason of each retry as a line
    * @param reports receives the status every ten seconds
    */
   public FeedRunner(
       QuorateClient client,
       ChangeFeedOptions feed,
       ChangeSinkOptions options,
-      Consumer<String> retries,
+      ProgressListener listener,
       Consumer<FeedStatus> reports) {
     this.client = client;
     this.feed = feed;
     this.options = options;
-    this.retries = retries;
+    this.listener = listener;
     this.reports = reports;
   }
 
@@ -102,10 +103,10 @@ public final class FeedRunner {
         ChangeSinkLoop loop = new ChangeSinkLoop(
             client,
             part(i),
-            sinks.get(i),
+            ReportingSink.of(sinks.get(i), listener),
             options,
             failure ->
-                retries.accept("storing changes failed and is retried: " + failure.getMessage()));
+                listener.onLine("storing changes failed and is retried: " + failure.getMessage()));
         loops.add(loop);
         var unused = running.submit(() -> {
           loop.run();
@@ -144,7 +145,11 @@ public final class FeedRunner {
       if (System.nanoTime() - reportedNanos >= REPORT_EVERY.toNanos()) {
         reportedNanos = System.nanoTime();
         long copied = loops.stream().mapToLong(ChangeSinkLoop::copiedKeys).sum();
-        reports.accept(status(FeedStatus.isCopied(stored()) ? "" : copy.report(copied)));
+        boolean whole = FeedStatus.isCopied(stored());
+        reports.accept(status(whole ? "" : copy.report(copied)));
+        if (!whole) {
+          listener.onCopied(copied, copy.total());
+        }
       }
     }
   }
@@ -166,6 +171,9 @@ public final class FeedRunner {
         newest = Optional.of(measure.join().revision());
         FeedStatus status = status("");
         behind = status.revision() == 0 ? 0 : status.behind();
+        if (FeedStatus.isCopied(status.parts())) {
+          listener.onFollowing(status.revision(), behind);
+        }
       } catch (CompletionException e) {
         if (!Outage.isTemporary(e)) {
           throw e;

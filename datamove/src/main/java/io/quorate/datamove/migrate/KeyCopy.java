@@ -10,6 +10,7 @@ import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
 import io.quorate.datamove.transfer.Batcher;
 import io.quorate.datamove.transfer.Progress;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayDeque;
@@ -132,6 +133,10 @@ final class KeyCopy implements AutoCloseable {
   /** Describes the progress. Called by one thread. */
   String report() {
     return progress.report(keys.sum());
+  }
+
+  void reportTo(ProgressListener listener) {
+    listener.onCopied(keys.sum(), progress.total());
   }
 
   /** Throws the failure that ended the copy, if any. */

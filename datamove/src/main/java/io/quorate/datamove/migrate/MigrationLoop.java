@@ -16,6 +16,7 @@ import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
 import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.datamove.transfer.Compaction;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class MigrationLoop {
   private final EtcdSource source;
   private final QuorateClient client;
   private final Settings settings;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
   private final LeaseCopies leases;
   private final CopyTarget target;
@@ -91,10 +93,17 @@ public final class MigrationLoop {
 
   public MigrationLoop(
       EtcdSource source, QuorateClient client, Settings settings, Consumer<String> progress) {
+    this(source, client, settings, ProgressListener.ofLines(progress));
+  }
+
+  /** Same, with typed progress. */
+  public MigrationLoop(
+      EtcdSource source, QuorateClient client, Settings settings, ProgressListener listener) {
     this.source = source;
     this.client = client;
     this.settings = settings;
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
     this.leases = new LeaseCopies(source, client);
     this.target = new CopyTarget(client, leases);
     this.auth = new AuthMigration(source, client, progress);
@@ -227,6 +236,7 @@ public final class MigrationLoop {
   }
 
   private Opened follow(Held lock, MigrationState from) throws InterruptedException {
+    listener.onWriting();
     MigrationState state = from;
     save(lock, state);
     while (true) {
@@ -273,6 +283,11 @@ public final class MigrationLoop {
   }
 
   private void report(KeyCopy copy, MigrationState state, boolean whole, long behind) {
+    if (whole) {
+      listener.onFollowing(state.followed(), behind);
+    } else {
+      copy.reportTo(listener);
+    }
     progress.accept(
         whole
             ? "copied; followed up to revision " + state.followed() + ", " + behind + " behind"

@@ -7,6 +7,7 @@ import io.quorate.client.changes.ChangeSinkOptions;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.feed.FeedNames;
 import io.quorate.datamove.feed.FeedRunner;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
@@ -24,6 +25,7 @@ public final class MirrorLoop {
   private final QuorateClient source;
   private final MirrorTarget target;
   private final Settings settings;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
   private volatile @Nullable FeedRunner runner;
 
@@ -64,10 +66,17 @@ public final class MirrorLoop {
 
   public MirrorLoop(
       QuorateClient source, MirrorTarget target, Settings settings, Consumer<String> progress) {
+    this(source, target, settings, ProgressListener.ofLines(progress));
+  }
+
+  /** Same, with typed progress. */
+  public MirrorLoop(
+      QuorateClient source, MirrorTarget target, Settings settings, ProgressListener listener) {
     this.source = source;
     this.target = target;
     this.settings = settings;
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
   }
 
   /** Returns the number of revisions of the source that are not in the target yet, measured once a second. */
@@ -102,7 +111,7 @@ public final class MirrorLoop {
           source,
           feed,
           ChangeSinkOptions.DEFAULT.withRetryFor(settings.keepHistory()),
-          progress,
+          listener,
           status -> progress.accept(
               sink.isLocked()
                   ? status.text("mirrored")

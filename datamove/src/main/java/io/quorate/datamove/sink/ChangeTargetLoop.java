@@ -7,6 +7,7 @@ import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.ChangeSinkOptions;
 import io.quorate.datamove.feed.FeedNames;
 import io.quorate.datamove.feed.FeedRunner;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ public final class ChangeTargetLoop {
   private final ChangeFeedOptions feed;
   private final int parallel;
   private final ChangeSinkOptions options;
+  private final ProgressListener listener;
   private final Consumer<String> progress;
 
   /**
@@ -38,12 +40,24 @@ public final class ChangeTargetLoop {
       int parallel,
       ChangeSinkOptions options,
       Consumer<String> progress) {
+    this(client, target, feed, parallel, options, ProgressListener.ofLines(progress));
+  }
+
+  /** Same, with typed progress. */
+  public ChangeTargetLoop(
+      QuorateClient client,
+      ChangeTarget target,
+      ChangeFeedOptions feed,
+      int parallel,
+      ChangeSinkOptions options,
+      ProgressListener listener) {
     this.client = client;
     this.target = target;
     this.feed = feed;
     this.parallel = parallel;
     this.options = options;
-    this.progress = progress;
+    this.listener = listener;
+    this.progress = listener::onLine;
   }
 
   /** Runs until the thread is interrupted, a part fails, or all copies are complete and only they were requested. */
@@ -54,7 +68,7 @@ public final class ChangeTargetLoop {
         IntStream.rangeClosed(1, parts.size()).mapToObj(target::sink).toList();
     try {
       new FeedRunner(
-              client, named, options, progress, status -> progress.accept(status.text("stored")))
+              client, named, options, listener, status -> progress.accept(status.text("stored")))
           .run(parts, sinks);
     } finally {
       sinks.forEach(this::close);

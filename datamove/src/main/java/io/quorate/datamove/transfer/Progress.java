@@ -2,6 +2,7 @@ package io.quorate.datamove.transfer;
 
 import io.quorate.api.Api;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,18 @@ public final class Progress {
         done,
         known.exceptionally(failure -> 0L).getNow(0L),
         Duration.ofNanos(System.nanoTime() - startNanos));
+  }
+
+  /** Reports the line and the numbers. Never blocks. */
+  public void report(long done, ProgressListener to) {
+    to.onLine(report(done));
+    to.onCopied(done, total());
+  }
+
+  /** Returns the number of all keys; empty until a report has counted them. */
+  public OptionalLong total() {
+    long known = total == null ? 0 : total.exceptionally(failure -> 0L).getNow(0L);
+    return known == 0 ? OptionalLong.empty() : OptionalLong.of(known);
   }
 
   /** Formats the progress; a total of 0 is unknown. Pure. */

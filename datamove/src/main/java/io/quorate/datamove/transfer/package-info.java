@@ -1,4 +1,4 @@
-/** What all copies share: batches, retries and progress. Internal to this module. */
+/** What all copies share: batches, retries and progress.  */
 @NullMarked
 package io.quorate.datamove.transfer;
 

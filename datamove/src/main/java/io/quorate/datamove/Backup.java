@@ -1,0 +1,58 @@
+package io.quorate.datamove;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.backup.BackupLoop;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.ProgressListener;
+
+/** Writes all keys as of one revision, with leases, users and roles. Not thread-safe. */
+public final class Backup {
+  private final QuorateClient client;
+  private final FileStorage target;
+  private int parallel = 4;
+  private long bytesPerSecond;
+  private ProgressListener listener = new ProgressListener() {};
+
+  private Backup(QuorateClient client, FileStorage target) {
+    this.client = client;
+    this.target = target;
+  }
+
+  /** Prepares a backup into a place that is empty or does not exist. */
+  public static Backup of(QuorateClient client, FileStorage target) {
+    return new Backup(client, target);
+  }
+
+  /** Sets the number of ranges that are read at the same time. Default: 4. */
+  public Backup parallel(int parallel) {
+    this.parallel = parallel;
+    return this;
+  }
+
+  /** Limits the rate. Default: 0, no limit. */
+  public Backup bytesPerSecond(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+    return this;
+  }
+
+  /** Sets the receiver of the progress. Default: none. */
+  public Backup listener(ProgressListener listener) {
+    this.listener = listener;
+    return this;
+  }
+
+  /**
+   * A complete backup.
+   *
+   * @param bytes size of all files
+   */
+  public record Result(long revision, long keys, long leases, long bytes, int files) {}
+
+  /** Runs the backup. If it throws {@link BackupException} or an exception of the client, there is no valid backup. */
+  public Result run() {
+    BackupLoop.Taken taken =
+        new BackupLoop(client, target, parallel, bytesPerSecond, listener).run();
+    return new Result(taken.revision(), taken.keys(), taken.leases(), taken.bytes(), taken.files());
+  }
+}

@@ -1,0 +1,101 @@
+package io.quorate.datamove;
+
+import io.quorate.client.QuorateClient;
+import io.quorate.datamove.backup.BackupSource;
+import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.PrefixRestore;
+import io.quorate.datamove.backup.RestoreLoop;
+import io.quorate.datamove.backup.RestoreOptions;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.model.Bytes;
+
+/** Restores a backup, a snapshot or a revision of an archive. Not thread-safe. */
+public final class Restore {
+  private final BackupSource source;
+  private final QuorateClient target;
+  private int parallel = 4;
+  private long bytesPerSecond;
+  private boolean resume;
+  private long bumpRevision;
+  private boolean withoutAuth;
+  private ProgressListener listener = new ProgressListener() {};
+
+  private Restore(BackupSource source, QuorateClient target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  /** Prepares the restore of a backup. */
+  public static Restore of(FileStorage backup, QuorateClient target) {
+    return new Restore(BackupStore.open(backup), target);
+  }
+
+  /** Prepares the restore of any source, which remains open. */
+  public static Restore of(BackupSource source, QuorateClient target) {
+    return new Restore(source, target);
+  }
+
+  /** Sets the number of files that are restored at the same time. Default: 4. */
+  public Restore parallel(int parallel) {
+    this.parallel = parallel;
+    return this;
+  }
+
+  /** Limits the rate. Default: 0, no limit. */
+  public Restore bytesPerSecond(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+    return this;
+  }
+
+  /** Sets whether to continue an interrupted restore; otherwise the target must have no keys. Default: false. */
+  public Restore resume(boolean resume) {
+    this.resume = resume;
+    return this;
+  }
+
+  /** Skips revisions after the backup's, so that no revision of the lost cluster recurs. Default: 0. */
+  public Restore bumpRevision(long bumpRevision) {
+    this.bumpRevision = bumpRevision;
+    return this;
+  }
+
+  /** Sets whether to leave out users and roles, and to accept a target without authentication. Default: false. */
+  public Restore withoutAuth(boolean withoutAuth) {
+    this.withoutAuth = withoutAuth;
+    return this;
+  }
+
+  /** Sets the receiver of the progress. Default: none. */
+  public Restore listener(ProgressListener listener) {
+    this.listener = listener;
+    return this;
+  }
+
+  /**
+   * A complete restore.
+   *
+   * @param revision revision of the source
+   */
+  public record Result(long revision, long keys, long leases) {}
+
+  /** Restores everything into a new cluster. Keys keep their revisions. After a failure, the restore can be resumed. */
+  public Result run() {
+    RestoreLoop.Restored restored = new RestoreLoop(target, source, options(), listener).run();
+    return new Result(restored.revision(), restored.keys(), restored.leases());
+  }
+
+  /**
+   * Restores the keys with a prefix into a cluster that is in use. They get new revisions.
+   *
+   * @param into replaces the prefix; keys under another name do not expire
+   * @return the number of keys
+   */
+  public long runPrefix(Bytes prefix, Bytes into) {
+    return new PrefixRestore(target, source, prefix, into, options(), listener).run();
+  }
+
+  private RestoreOptions options() {
+    return new RestoreOptions(parallel, bytesPerSecond, resume, bumpRevision, withoutAuth);
+  }
+}
