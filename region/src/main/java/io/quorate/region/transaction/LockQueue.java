@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +76,9 @@ public final class LockQueue<W> {
 
   private final long reservationNanos;
   private final Map<Bytes, Line<W>> lines = new HashMap<>();
-  /** Requests without a turn. */
+  /** Requests without a turn that wait for one key. */
+  private final Map<Bytes, List<Waiter<W>>> atKeys = new HashMap<>();
+  /** Requests that wait for a range. */
   private final List<Waiter<W>> others = new ArrayList<>();
 
   private int size;
@@ -91,7 +94,7 @@ public final class LockQueue<W> {
 
   /** Returns whether there are neither waiting requests nor turns. */
   public boolean isIdle() {
-    return lines.isEmpty() && others.isEmpty();
+    return lines.isEmpty() && atKeys.isEmpty() && others.isEmpty();
   }
 
   public int size() {
@@ -105,7 +108,10 @@ public final class LockQueue<W> {
     }
     size++;
     if (!one.turn()) {
-      others.add(one);
+      (one.range().isSingle()
+              ? atKeys.computeIfAbsent(one.range().start(), key -> new ArrayList<>())
+              : others)
+          .add(one);
       return true;
     }
     List<Waiter<W>> line = lines.computeIfAbsent(one.range().start(), key -> new Line<>()).waiting;
@@ -146,7 +152,12 @@ public final class LockQueue<W> {
 
   /** Removes and returns the requests that are served now. */
   public List<Served<W>> due(LockView locks, long now) {
-    return due(List.copyOf(lines.keySet()), locks, now);
+    return due(
+        Stream.concat(atKeys.keySet().stream(), lines.keySet().stream())
+            .distinct()
+            .toList(),
+        locks,
+        now);
   }
 
   /** Serves requests like {@link #due(LockView, long)}, if only these keys have changed. */
@@ -154,6 +165,13 @@ public final class LockQueue<W> {
     List<Served<W>> due = new ArrayList<>();
     serve(others, null, locks, now, due);
     for (Bytes key : keys) {
+      List<Waiter<W>> waiting = atKeys.get(key);
+      if (waiting != null) {
+        serve(waiting, null, locks, now, due);
+        if (waiting.isEmpty()) {
+          atKeys.remove(key);
+        }
+      }
       Line<W> line = lines.get(key);
       if (line != null) {
         line.reservations.removeIf(reservation -> now - reservation.until() >= 0);
@@ -202,6 +220,8 @@ public final class LockQueue<W> {
   public List<W> takeAll() {
     List<W> all = new ArrayList<>(others.stream().map(Waiter::what).toList());
     lines.values().forEach(line -> line.waiting.forEach(one -> all.add(one.what())));
+    atKeys.values().forEach(waiting -> waiting.forEach(one -> all.add(one.what())));
+    atKeys.clear();
     lines.clear();
     others.clear();
     size = 0;
