@@ -9,13 +9,12 @@ import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
-import io.quorate.model.Protocol;
+import io.quorate.model.TxnValidation;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Validates transactions without data, with etcd's error messages (etcd server/etcdserver/api/v3rpc/key.go,
@@ -26,13 +25,7 @@ final class TxnRules {
 
   /** Returns the error if the transaction is invalid. */
   static Optional<RefusedException> check(Txn txn) {
-    Optional<RefusedException> refused = checkTxn(txn, Protocol.MAX_TXN_OPERATIONS);
-    if (refused.isPresent()) {
-      return refused;
-    }
-    return Footprint.of(txn.success()).clash || Footprint.of(txn.failure()).clash
-        ? refusal(RefusalCode.DUPLICATE_KEY, "etcdserver: duplicate key given in txn request")
-        : Optional.empty();
+    return new Rules().check(txn);
   }
 
   /** Creates an error with etcd's message. */
@@ -50,40 +43,14 @@ final class TxnRules {
         .build());
   }
 
-  /** The size of the largest list at each nesting level reduces the limit for the levels below it. */
-  private static Optional<RefusedException> checkTxn(Txn txn, int budget) {
-    int largest = Math.max(
-        txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));
-    if (largest > budget) {
-      return refusal(
-          RefusalCode.TOO_MANY_OPERATIONS, "etcdserver: too many operations in txn request");
-    }
-    for (Compare compare : txn.compares()) {
-      if (isMissing(compare.range())) {
-        return keyMissing();
-      }
-    }
-    for (List<TxnOp> branch : List.of(txn.success(), txn.failure())) {
-      for (TxnOp op : branch) {
-        Optional<RefusedException> refused = op instanceof TxnOp.Nested nested
-            ? checkTxn(nested.txn(), budget - largest)
-            : checkOperation(op);
-        if (refused.isPresent()) {
-          return refused;
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
   /** Returns the error if an operation that is no nested transaction is invalid. */
   static Optional<RefusedException> checkOperation(TxnOp op) {
     if (op instanceof TxnOp.Put put) {
       return checkPut(put);
     }
     boolean missing = (op instanceof TxnOp.Update update && update.key().isEmpty())
-        || (op instanceof TxnOp.Range read && isMissing(read.range()))
-        || (op instanceof TxnOp.Delete delete && isMissing(delete.range()));
+        || (op instanceof TxnOp.Range read && TxnValidation.isKeyMissing(read.range()))
+        || (op instanceof TxnOp.Delete delete && TxnValidation.isKeyMissing(delete.range()));
     return missing ? keyMissing() : Optional.empty();
   }
 
@@ -137,61 +104,50 @@ final class TxnRules {
         options.ignoreLease() ? old.ttlMillis() : options.ttlMillis());
   }
 
-  private static boolean isMissing(KeyRange range) {
-    return range.start().isEmpty() && range.isSingle();
-  }
-
   private static Optional<RefusedException> keyMissing() {
     return refusal(RefusalCode.KEY_NOT_PROVIDED, "etcdserver: key is not provided");
   }
 
-  /** Keys that are put and ranges that are deleted on one path. Detects keys that are put twice, or put and deleted. */
-  private static final class Footprint {
-    private final TreeSet<Bytes> puts = new TreeSet<>();
-    private final List<KeyRange> deletes = new ArrayList<>();
-    private boolean clash;
+  private static final class Rules extends TxnValidation<Txn, TxnOp, RefusedException> {
+    @Override
+    protected List<KeyRange> compared(Txn txn) {
+      return txn.compares().stream().map(Compare::range).toList();
+    }
 
-    static Footprint of(List<TxnOp> operations) {
-      Footprint all = new Footprint();
-      for (TxnOp op : operations) {
-        if (op instanceof TxnOp.Put put) {
-          all.clash |= !all.puts.add(put.key()) || all.deletes(put.key());
-        } else if (op instanceof TxnOp.Update update) {
-          all.clash |= !all.puts.add(update.key()) || all.deletes(update.key());
-        } else if (op instanceof TxnOp.Delete delete) {
-          all.clash |= all.puts(delete.range());
-          all.deletes.add(delete.range());
-        } else if (op instanceof TxnOp.Nested nested) {
-          all.either(of(nested.txn().success()), of(nested.txn().failure()));
-        }
+    @Override
+    protected List<TxnOp> success(Txn txn) {
+      return txn.success();
+    }
+
+    @Override
+    protected List<TxnOp> failure(Txn txn) {
+      return txn.failure();
+    }
+
+    @Override
+    protected Optional<Txn> nested(TxnOp operation) {
+      return operation instanceof TxnOp.Nested inner ? Optional.of(inner.txn()) : Optional.empty();
+    }
+
+    @Override
+    protected Optional<RefusedException> checkOperation(TxnOp operation) {
+      return TxnRules.checkOperation(operation);
+    }
+
+    @Override
+    protected void addWrites(TxnOp operation, Consumer<Bytes> puts, Consumer<KeyRange> deletes) {
+      if (operation instanceof TxnOp.Put put) {
+        puts.accept(put.key());
+      } else if (operation instanceof TxnOp.Update update) {
+        puts.accept(update.key());
+      } else if (operation instanceof TxnOp.Delete delete) {
+        deletes.accept(delete.range());
       }
-      return all;
     }
 
-    private boolean deletes(Bytes key) {
-      return deletes.stream().anyMatch(range -> range.contains(key));
-    }
-
-    private boolean puts(KeyRange range) {
-      Bytes first = range.isEmpty() ? null : puts.ceiling(range.start());
-      return first != null && range.contains(first);
-    }
-
-    /**
-     * Adds two branches of which only one will run. They may conflict with the operations here, but not with each
-     * other.
-     */
-    private void either(Footprint left, Footprint right) {
-      clash |= left.clash || right.clash || clashes(left) || clashes(right);
-      puts.addAll(left.puts);
-      puts.addAll(right.puts);
-      deletes.addAll(left.deletes);
-      deletes.addAll(right.deletes);
-    }
-
-    private boolean clashes(Footprint other) {
-      return other.puts.stream().anyMatch(key -> puts.contains(key) || deletes(key))
-          || other.deletes.stream().anyMatch(this::puts);
+    @Override
+    protected RefusedException refusal(RefusalCode code, String message) {
+      return TxnRules.refusal(code, message).orElseThrow();
     }
   }
 }

@@ -3,11 +3,12 @@ package io.quorate.region.command;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.TxnValidation;
+import io.quorate.proto.RefusalCode;
 import io.quorate.region.mvcc.RangeQuery;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Validates requests without the state, before they enter the log (etcd server/etcdserver/api/v3rpc/key.go). Stateless.
@@ -36,9 +37,7 @@ public final class Validation {
   }
 
   static Optional<Refusal> checkKey(KeyRange range) {
-    return range.start().isEmpty() && range.isSingle()
-        ? Optional.of(Refusal.KEY_NOT_PROVIDED)
-        : FINE;
+    return TxnValidation.isKeyMissing(range) ? Optional.of(Refusal.KEY_NOT_PROVIDED) : FINE;
   }
 
   /** Returns a refusal if a key cannot have this time to live. */
@@ -52,94 +51,44 @@ public final class Validation {
   }
 
   static Optional<Refusal> checkTxn(Txn txn) {
-    return checkTxn(txn, Protocol.MAX_TXN_OPERATIONS).or(() -> checkKeys(txn));
+    return new Rules().check(txn);
   }
 
-  /**
-   * Checks the number of operations as etcd does: each nesting level reduces the limit for the levels below by the size
-   * of its largest list.
-   */
-  private static Optional<Refusal> checkTxn(Txn txn, int budget) {
-    int largest = Math.max(
-        txn.compares().size(), Math.max(txn.success().size(), txn.failure().size()));
-    if (largest > budget) {
-      return Optional.of(Refusal.TOO_MANY_OPERATIONS);
-    }
-    for (Compare compare : txn.compares()) {
-      Optional<Refusal> refusal = checkKey(compare.range());
-      if (refusal.isPresent()) {
-        return refusal;
-      }
-    }
-    for (List<Operation> branch : List.of(txn.success(), txn.failure())) {
-      for (Operation operation : branch) {
-        Optional<Refusal> refusal = operation instanceof Txn nested
-            ? checkTxn(nested, budget - largest)
-            : operation.malformed();
-        if (refusal.isPresent()) {
-          return refusal;
-        }
-      }
-    }
-    return FINE;
-  }
-
-  private static Optional<Refusal> checkKeys(Txn txn) {
-    return footprint(txn.success()).clash || footprint(txn.failure()).clash
-        ? Optional.of(Refusal.DUPLICATE_KEY)
-        : FINE;
-  }
-
-  /** Collects what all these operations together would write. */
-  private static Footprint footprint(List<Operation> operations) {
-    Footprint all = new Footprint();
-    for (Operation operation : operations) {
-      if (operation instanceof Txn txn) {
-        all.either(footprint(txn.success()), footprint(txn.failure()));
-      } else {
-        operation.addWritten(operation.addsData() ? key -> all.put(key.start()) : all::delete);
-      }
-    }
-    return all;
-  }
-
-  /** Keys put and ranges deleted on one path. Detects a key that is put twice, or put and deleted. */
-  private static final class Footprint {
-    private final TreeSet<Bytes> puts = new TreeSet<>();
-    private final List<KeyRange> deletes = new ArrayList<>();
-    private boolean clash;
-
-    void put(Bytes key) {
-      clash |= !puts.add(key) || deletes.stream().anyMatch(range -> range.contains(key));
+  private static final class Rules extends TxnValidation<Txn, Operation, Refusal> {
+    @Override
+    protected List<KeyRange> compared(Txn txn) {
+      return txn.compares().stream().map(Compare::range).toList();
     }
 
-    void delete(KeyRange range) {
-      clash |= puts(range);
-      deletes.add(range);
+    @Override
+    protected List<Operation> success(Txn txn) {
+      return txn.success();
     }
 
-    private boolean puts(KeyRange range) {
-      Bytes first = range.isEmpty() ? null : puts.ceiling(range.start());
-      return first != null && range.contains(first);
+    @Override
+    protected List<Operation> failure(Txn txn) {
+      return txn.failure();
     }
 
-    /**
-     * Adds two branches of which only one will run. They may conflict with the operations collected so far, but not
-     * with each other.
-     */
-    void either(Footprint left, Footprint right) {
-      clash |= left.clash || right.clash || clashes(left) || clashes(right);
-      puts.addAll(left.puts);
-      puts.addAll(right.puts);
-      deletes.addAll(left.deletes);
-      deletes.addAll(right.deletes);
+    @Override
+    protected Optional<Txn> nested(Operation operation) {
+      return operation instanceof Txn txn ? Optional.of(txn) : Optional.empty();
     }
 
-    private boolean clashes(Footprint other) {
-      return other.puts.stream()
-              .anyMatch(key ->
-                  puts.contains(key) || deletes.stream().anyMatch(range -> range.contains(key)))
-          || other.deletes.stream().anyMatch(this::puts);
+    @Override
+    protected Optional<Refusal> checkOperation(Operation operation) {
+      return operation.malformed();
+    }
+
+    @Override
+    protected void addWrites(
+        Operation operation, Consumer<Bytes> puts, Consumer<KeyRange> deletes) {
+      operation.addWritten(operation.addsData() ? key -> puts.accept(key.start()) : deletes);
+    }
+
+    @Override
+    protected Refusal refusal(RefusalCode code, String message) {
+      return new Refusal(code, message, 0);
     }
   }
 }
