@@ -14,8 +14,7 @@ public final class BackgroundBudget {
   /** Kinds of work whose turns take about the same time. */
   public enum Work {
     IMPORT,
-    EXPIRY,
-    LEASE_KEYS
+    EXPIRY
   }
 
   /** No turn waits longer, so that background work always makes progress. */

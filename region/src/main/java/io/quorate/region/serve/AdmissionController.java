@@ -112,8 +112,7 @@ final class AdmissionController {
       return;
     }
     switch (message.getBodyCase()) {
-      case IMPORT_KEYS, RESTORE -> admitInBackground(Work.IMPORT, request, sink, deadline);
-      case LEASE_STRIP -> admitInBackground(Work.LEASE_KEYS, request, sink, deadline);
+      case IMPORT_KEYS, RESTORE -> admitInBackground(request, sink, deadline);
       case GET, PUT, UPDATE, APPEND, RANGE, TXN, PREWRITE -> {
         budget.onRequest(now);
         admit(request, sink, deadline);
@@ -122,10 +121,9 @@ final class AdmissionController {
     }
   }
 
-  private void admitInBackground(
-      Work work, RegionRequest request, Consumer<Response> sink, long deadline) {
+  private void admitInBackground(RegionRequest request, Consumer<Response> sink, long deadline) {
     background.run(
-        work,
+        Work.IMPORT,
         done -> admit(
             request,
             response -> {

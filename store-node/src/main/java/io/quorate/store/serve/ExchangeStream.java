@@ -127,7 +127,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.onEnd = onEnd;
     this.loop = loopOfThisThread();
     this.gate = gate;
-    this.admission = new StreamAdmission(gate, loop);
+    this.admission = new StreamAdmission(gate, loop, System::nanoTime);
     this.tenantOfClient = tenantOfClient;
     call.disableAutoRequest();
     call.setOnReadyHandler(this::scheduleDrain);

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
  * Passes the requests of one stream through the store's {@link FairGate}, in their order. Owner: {@link ExchangeStream}.
@@ -24,11 +25,13 @@ final class StreamAdmission {
 
   private final FairGate gate;
   private final Executor loop;
+  private final LongSupplier clock;
 
   /** Requests that wait in the gate or for the event loop. Later ones must not pass them. */
   private final AtomicInteger deferred = new AtomicInteger();
 
-  StreamAdmission(FairGate gate, Executor loop) {
+  StreamAdmission(FairGate gate, Executor loop, LongSupplier clock) {
+    this.clock = clock;
     this.gate = gate;
     this.loop = loop;
   }
@@ -50,7 +53,7 @@ final class StreamAdmission {
   }
 
   void defer(Ticket ticket, Request request, Next next) {
-    long since = System.nanoTime();
+    long since = clock.getAsLong();
     deferred.incrementAndGet();
     gate.enqueue(ticket, () -> {
       try {
@@ -62,7 +65,7 @@ final class StreamAdmission {
   }
 
   private void resume(Request request, long since, Next next) {
-    long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    long waited = TimeUnit.NANOSECONDS.toMillis(clock.getAsLong() - since);
     long timeout = Integer.toUnsignedLong(request.getTimeoutMs());
     if (timeout == 0 || waited == 0) {
       next.start(request);

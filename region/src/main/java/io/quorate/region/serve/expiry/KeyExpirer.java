@@ -177,7 +177,8 @@ public final class KeyExpirer {
       return;
     }
     current.proposing = true;
-    if (yields) {
+    // Without a backlog the command is small, and its keys should not wait for other regions.
+    if (yields && current.queue.nextDeadline() <= now()) {
       turns.run(BackgroundBudget.Work.EXPIRY, done -> submit(current, expired, done));
     } else {
       submit(current, expired, () -> {});
