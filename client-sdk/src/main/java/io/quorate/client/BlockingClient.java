@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.txn.BlockingTransaction;
+import io.quorate.client.txn.CallerThreadTransaction;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionStatus;
@@ -21,15 +22,28 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link QuorateClient} with blocking methods: the same requests, deadlines and exceptions. Thread-safe, but must not
+ * A {@link KvClient} with blocking methods: the same requests, deadlines and exceptions. Thread-safe, but must not
  * be called on the client's I/O threads. The I/O thread wakes the waiting thread directly.
  */
 @Api
 public final class BlockingClient {
-  private final QuorateClient client;
+  private final KvClient client;
 
-  BlockingClient(QuorateClient client) {
+  BlockingClient(KvClient client) {
     this.client = client;
+  }
+
+  /** Executes any operation. The function of a transaction runs on the client's callback threads. */
+  public <R> R execute(Operation<R> operation) {
+    return execute(
+        operation,
+        operation.kind() == OperationKind.TRANSACT
+            ? RequestOptions.DEFAULT
+            : RequestOptions.INLINE);
+  }
+
+  private <R> R execute(Operation<R> operation, RequestOptions options) {
+    return CallResults.await(client.execute(operation, options), operation.writes());
   }
 
   public PutResult put(Bytes key, Bytes value) {
@@ -37,7 +51,7 @@ public final class BlockingClient {
   }
 
   public PutResult put(Bytes key, Bytes value, PutOptions options) {
-    return CallResults.await(client.keys().put(key, value, options, /* direct= */ true), true);
+    return execute(new TxnOp.Put(key, value, options));
   }
 
   public PutResult put(Bytes key, Bytes value, Duration ttl) {
@@ -49,46 +63,39 @@ public final class BlockingClient {
   }
 
   public long putAll(Map<Bytes, Bytes> values, PutOptions options) {
-    return CallResults.await(client.keys().putAll(values, options), true);
+    return execute(new Operation.PutAll(values, options));
   }
 
   public NumberResult add(Bytes key, long delta) {
-    return update(TxnOp.add(key, delta));
+    return execute((TxnOp.Update) TxnOp.add(key, delta));
   }
 
   public NumberResult min(Bytes key, long number) {
-    return update(TxnOp.min(key, number));
+    return execute((TxnOp.Update) TxnOp.min(key, number));
   }
 
   public NumberResult max(Bytes key, long number) {
-    return update(TxnOp.max(key, number));
-  }
-
-  private NumberResult update(TxnOp update) {
-    return CallResults.await(client.keys().update(update, /* direct= */ true), true);
+    return execute((TxnOp.Update) TxnOp.max(key, number));
   }
 
   public AppendResult append(Bytes prefix, Bytes value) {
-    return CallResults.await(
-        client.keys().append(TxnOp.append(prefix, value), /* direct= */ true), true);
+    return execute((TxnOp.Append) TxnOp.append(prefix, value));
   }
 
   public AppendResult append(Bytes prefix, Bytes value, Duration ttl) {
-    return CallResults.await(
-        client.keys().append(TxnOp.append(prefix, value, ttl), /* direct= */ true), true);
+    return execute((TxnOp.Append) TxnOp.append(prefix, value, ttl));
   }
 
   public Map<Bytes, KeyValue> getAll(Collection<Bytes> keys) {
-    return CallResults.await(client.keys().getAll(keys), false);
+    return execute(new Operation.GetAll(List.copyOf(keys)));
   }
 
   public Optional<KeyValue> get(Bytes key) {
-    return CallResults.await(client.keys().get(key, Optional.empty(), /* direct= */ true), false);
+    return execute(new Operation.Get(key));
   }
 
   public Optional<KeyValue> get(Bytes key, Duration timeout) {
-    return CallResults.await(
-        client.keys().get(key, Optional.of(timeout), /* direct= */ true), false);
+    return execute(new Operation.Get(key), RequestOptions.INLINE.withTimeout(timeout));
   }
 
   public DeleteResult delete(Bytes key) {
@@ -96,8 +103,7 @@ public final class BlockingClient {
   }
 
   public DeleteResult deleteRange(KeyRange range, DeleteOptions options) {
-    return CallResults.await(
-        client.delete(range, options, /* direct= */ true, AnswerMemory.UNLIMITED), true);
+    return execute(new TxnOp.Delete(range, options));
   }
 
   public RangeResult range(KeyRange range) {
@@ -105,19 +111,21 @@ public final class BlockingClient {
   }
 
   public RangeResult range(KeyRange range, RangeOptions options) {
-    return CallResults.await(client.rangeDirect(range, options, AnswerMemory.UNLIMITED), false);
+    return execute(new TxnOp.Range(range, options));
   }
 
   public long count(KeyRange range) {
     return range(range, RangeOptions.DEFAULT.withCountOnly()).count();
   }
 
+  /** Compacts the history of the whole cluster, see {@link QuorateClient#compact}. */
   public void compact(long revision) {
-    var unused = CallResults.await(client.compactDirect(revision).thenApply(done -> true), true);
+    var unused =
+        CallResults.await(client.base().compactDirect(revision).thenApply(done -> true), true);
   }
 
   public Snapshot snapshot() {
-    return CallResults.await(client.snapshotDirect(), false);
+    return client.snapshotAt(execute(new Operation.Revision()));
   }
 
   public BlockingLeases leases() {
@@ -128,7 +136,7 @@ public final class BlockingClient {
   public BlockingWatch watch(KeyRange range, WatchOptions options) {
     BlockingWatch watch = new BlockingWatch(client, range, options);
     try {
-      var unused = CallResults.await(client.withinTimeout(watch.started()), false);
+      var unused = CallResults.await(client.base().withinTimeout(watch.started()), false);
       return watch;
     } catch (RuntimeException e) {
       watch.close();
@@ -137,13 +145,13 @@ public final class BlockingClient {
   }
 
   public TxnBuilder<TxnResult> txn() {
-    return new TxnBuilder<>((txn, timeout) -> CallResults.await(
-        client.commit(txn, timeout, /* direct= */ true, AnswerMemory.UNLIMITED), txn.writes()));
+    return new TxnBuilder<>((txn, timeout) ->
+        execute(new TxnOp.Nested(txn), RequestOptions.INLINE.withTimeout(timeout)));
   }
 
   /** Same as {@link #transact(Function, Duration)}, with the client's request timeout. */
   public <T> Committed<T> transact(Function<BlockingTransaction, T> body) {
-    return transact(body, client.config().requestTimeout());
+    return transact(body, client.base().config().requestTimeout());
   }
 
   /**
@@ -154,14 +162,17 @@ public final class BlockingClient {
    * @param timeout of all attempts together
    */
   public <T> Committed<T> transact(Function<BlockingTransaction, T> body, Duration timeout) {
-    return client
-        .transactions()
-        .transact(body, System.nanoTime() + timeout.toNanos(), CallResults::await);
+    return CallerThreadTransaction.run(
+        body,
+        CallResults::await,
+        (function, caller) -> client.execute(
+            new Operation.Transact<>(function),
+            RequestOptions.DEFAULT.withTimeout(timeout).withExecutor(caller)));
   }
 
   /** Returns the outcome of a transaction that failed with {@link OutcomeUnknownException}. */
   public TransactionStatus transactionStatus(TransactionId id) {
-    return CallResults.await(client.transactionStatus(id), false);
+    return CallResults.await(client.base().transactionStatus(id), false);
   }
 
   /** Iterates over a range in key order at one revision. The next page is fetched while the current one is read. */

@@ -27,7 +27,7 @@ public final class BlockingWatch implements AutoCloseable {
 
   private volatile @Nullable Throwable failure;
 
-  BlockingWatch(QuorateClient client, KeyRange range, WatchOptions options) {
+  BlockingWatch(KvClient client, KeyRange range, WatchOptions options) {
     WatchListener listener = new WatchListener() {
       @Override
       public void onUpdate(WatchUpdate update) {

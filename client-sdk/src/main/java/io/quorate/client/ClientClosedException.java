@@ -19,7 +19,7 @@ public final class ClientClosedException extends QuorateException {
   }
 
   @Override
-  public ClientClosedException rethrown() {
+  ClientClosedException copy() {
     return new ClientClosedException(this);
   }
 }

@@ -189,6 +189,21 @@ public record ClientConfig(
     return with(builder -> builder.pageKeys = keys);
   }
 
+  /** Sets the policy after a failed attempt. */
+  public ClientConfig withRetry(RetryPolicy policy) {
+    return with(builder -> builder.retry = policy);
+  }
+
+  /** Sets the maximum number of regions that one range request reads at the same time. */
+  public ClientConfig withScanParallelism(int regions) {
+    return with(builder -> builder.scanParallelism = regions);
+  }
+
+  /** Sets the number of threads that complete futures, unless an executor is given. */
+  public ClientConfig withCallbackThreads(int threads) {
+    return with(builder -> builder.callbackThreads = threads);
+  }
+
   public ClientConfig withTransport(TransportConfig config) {
     return with(builder -> builder.transport = config);
   }
@@ -257,6 +272,9 @@ public record ClientConfig(
     private Duration attemptTimeout = ClientConfig.this.attemptTimeout;
     private int maxRequestBytes = ClientConfig.this.maxRequestBytes;
     private StoreLimits limits = ClientConfig.this.limits;
+    private RetryPolicy retry = ClientConfig.this.retry;
+    private int scanParallelism = ClientConfig.this.scanParallelism;
+    private int callbackThreads = ClientConfig.this.callbackThreads;
     private int pageKeys = ClientConfig.this.pageKeys;
     private TransportConfig transport = ClientConfig.this.transport;
     private Optional<Executor> callbackExecutor = ClientConfig.this.callbackExecutor;

@@ -21,7 +21,7 @@ public final class InlineClient {
   }
 
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-    return client.keys().put(key, value, options, /* direct= */ true);
+    return client.execute(new TxnOp.Put(key, value, options), RequestOptions.INLINE);
   }
 
   public CompletableFuture<DeleteResult> deleteRange(KeyRange range, DeleteOptions options) {
@@ -34,13 +34,11 @@ public final class InlineClient {
    */
   public CompletableFuture<DeleteResult> deleteRange(
       KeyRange range, DeleteOptions options, AnswerMemory memory) {
-    return client.delete(range, options, /* direct= */ true, memory);
+    return client
+        .operations()
+        .execute(new TxnOp.Delete(range, options), RequestOptions.INLINE, memory);
   }
 
-  /**
-   * Reads a range. The future may fail with a {@link java.util.concurrent.CompletionException} that wraps the client's
-   * exception.
-   */
   public CompletableFuture<RangeResult> range(KeyRange range, RangeOptions options) {
     return range(range, options, AnswerMemory.UNLIMITED);
   }
@@ -48,7 +46,9 @@ public final class InlineClient {
   /** Same as {@link #range(KeyRange, RangeOptions)}, with a memory limit for the result. */
   public CompletableFuture<RangeResult> range(
       KeyRange range, RangeOptions options, AnswerMemory memory) {
-    return client.rangeDirect(range, options, memory);
+    return client
+        .operations()
+        .execute(new TxnOp.Range(range, options), RequestOptions.INLINE, memory);
   }
 
   public TxnBuilder<CompletableFuture<TxnResult>> txn() {
@@ -60,7 +60,8 @@ public final class InlineClient {
    * written.
    */
   public TxnBuilder<CompletableFuture<TxnResult>> txn(AnswerMemory memory) {
-    return new TxnBuilder<>(
-        (txn, timeout) -> client.commit(txn, timeout, /* direct= */ true, memory));
+    return new TxnBuilder<>((txn, timeout) -> client
+        .operations()
+        .execute(new TxnOp.Nested(txn), RequestOptions.INLINE.withTimeout(timeout), memory));
   }
 }

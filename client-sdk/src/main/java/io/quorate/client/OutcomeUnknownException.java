@@ -42,7 +42,7 @@ public final class OutcomeUnknownException extends QuorateException {
   }
 
   @Override
-  public OutcomeUnknownException rethrown() {
+  OutcomeUnknownException copy() {
     return new OutcomeUnknownException(this);
   }
 }

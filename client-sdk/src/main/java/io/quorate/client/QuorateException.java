@@ -20,5 +20,9 @@ public abstract sealed class QuorateException extends RuntimeException
   }
 
   /** Returns a copy with the stack trace of the calling thread, to throw after waiting for a future. */
-  public abstract QuorateException rethrown();
+  public final QuorateException rethrown() {
+    return copy();
+  }
+
+  abstract QuorateException copy();
 }

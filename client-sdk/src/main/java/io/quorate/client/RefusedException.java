@@ -78,7 +78,7 @@ public final class RefusedException extends QuorateException {
   }
 
   @Override
-  public RefusedException rethrown() {
+  RefusedException copy() {
     return new RefusedException(this);
   }
 }

@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The whole keyspace at one revision. Holds no resources and needs no closing. It is readable until that revision is
+ * A keyspace at one revision. Holds no resources and needs no closing. It is readable until that revision is
  * compacted; after that, reads fail with {@code COMPACTED}. Thread-safe.
  */
 @Api
 public final class Snapshot {
-  private final QuorateClient client;
+  private final KvClient client;
   private final long revision;
 
-  Snapshot(QuorateClient client, long revision) {
+  Snapshot(KvClient client, long revision) {
     this.client = client;
     this.revision = revision;
   }

@@ -1,10 +1,9 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -25,20 +24,35 @@ public record Txn(List<Compare> compares, List<TxnOp> success, List<TxnOp> failu
 
   /** Returns whether any branch can write. */
   public boolean writes() {
-    return Stream.concat(success.stream(), failure.stream()).anyMatch(TxnOp::writes);
+    return branches().anyMatch(TxnOp::writes);
   }
 
-  /** Returns whether the test holds for an operation of any branch, at any depth. */
-  public boolean anyMatch(Predicate<TxnOp> test) {
-    return Stream.concat(success.stream(), failure.stream())
-        .anyMatch(
-            op -> op instanceof TxnOp.Nested nested ? nested.txn().anyMatch(test) : test.test(op));
+  /** Returns the operations of all branches at any depth, without the nested transactions themselves. */
+  public Stream<TxnOp> operations() {
+    return branches()
+        .flatMap(
+            op -> op instanceof TxnOp.Nested nested ? nested.txn().operations() : Stream.of(op));
   }
 
-  /** Passes every key range that a condition or an operation reads or writes to the consumer. */
-  public void ranges(Consumer<KeyRange> to) {
-    compares.forEach(compare -> to.accept(compare.range()));
-    success.forEach(op -> op.ranges(to));
-    failure.forEach(op -> op.ranges(to));
+  private Stream<TxnOp> branches() {
+    return Stream.concat(success.stream(), failure.stream());
+  }
+
+  List<Access> accesses() {
+    List<Access> all = new ArrayList<>();
+    compares.forEach(compare -> all.add(Access.read(compare.range())));
+    success.forEach(op -> all.addAll(op.accesses()));
+    failure.forEach(op -> all.addAll(op.accesses()));
+    return Collections.unmodifiableList(all);
+  }
+
+  long sizeBytes() {
+    long bytes = branches().mapToLong(TxnOp::sizeBytes).sum();
+    for (Compare compare : compares) {
+      bytes += (long) compare.range().start().length()
+          + compare.range().end().length()
+          + compare.value().length();
+    }
+    return bytes;
   }
 }

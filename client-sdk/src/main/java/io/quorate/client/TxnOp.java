@@ -6,14 +6,14 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
 import io.quorate.model.SequentialKeys;
-import io.quorate.proto.Operation;
 import io.quorate.proto.UpdateRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
-/** One operation in a branch of a transaction. */
+/** One operation in a branch of a transaction. Each is also an {@link Operation}, which can be executed alone. */
 @Api
-public sealed interface TxnOp {
+public sealed interface TxnOp extends OperationProperties {
   static TxnOp put(Bytes key, Bytes value) {
     return new Put(key, value, PutOptions.DEFAULT);
   }
@@ -22,7 +22,7 @@ public sealed interface TxnOp {
     return new Put(key, value, options);
   }
 
-  /** Adds to the number at a key, see {@link QuorateClient#add}. */
+  /** Adds to the number at a key, see {@link KvClient#add}. */
   static TxnOp add(Bytes key, long delta) {
     return new Update(key, new NumberChange(NumberChange.Kind.ADD, delta));
   }
@@ -37,7 +37,7 @@ public sealed interface TxnOp {
     return new Update(key, new NumberChange(NumberChange.Kind.MAX, number));
   }
 
-  /** Puts a sequential key, see {@link QuorateClient#append}. A transaction executes at most one append. */
+  /** Puts a sequential key, see {@link KvClient#append}. A transaction executes at most one append. */
   static TxnOp append(Bytes prefix, Bytes value) {
     return new Append(prefix, value, 0);
   }
@@ -67,37 +67,71 @@ public sealed interface TxnOp {
     return new Nested(nested);
   }
 
-  Operation message();
+  /**
+   * Returns the message for a region. Only the client needs it.
+   *
+   * @hidden
+   */
+  io.quorate.proto.Operation message();
 
-  /** Returns whether the operation can write. */
+  @Override
   boolean writes();
 
   /** Passes every key range that the operation reads or writes to the consumer. */
-  void ranges(Consumer<KeyRange> to);
+  default void ranges(Consumer<KeyRange> to) {
+    accesses().forEach(access -> to.accept(access.range()));
+  }
 
   /** Puts a key. */
-  record Put(Bytes key, Bytes value, PutOptions options) implements TxnOp {
+  record Put(Bytes key, Bytes value, PutOptions options) implements TxnOp, Operation<PutResult> {
     @Override
-    public Operation message() {
-      return Operation.newBuilder().setPut(Messages.put(key, value, options)).build();
+    public OperationKind kind() {
+      return OperationKind.PUT;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.write(KeyRange.single(key), options.previous()));
+    }
+
+    @Override
+    public long sizeBytes() {
+      return (long) key.length() + value.length();
+    }
+
+    @Override
+    public io.quorate.proto.Operation message() {
+      return io.quorate.proto.Operation.newBuilder()
+          .setPut(Messages.put(key, value, options))
+          .build();
     }
 
     @Override
     public boolean writes() {
       return true;
     }
-
-    @Override
-    public void ranges(Consumer<KeyRange> to) {
-      to.accept(KeyRange.single(key));
-    }
   }
 
   /** Changes the number at a key. */
-  record Update(Bytes key, NumberChange change) implements TxnOp {
+  record Update(Bytes key, NumberChange change) implements TxnOp, Operation<NumberResult> {
     @Override
-    public Operation message() {
-      return Operation.newBuilder()
+    public OperationKind kind() {
+      return OperationKind.UPDATE;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.write(KeyRange.single(key), /* alsoReads= */ true));
+    }
+
+    @Override
+    public long sizeBytes() {
+      return key.length();
+    }
+
+    @Override
+    public io.quorate.proto.Operation message() {
+      return io.quorate.proto.Operation.newBuilder()
           .setUpdate(
               UpdateRequest.newBuilder().setKey(key.toByteString()).setUpdate(change.message()))
           .build();
@@ -107,11 +141,6 @@ public sealed interface TxnOp {
     public boolean writes() {
       return true;
     }
-
-    @Override
-    public void ranges(Consumer<KeyRange> to) {
-      to.accept(KeyRange.single(key));
-    }
   }
 
   /**
@@ -119,10 +148,31 @@ public sealed interface TxnOp {
    *
    * @param ttlMillis time to live; 0 for none
    */
-  record Append(Bytes prefix, Bytes value, long ttlMillis) implements TxnOp {
-    /** Always throws: the client sends an append with the commit of its transaction. */
+  record Append(Bytes prefix, Bytes value, long ttlMillis)
+      implements TxnOp, Operation<AppendResult> {
     @Override
-    public Operation message() {
+    public OperationKind kind() {
+      return OperationKind.APPEND;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.write(SequentialKeys.after(prefix, 0), /* alsoReads= */ false));
+    }
+
+    @Override
+    public long sizeBytes() {
+      return (long) prefix.length() + value.length();
+    }
+
+    /**
+     * Always throws: the client sends an append with the commit of its transaction.
+     *
+     * @deprecated an append has no such message
+     */
+    @Deprecated
+    @Override
+    public io.quorate.proto.Operation message() {
       throw new UnsupportedOperationException(
           "an append is sent with the commit of its transaction");
     }
@@ -131,36 +181,58 @@ public sealed interface TxnOp {
     public boolean writes() {
       return true;
     }
-
-    @Override
-    public void ranges(Consumer<KeyRange> to) {
-      to.accept(SequentialKeys.after(prefix, 0));
-    }
   }
 
   /** Reads keys, including the writes of earlier operations in the branch. */
-  record Range(KeyRange range, RangeOptions options) implements TxnOp {
+  record Range(KeyRange range, RangeOptions options) implements TxnOp, Operation<RangeResult> {
     @Override
-    public Operation message() {
-      return Operation.newBuilder().setRange(Messages.range(range, options)).build();
+    public OperationKind kind() {
+      return OperationKind.RANGE;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.read(range));
+    }
+
+    @Override
+    public long sizeBytes() {
+      return (long) range.start().length() + range.end().length();
+    }
+
+    @Override
+    public io.quorate.proto.Operation message() {
+      return io.quorate.proto.Operation.newBuilder()
+          .setRange(Messages.range(range, options))
+          .build();
     }
 
     @Override
     public boolean writes() {
       return false;
     }
-
-    @Override
-    public void ranges(Consumer<KeyRange> to) {
-      to.accept(range);
-    }
   }
 
   /** Deletes keys. */
-  record Delete(KeyRange range, DeleteOptions options) implements TxnOp {
+  record Delete(KeyRange range, DeleteOptions options) implements TxnOp, Operation<DeleteResult> {
     @Override
-    public Operation message() {
-      return Operation.newBuilder()
+    public OperationKind kind() {
+      return OperationKind.DELETE;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.write(range, options.previous()));
+    }
+
+    @Override
+    public long sizeBytes() {
+      return (long) range.start().length() + range.end().length();
+    }
+
+    @Override
+    public io.quorate.proto.Operation message() {
+      return io.quorate.proto.Operation.newBuilder()
           .setDeleteRange(Messages.delete(range, options))
           .build();
     }
@@ -169,28 +241,33 @@ public sealed interface TxnOp {
     public boolean writes() {
       return true;
     }
-
-    @Override
-    public void ranges(Consumer<KeyRange> to) {
-      to.accept(range);
-    }
   }
 
-  /** A nested transaction. */
-  record Nested(Txn txn) implements TxnOp {
+  /** A transaction of conditions and operations, alone or within another one. */
+  record Nested(Txn txn) implements TxnOp, Operation<TxnResult> {
     @Override
-    public Operation message() {
-      return Operation.newBuilder().setTxn(Messages.txn(txn)).build();
+    public OperationKind kind() {
+      return OperationKind.TXN;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return txn.accesses();
+    }
+
+    @Override
+    public long sizeBytes() {
+      return txn.sizeBytes();
+    }
+
+    @Override
+    public io.quorate.proto.Operation message() {
+      return io.quorate.proto.Operation.newBuilder().setTxn(Messages.txn(txn)).build();
     }
 
     @Override
     public boolean writes() {
       return txn.writes();
-    }
-
-    @Override
-    public void ranges(Consumer<KeyRange> to) {
-      txn.ranges(to);
     }
   }
 }

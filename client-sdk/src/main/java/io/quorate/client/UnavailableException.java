@@ -37,7 +37,7 @@ public final class UnavailableException extends QuorateException {
   }
 
   @Override
-  public UnavailableException rethrown() {
+  UnavailableException copy() {
     return new UnavailableException(this);
   }
 }

@@ -62,7 +62,9 @@ class ClosedClientTest {
     client.blocking().put(KEY, KEY);
     client.close();
     Map<String, Supplier<CompletableFuture<?>>> calls = requests();
-    assertThat(calls.keySet()).containsAll(asynchronousMethods(QuorateClient.class));
+    assertThat(calls.keySet())
+        .containsAll(asynchronousMethods(QuorateClient.class))
+        .containsAll(asynchronousMethods(KvClient.class));
     assertAllFail(calls);
   }
 
@@ -75,6 +77,9 @@ class ClosedClientTest {
   private Map<String, Supplier<CompletableFuture<?>>> requests() {
     Map<String, Supplier<CompletableFuture<?>>> calls = new LinkedHashMap<>();
     calls.put("put", () -> client.put(KEY, KEY));
+    calls.put("execute", () -> client.execute(new Operation.Revision()));
+    calls.put(
+        "commit", () -> client.commit(new Txn(List.of(), List.of(TxnOp.get(KEY)), List.of())));
     calls.put("putAll", () -> client.putAll(Map.of(KEY, KEY)));
     calls.put("add", () -> client.add(KEY, 1));
     calls.put("min", () -> client.min(KEY, 1));

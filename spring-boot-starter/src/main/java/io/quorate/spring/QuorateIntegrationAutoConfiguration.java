@@ -1,6 +1,10 @@
 package io.quorate.spring;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -17,6 +21,18 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnBean(QuorateClient.class)
 public class QuorateIntegrationAutoConfiguration {
+  private @Nullable KvClient view;
+
+  /** The bean is chosen by name: an unrelated prefix view of the application must not move the keys of its locks. */
+  @Autowired(required = false)
+  void setKvClient(@Qualifier("quorateKvClient") KvClient view) {
+    this.view = view;
+  }
+
+  private KvClient viewOr(QuorateClient client) {
+    return view == null ? client : view;
+  }
+
   /** Sessions under which the application owns locks and leaderships. */
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
@@ -28,7 +44,7 @@ public class QuorateIntegrationAutoConfiguration {
   @ConditionalOnMissingBean(LockRegistry.class)
   public QuorateLockRegistry quorateLockRegistry(
       QuorateClient client, SharedSession session, QuorateProperties properties) {
-    return new QuorateLockRegistry(client, session, properties.lock().prefix() + "locks/");
+    return new QuorateLockRegistry(viewOr(client), session, properties.lock().prefix() + "locks/");
   }
 
   @Bean
@@ -41,7 +57,7 @@ public class QuorateIntegrationAutoConfiguration {
       Candidate candidate,
       ApplicationEventPublisher events) {
     return new QuorateLeaderInitiator(
-        client,
+        viewOr(client),
         session,
         properties.lock().prefix() + "elections/",
         candidate,

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Held;
@@ -37,13 +38,23 @@ public final class QuorateLeaderInitiator implements SmartLifecycle {
   @GuardedBy("this")
   private @Nullable Participation running;
 
+  /** Same as {@link #QuorateLeaderInitiator(KvClient, SharedSession, String, Candidate, LeaderEventPublisher)}. */
+  public QuorateLeaderInitiator(
+      QuorateClient client,
+      SharedSession session,
+      String prefix,
+      Candidate candidate,
+      LeaderEventPublisher events) {
+    this((KvClient) client, session, prefix, candidate, events);
+  }
+
   /**
    * Takes no part yet.
    *
    * @param prefix of the keys of all elections
    */
   public QuorateLeaderInitiator(
-      QuorateClient client,
+      KvClient client,
       SharedSession session,
       String prefix,
       Candidate candidate,

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.model.Bytes;
@@ -12,18 +13,23 @@ public final class QuorateLockRegistry implements LockRegistry<QuorateLock> {
   /** Above this number, unused locks are removed from the map. */
   private static final int LOCKS_KEPT = 10_000;
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final SharedSession session;
   private final String prefix;
   private final Map<String, QuorateLock> locks =
       new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+  /** Same as {@link #QuorateLockRegistry(KvClient, SharedSession, String)}. */
+  public QuorateLockRegistry(QuorateClient client, SharedSession session, String prefix) {
+    this((KvClient) client, session, prefix);
+  }
 
   /**
    * Locks nothing yet.
    *
    * @param prefix of the keys of all locks
    */
-  public QuorateLockRegistry(QuorateClient client, SharedSession session, String prefix) {
+  public QuorateLockRegistry(KvClient client, SharedSession session, String prefix) {
     this.client = client;
     this.session = session;
     this.prefix = prefix;
@@ -37,7 +43,9 @@ public final class QuorateLockRegistry implements LockRegistry<QuorateLock> {
       QuorateLock lock = locks.computeIfAbsent(
           name,
           any -> new QuorateLock(
-              new FairLock(client, Bytes.utf8(prefix + name)), session, client.config()));
+              new FairLock(client, Bytes.utf8(prefix + name)),
+              session,
+              client.base().config()));
       if (locks.size() > LOCKS_KEPT) {
         locks.values().removeIf(each -> each != lock && each.isUnused());
       }

@@ -1,6 +1,7 @@
 package io.quorate.spring;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import java.time.Duration;
@@ -9,18 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /** One session of this process, replaced when it is lost. Thread-safe; blocks while a session is made. */
 public final class SharedSession implements AutoCloseable {
-  private final QuorateClient client;
+  private final KvClient client;
   private final Duration ttl;
 
   @GuardedBy("this")
   private @Nullable CompletableFuture<Session> session;
+
+  /** Same as {@link #SharedSession(KvClient, Duration)}. */
+  public SharedSession(QuorateClient client, Duration ttl) {
+    this((KvClient) client, ttl);
+  }
 
   /**
    * Makes no session yet.
    *
    * @param ttl time after which what this process owns is released if it fails; at least 1 s
    */
-  public SharedSession(QuorateClient client, Duration ttl) {
+  public SharedSession(KvClient client, Duration ttl) {
     if (ttl.toSeconds() < 1) {
       throw new IllegalArgumentException("the TTL of a session must be at least 1 s, not " + ttl);
     }

@@ -4,9 +4,11 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.placement.PlacementException;
+import io.quorate.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Converts the result of a future to the result or exception that a caller receives. Stateless. */
 public final class CallResults {
@@ -39,5 +41,11 @@ public final class CallResults {
     return cause instanceof PlacementException placement
         ? new UnavailableException(String.valueOf(placement.getMessage()))
         : cause;
+  }
+
+  /** Converts the result of a future. Unlike {@code thenApply}, it passes a failure on without a wrapper. */
+  public static <T, U> CompletableFuture<U> map(
+      CompletableFuture<T> future, Function<? super T, ? extends U> convert) {
+    return Futures.publish(future.thenApply(convert), Runnable::run, Futures::cause);
   }
 }

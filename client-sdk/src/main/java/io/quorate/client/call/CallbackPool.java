@@ -74,6 +74,17 @@ public final class CallbackPool implements Executor, AutoCloseable {
     }
   }
 
+  /** Returns an executor that uses the given one, and this pool for the tasks that it rejects. */
+  public Executor preferring(Executor preferred) {
+    return task -> {
+      try {
+        preferred.execute(task);
+      } catch (RejectedExecutionException rejected) {
+        execute(task);
+      }
+    };
+  }
+
   /** Completes a future of the I/O threads on the callback threads. */
   public <T> CompletableFuture<T> publish(CompletableFuture<T> direct) {
     return Futures.publish(direct, this, CallResults::unwrap);

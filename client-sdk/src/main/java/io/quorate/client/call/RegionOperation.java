@@ -395,7 +395,7 @@ public interface RegionOperation<T> {
     /** Creates the operation with the smallest range that contains all keys of the transaction. */
     public static Commit of(Txn txn) {
       Bytes[] bounds = new Bytes[2];
-      txn.ranges(range -> {
+      TxnOp.txn(txn).ranges(range -> {
         if (bounds[0] == null) {
           bounds[0] = range.start();
           bounds[1] = range.end();
@@ -406,8 +406,9 @@ public interface RegionOperation<T> {
       });
       KeyRange span =
           bounds[0] == null ? KeyRange.single(Bytes.EMPTY) : KeyRange.of(bounds[0], bounds[1]);
-      boolean keyOperations = txn.anyMatch(op -> op instanceof TxnOp.Update
-          || (op instanceof TxnOp.Put put && put.options().ttlMillis() != 0));
+      boolean keyOperations = txn.operations()
+          .anyMatch(op -> op instanceof TxnOp.Update
+              || (op instanceof TxnOp.Put put && put.options().ttlMillis() != 0));
       return new Commit(span, txn.writes(), keyOperations, Messages.txn(txn));
     }
 

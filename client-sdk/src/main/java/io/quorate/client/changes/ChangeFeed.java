@@ -2,6 +2,7 @@ package io.quorate.client.changes;
 
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
@@ -54,7 +55,7 @@ public final class ChangeFeed implements ChangeSource {
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final ChangeFeedOptions options;
   private final BarrierKeeper barrier;
   private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>(PREFETCH + 1);
@@ -67,11 +68,11 @@ public final class ChangeFeed implements ChangeSource {
   private record Signal(
       @Nullable WatchUpdate update, @Nullable Throwable end) {}
 
-  private ChangeFeed(QuorateClient client, ChangeFeedOptions options) {
+  private ChangeFeed(KvClient client, ChangeFeedOptions options) {
     this.client = client;
     this.options = options;
     this.barrier = BarrierKeeper.hold(
-        client.placement().history(),
+        client.base().placement().history(),
         "changes-" + options.name(),
         "change feed " + options.name(),
         options.start().map(Checkpoint::revision).orElse(0L),
@@ -81,13 +82,18 @@ public final class ChangeFeed implements ChangeSource {
         .orElseGet(() -> Checkpoint.copy(barrier.revision(), options.range().start()));
   }
 
+  /** Same as {@link #open(KvClient, ChangeFeedOptions)}. */
+  public static ChangeFeed open(QuorateClient client, ChangeFeedOptions options) {
+    return open((KvClient) client, options);
+  }
+
   /**
    * Opens a feed. Blocks until PD holds its GC barrier.
    *
    * @throws java.util.concurrent.CompletionException with a {@link io.quorate.client.placement.PlacementException} of
    *     code {@code COMPACTED} if the changes after the start are no longer available: a new copy is necessary
    */
-  public static ChangeFeed open(QuorateClient client, ChangeFeedOptions options) {
+  public static ChangeFeed open(KvClient client, ChangeFeedOptions options) {
     return new ChangeFeed(client, options);
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.client.changes;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.retry.Backoff;
 import io.quorate.concurrent.Futures;
@@ -44,6 +45,16 @@ public final class ChangeSinkLoop {
   private volatile long storedNanos = System.nanoTime();
   private final LongAdder copiedKeys = new LongAdder();
 
+  /** Same as {@link #ChangeSinkLoop(KvClient, ChangeFeedOptions, ChangeSink, ChangeSinkOptions, Consumer)}. */
+  public ChangeSinkLoop(
+      QuorateClient client,
+      ChangeFeedOptions feed,
+      ChangeSink sink,
+      ChangeSinkOptions options,
+      Consumer<IOException> onRetry) {
+    this((KvClient) client, feed, sink, options, onRetry);
+  }
+
   /**
    * Creates a loop. It does nothing before {@link #run}.
    *
@@ -52,7 +63,7 @@ public final class ChangeSinkLoop {
    * @param onRetry called before each retry
    */
   public ChangeSinkLoop(
-      QuorateClient client,
+      KvClient client,
       ChangeFeedOptions feed,
       ChangeSink sink,
       ChangeSinkOptions options,

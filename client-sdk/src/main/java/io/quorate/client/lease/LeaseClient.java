@@ -3,6 +3,7 @@ package io.quorate.client.lease;
 import io.quorate.api.Api;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RefusedException;
+import io.quorate.client.kv.KeyPrefix;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -40,12 +41,24 @@ public final class LeaseClient {
 
   private final LeaseCalls calls;
   private final LeaseKeeper keeper;
-  private final SecureRandom random = new SecureRandom();
+  private final SecureRandom random;
+  private final Bytes prefix;
 
   /** Created by the client. */
   public LeaseClient(LeaseCalls calls) {
+    this(calls, new LeaseKeeper(calls), new SecureRandom(), Bytes.EMPTY);
+  }
+
+  private LeaseClient(LeaseCalls calls, LeaseKeeper keeper, SecureRandom random, Bytes prefix) {
     this.calls = calls;
-    this.keeper = new LeaseKeeper(calls);
+    this.keeper = keeper;
+    this.random = random;
+    this.prefix = prefix;
+  }
+
+  /** Returns a client of the same leases that lists only their keys with a prefix, and omits it. */
+  public LeaseClient within(Bytes keyPrefix) {
+    return new LeaseClient(calls, keeper, random, prefix.concat(keyPrefix));
   }
 
   LeaseKeeper keeper() {
@@ -141,20 +154,13 @@ public final class LeaseClient {
   public CompletableFuture<LeaseStatus> timeToLive(long id, boolean keys) {
     return publish(lookUp(id)
         .thenCompose(found -> keys && found.getTtl() >= 0
-            ? keys(id, found).thenApply(all -> status(id, found, all))
+            ? keys(id, found, List.of(KeyRange.ALL)).thenApply(all -> status(id, found, all))
             : CompletableFuture.completedFuture(status(id, found, List.of()))));
   }
 
   /** Returns the keys of a lease within the given ranges, which must not overlap. An unknown lease has none. */
   public CompletableFuture<List<Bytes>> keysWithin(long id, List<KeyRange> ranges) {
-    return publish(lookUp(id)
-        .thenCompose(found -> keys(
-            id,
-            found.getRangesList().stream()
-                .map(Wire::range)
-                .flatMap(registered ->
-                    ranges.stream().filter(registered::overlaps).map(registered::intersect))
-                .toList())));
+    return publish(lookUp(id).thenCompose(found -> keys(id, found, ranges)));
   }
 
   private CompletableFuture<LeaseTimeToLiveResponse> lookUp(long id) {
@@ -176,8 +182,15 @@ public final class LeaseClient {
         id, found.getTtl(), found.getGrantedTtl(), found.getGrantRevision(), keys);
   }
 
-  private CompletableFuture<List<Bytes>> keys(long id, LeaseTimeToLiveResponse found) {
-    return keys(id, found.getRangesList().stream().map(Wire::range).toList());
+  private CompletableFuture<List<Bytes>> keys(
+      long id, LeaseTimeToLiveResponse found, List<KeyRange> ranges) {
+    KeyPrefix view = new KeyPrefix(prefix);
+    List<KeyRange> parts = found.getRangesList().stream()
+        .map(Wire::range)
+        .flatMap(registered ->
+            ranges.stream().map(view::add).filter(registered::overlaps).map(registered::intersect))
+        .toList();
+    return keys(id, parts).thenApply(keys -> keys.stream().map(view::remove).toList());
   }
 
   /** Returns the keys of a lease in the given ranges. Completes on an I/O thread. */

@@ -1,6 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.Compare;
+import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -14,10 +15,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** A barrier that blocks its waiters while it is shut. It is shut while the key with its name exists. Thread-safe. */
 public final class Barrier {
-  private final QuorateClient client;
+  private final KvClient client;
   private final Bytes key;
 
+  /** Same as {@link #Barrier(KvClient, Bytes)}. */
   public Barrier(QuorateClient client, Bytes name) {
+    this((KvClient) client, name);
+  }
+
+  public Barrier(KvClient client, Bytes name) {
     this.client = client;
     this.key = name;
   }

@@ -3,6 +3,7 @@ package io.quorate.client.recipe;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -61,7 +62,7 @@ public final class CachedPrefix implements AutoCloseable {
    */
   public record View(long revision, NavigableMap<Bytes, KeyValue> keys) {}
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final KeyRange range;
   private final Limits limits;
   private final Listener listener;
@@ -89,16 +90,22 @@ public final class CachedPrefix implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable Watch watch;
 
-  private CachedPrefix(QuorateClient client, KeyRange range, Limits limits, Listener listener) {
+  private CachedPrefix(KvClient client, KeyRange range, Limits limits, Listener listener) {
     this.client = client;
     this.range = range;
     this.limits = limits;
     this.listener = listener;
   }
 
-  /** Loads a range. The future completes when the copy is complete. */
+  /** Same as {@link #open(KvClient, KeyRange, Limits, Listener)}. */
   public static CompletableFuture<CachedPrefix> open(
       QuorateClient client, KeyRange range, Limits limits, Listener listener) {
+    return open((KvClient) client, range, limits, listener);
+  }
+
+  /** Loads a range. The future completes when the copy is complete. */
+  public static CompletableFuture<CachedPrefix> open(
+      KvClient client, KeyRange range, Limits limits, Listener listener) {
     CachedPrefix cache = new CachedPrefix(client, range, limits, listener);
     cache.load();
     return cache.ready;

@@ -1,7 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
@@ -45,7 +45,7 @@ final class ConditionWaiter<T> {
     }
   }
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final Supplier<CompletableFuture<Seen<T>>> check;
   private final CompletableFuture<T> result;
   private final Consumer<T> discard;
@@ -58,7 +58,7 @@ final class ConditionWaiter<T> {
    * @param discard receives a result that arrived after that
    */
   ConditionWaiter(
-      QuorateClient client,
+      KvClient client,
       Supplier<CompletableFuture<Seen<T>>> check,
       CompletableFuture<T> result,
       Consumer<T> discard) {

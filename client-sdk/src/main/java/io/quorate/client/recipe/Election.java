@@ -1,6 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
@@ -19,12 +20,17 @@ import java.util.function.Consumer;
  * as its session lives. {@link FairLock} describes fencing and splits. Thread-safe.
  */
 public final class Election {
-  private final QuorateClient client;
+  private final KvClient client;
   private final FairWaitQueue fairWaitQueue;
   private final Bytes prefix;
   private final Waiters candidates;
 
+  /** Same as {@link #Election(KvClient, Bytes)}. */
   public Election(QuorateClient client, Bytes name) {
+    this((KvClient) client, name);
+  }
+
+  public Election(KvClient client, Bytes name) {
     this.client = client;
     this.fairWaitQueue = new FairWaitQueue(client);
     this.prefix = name.concat(Bytes.utf8("/"));

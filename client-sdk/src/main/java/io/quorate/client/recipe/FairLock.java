@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
@@ -19,7 +20,12 @@ public final class FairLock {
   private final Bytes prefix;
   private final FairWaitQueue.Rule rule;
 
+  /** Same as {@link #FairLock(KvClient, Bytes)}. */
   public FairLock(QuorateClient client, Bytes name) {
+    this((KvClient) client, name);
+  }
+
+  public FairLock(KvClient client, Bytes name) {
     this.fairWaitQueue = new FairWaitQueue(client);
     this.prefix = name.concat(Bytes.utf8("/"));
     this.rule = FairWaitQueue.Rule.alone(Waiters.under(prefix));

@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
@@ -21,7 +22,12 @@ public final class FairReadWriteLock {
   private final FairWaitQueue.Rule afterWriters;
   private final FairWaitQueue.Rule afterAll;
 
+  /** Same as {@link #FairReadWriteLock(KvClient, Bytes)}. */
   public FairReadWriteLock(QuorateClient client, Bytes name) {
+    this((KvClient) client, name);
+  }
+
+  public FairReadWriteLock(KvClient client, Bytes name) {
     this.fairWaitQueue = new FairWaitQueue(client);
     Bytes prefix = name.concat(Bytes.utf8("/"));
     this.readers = prefix.concat(Bytes.utf8("r/"));

@@ -2,8 +2,8 @@ package io.quorate.client.recipe;
 
 import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Session;
 import io.quorate.concurrent.Futures;
@@ -43,9 +43,9 @@ final class FairWaitQueue {
     }
   }
 
-  private final QuorateClient client;
+  private final KvClient client;
 
-  FairWaitQueue(QuorateClient client) {
+  FairWaitQueue(KvClient client) {
     this.client = client;
   }
 
@@ -162,7 +162,7 @@ final class FairWaitQueue {
         client, () -> client.delete(key), () -> !session.isLost());
     if (outcomeUnknown) {
       // The request can no longer be executed after its deadline.
-      IdempotentRetry.pause(client, client.config().requestTimeout().toMillis())
+      IdempotentRetry.pause(client, client.base().config().requestTimeout().toMillis())
           .execute(() -> leave(session, key, false));
     }
   }

@@ -3,7 +3,7 @@ package io.quorate.client.recipe;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Session;
 import io.quorate.client.watch.Watch;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * another system. Thread-safe.
  */
 public final class Held implements AutoCloseable {
-  private final QuorateClient client;
+  private final KvClient client;
   private final Session session;
   private final Bytes key;
   private final long token;
@@ -32,7 +32,7 @@ public final class Held implements AutoCloseable {
   private final CompletableFuture<Loss> lost = new CompletableFuture<>();
   private volatile @Nullable Watch watch;
 
-  private Held(QuorateClient client, Session session, Bytes key, long token, Compare guard) {
+  private Held(KvClient client, Session session, Bytes key, long token, Compare guard) {
     this.client = client;
     this.session = session;
     this.key = key;
@@ -41,14 +41,14 @@ public final class Held implements AutoCloseable {
   }
 
   /** Creates the ownership of a key that was created for it. */
-  static Held created(QuorateClient client, Session session, Bytes key, long revision) {
+  static Held created(KvClient client, Session session, Bytes key, long revision) {
     return new Held(
             client, session, key, revision, Compare.createRevision(key, Relation.EQUAL, revision))
         .begin();
   }
 
   /** Creates the ownership of a key that may have existed under another lease. */
-  static Held taken(QuorateClient client, Session session, Bytes key, long revision) {
+  static Held taken(KvClient client, Session session, Bytes key, long revision) {
     return new Held(
             client, session, key, revision, Compare.lease(key, Relation.EQUAL, session.id()))
         .begin();

@@ -1,8 +1,8 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.ClientClosedException;
+import io.quorate.client.KvClient;
 import io.quorate.client.OutcomeUnknownException;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.lease.LeaseLoss;
@@ -30,7 +30,7 @@ final class IdempotentRetry {
    * @param wanted checked before each retry; if false, the last error is returned
    */
   static <T> CompletableFuture<T> retryWhileTemporary(
-      QuorateClient client, Supplier<CompletableFuture<T>> requestFactory, BooleanSupplier wanted) {
+      KvClient client, Supplier<CompletableFuture<T>> requestFactory, BooleanSupplier wanted) {
     return requestFactory
         .get()
         .exceptionallyCompose(failure -> isPassing(failure) && wanted.getAsBoolean()
@@ -44,24 +44,24 @@ final class IdempotentRetry {
     return cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
   }
 
-  static <T> CompletableFuture<T> later(QuorateClient client, Supplier<CompletableFuture<T>> step) {
+  static <T> CompletableFuture<T> later(KvClient client, Supplier<CompletableFuture<T>> step) {
     return new CompletableFuture<Void>()
         .completeOnTimeout(null, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-        .thenComposeAsync(now -> step.get(), client.callbackExecutor());
+        .thenComposeAsync(now -> step.get(), client.base().callbackExecutor());
   }
 
   /** Returns an executor that runs tasks on the client's callback threads after a delay. */
-  static Executor pause(QuorateClient client, long millis) {
+  static Executor pause(KvClient client, long millis) {
     return CompletableFuture.delayedExecutor(
-        millis, TimeUnit.MILLISECONDS, client.callbackExecutor());
+        millis, TimeUnit.MILLISECONDS, client.base().callbackExecutor());
   }
 
   /**
    * Returns the exception for an ownership that was lost with its session. If the session ended because the client was
    * closed, it says so.
    */
-  static RuntimeException lost(QuorateClient client, LeaseLoss why, Bytes key) {
-    return why == LeaseLoss.CLOSED && client.isClosed()
+  static RuntimeException lost(KvClient client, LeaseLoss why, Bytes key) {
+    return why == LeaseLoss.CLOSED && client.base().isClosed()
         ? new ClientClosedException("the client was closed")
         : new LostException(Loss.of(why), key);
   }

@@ -1,6 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
@@ -23,12 +24,17 @@ public final class Semaphore {
   private final Bytes value;
   private final int permits;
 
+  /** Same as {@link #Semaphore(KvClient, Bytes, int)}. */
+  public Semaphore(QuorateClient client, Bytes name, int permits) {
+    this((KvClient) client, name, permits);
+  }
+
   /**
    * Creates a semaphore.
    *
    * @param permits 1 to {@link #MAX_PERMITS}; must be the same for all clients, otherwise {@link #acquire} fails
    */
-  public Semaphore(QuorateClient client, Bytes name, int permits) {
+  public Semaphore(KvClient client, Bytes name, int permits) {
     if (permits < 1 || permits > MAX_PERMITS) {
       throw new IllegalArgumentException("a semaphore has 1 to " + MAX_PERMITS + " permits");
     }

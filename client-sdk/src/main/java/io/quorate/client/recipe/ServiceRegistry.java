@@ -1,5 +1,6 @@
 package io.quorate.client.recipe;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
@@ -16,10 +17,15 @@ import java.util.concurrent.CompletionException;
 public final class ServiceRegistry {
   private static final Bytes SLASH = Bytes.utf8("/");
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final Bytes prefix;
 
+  /** Same as {@link #ServiceRegistry(KvClient, Bytes)}. */
   public ServiceRegistry(QuorateClient client, Bytes name) {
+    this((KvClient) client, name);
+  }
+
+  public ServiceRegistry(KvClient client, Bytes name) {
     this.client = client;
     this.prefix = name.concat(SLASH);
   }

@@ -1,7 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.KeyValue;
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RevisionFilter;
@@ -45,17 +45,17 @@ record Waiters(KeyRange range, List<Bytes> prefixes) {
   }
 
   /** Reads the last waiters that were created before a revision, the latest first. */
-  CompletableFuture<RangeResult> lastBefore(QuorateClient client, long revision, int most) {
+  CompletableFuture<RangeResult> lastBefore(KvClient client, long revision, int most) {
     return read(client, SortOrder.DESCENDING, new RevisionFilter(0, 0, 0, revision - 1), most);
   }
 
   /** Reads the first waiter. */
-  CompletableFuture<RangeResult> first(QuorateClient client) {
+  CompletableFuture<RangeResult> first(KvClient client) {
     return read(client, SortOrder.ASCENDING, RevisionFilter.NONE, 1);
   }
 
   private CompletableFuture<RangeResult> read(
-      QuorateClient client, SortOrder order, RevisionFilter filter, int most) {
+      KvClient client, SortOrder order, RevisionFilter filter, int most) {
     RangeOptions options = RangeOptions.DEFAULT
         .filtered(filter)
         .sortedBy(SortTarget.CREATE, order)
@@ -70,7 +70,7 @@ record Waiters(KeyRange range, List<Bytes> prefixes) {
   }
 
   private CompletableFuture<RangeResult> collect(
-      QuorateClient client, RangeOptions options, RangeResult page, List<KeyValue> found) {
+      KvClient client, RangeOptions options, RangeResult page, List<KeyValue> found) {
     page.kvs().stream()
         .filter(this::contains)
         .limit(options.limit() - found.size())
@@ -91,7 +91,7 @@ record Waiters(KeyRange range, List<Bytes> prefixes) {
   }
 
   private static CompletableFuture<RangeResult> withValues(
-      QuorateClient client, long revision, List<KeyValue> keys) {
+      KvClient client, long revision, List<KeyValue> keys) {
     RangeOptions at = RangeOptions.DEFAULT.at(revision).withBelowCompacted();
     List<CompletableFuture<RangeResult>> reads =
         keys.stream().map(kv -> client.range(KeyRange.single(kv.key()), at)).toList();

@@ -3,6 +3,7 @@ package io.quorate.client.recipe;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -30,10 +31,15 @@ public final class WorkQueue {
   /** Page size of the search for an unclaimed item. */
   private static final int PAGE = 100;
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final Bytes prefix;
 
+  /** Same as {@link #WorkQueue(KvClient, Bytes)}. */
   public WorkQueue(QuorateClient client, Bytes name) {
+    this((KvClient) client, name);
+  }
+
+  public WorkQueue(KvClient client, Bytes name) {
     this.client = client;
     this.prefix = name.concat(Bytes.utf8("/"));
   }

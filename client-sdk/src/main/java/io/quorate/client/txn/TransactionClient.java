@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -94,6 +95,14 @@ public final class TransactionClient {
    */
   public <T> CompletableFuture<Committed<T>> transact(
       Function<Transaction, CompletableFuture<T>> body, long deadlineNanos) {
+    return transact(body, requests.callbacks(), deadlineNanos);
+  }
+
+  /** Same, with the function on an executor. */
+  public <T> CompletableFuture<Committed<T>> transact(
+      Function<Transaction, CompletableFuture<T>> function, Executor executor, long deadlineNanos) {
+    Function<Transaction, CompletableFuture<T>> body = transaction ->
+        CompletableFuture.completedFuture(transaction).thenComposeAsync(function, executor);
     return admitFunction(deadlineNanos).thenCompose(first -> attempt(body, first, deadlineNanos));
   }
 
@@ -102,8 +111,7 @@ public final class TransactionClient {
       Function<Transaction, CompletableFuture<T>> body, Attempt attempt, long deadlineNanos) {
     return begin(attempt, deadlineNanos).thenCompose(transaction -> {
       Attempt started = attempt.at(transaction.start());
-      return CompletableFuture.completedFuture(transaction)
-          .thenComposeAsync(body, requests.callbacks())
+      return body.apply(transaction)
           .thenCompose(value -> commit(transaction, started, deadlineNanos)
               .thenApply(revision -> new Committed<>(value, revision, started.number())))
           .exceptionallyCompose(failure ->
@@ -131,22 +139,8 @@ public final class TransactionClient {
   /** Same as {@link #transact}, with the function on the calling thread. */
   public <T> Committed<T> transact(
       Function<BlockingTransaction, T> body, long deadlineNanos, Waiting waiting) {
-    Attempt attempt = waiting.on(admitFunction(deadlineNanos), /* writes= */ false);
-    while (true) {
-      LiveTransaction transaction = waiting.on(begin(attempt, deadlineNanos), /* writes= */ false);
-      attempt = attempt.at(transaction.start());
-      try {
-        T value = body.apply(new WaitingTransaction(transaction, waiting));
-        long revision = waiting.on(commit(transaction, attempt, deadlineNanos), /* writes= */ true);
-        return new Committed<>(value, revision, attempt.number());
-      } catch (ConflictException conflict) {
-        attempt =
-            waiting.on(retryBackoff.after(attempt, conflict, deadlineNanos), /* writes= */ false);
-      } catch (RuntimeException ended) {
-        retryBackoff.end(attempt);
-        throw ended;
-      }
-    }
+    return CallerThreadTransaction.run(
+        body, waiting, (function, caller) -> transact(function, caller, deadlineNanos));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.client.typed;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.kv.KeyPrefix;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 

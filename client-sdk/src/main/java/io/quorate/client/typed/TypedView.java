@@ -2,6 +2,7 @@ package io.quorate.client.typed;
 
 import io.quorate.client.BlockingClient;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -28,30 +29,47 @@ import java.util.stream.StreamSupport;
  * value that a codec cannot decode causes an {@link IllegalArgumentException}. Holds no resources. Thread-safe.
  */
 public final class TypedView<K, V> {
-  private final QuorateClient client;
+  private final KvClient client;
   private final BlockingClient blocking;
   private final Layout<K, V> layout;
 
-  private TypedView(QuorateClient client, KeyRange all, Codec<K> keys, Codec<V> values) {
+  private TypedView(KvClient client, KeyRange all, Codec<K> keys, Codec<V> values) {
     this.client = client;
     this.blocking = client.blocking();
     this.layout = new Layout<>(all, keys, values);
   }
 
-  /** Returns the view of all keys and values as text. */
+  /** Same as {@link #strings(KvClient)}. */
   public static TypedView<String, String> strings(QuorateClient client) {
+    return strings((KvClient) client);
+  }
+
+  /** Returns the view of all keys and values as text. */
+  public static TypedView<String, String> strings(KvClient client) {
     return of(client, Bytes.EMPTY, Codecs.STRING, Codecs.STRING);
+  }
+
+  /** Same as {@link #of(KvClient, Bytes, Codec, Codec)}. */
+  public static <K, V> TypedView<K, V> of(
+      QuorateClient client, Bytes prefix, Codec<K> keys, Codec<V> values) {
+    return of((KvClient) client, prefix, keys, values);
   }
 
   /** Returns the view of the keys with a prefix. */
   public static <K, V> TypedView<K, V> of(
-      QuorateClient client, Bytes prefix, Codec<K> keys, Codec<V> values) {
+      KvClient client, Bytes prefix, Codec<K> keys, Codec<V> values) {
     return new TypedView<>(client, KeyRange.prefix(prefix), keys, values);
+  }
+
+  /** Same as {@link #of(KvClient, Subspace, Codec, Codec)}. */
+  public static <K, V> TypedView<K, V> of(
+      QuorateClient client, Subspace subspace, Codec<K> keys, Codec<V> values) {
+    return of((KvClient) client, subspace, keys, values);
   }
 
   /** Returns the view of a subspace. */
   public static <K, V> TypedView<K, V> of(
-      QuorateClient client, Subspace subspace, Codec<K> keys, Codec<V> values) {
+      KvClient client, Subspace subspace, Codec<K> keys, Codec<V> values) {
     return new TypedView<>(client, subspace.range(), keys, values);
   }
 
@@ -89,7 +107,7 @@ public final class TypedView<K, V> {
     return blocking.put(key(key), layout.values().encode(value), options).revision();
   }
 
-  /** Puts keys like {@link QuorateClient#putAll(Map)}: not atomically. Returns the greatest revision. */
+  /** Puts keys like {@link KvClient#putAll(Map)}: not atomically. Returns the greatest revision. */
   public long putAll(Map<K, V> values) {
     Map<Bytes, Bytes> stored = new HashMap<>();
     values.forEach((key, value) -> stored.put(key(key), layout.values().encode(value)));

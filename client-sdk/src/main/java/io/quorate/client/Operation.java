@@ -1,0 +1,196 @@
+package io.quorate.client;
+
+import io.quorate.api.Api;
+import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.Transaction;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A request that a {@link KvClient} executes. The operations that can also be part of a transaction are in {@link TxnOp}.
+ * Immutable. Later releases may add operations, so a wrapper must pass on those that it does not know.
+ *
+ * @param <R> type of the result
+ */
+@Api
+public sealed interface Operation<R> extends OperationProperties
+    permits TxnOp.Put,
+        TxnOp.Update,
+        TxnOp.Append,
+        TxnOp.Range,
+        TxnOp.Delete,
+        TxnOp.Nested,
+        Operation.Get,
+        Operation.GetAll,
+        Operation.Page,
+        Operation.Revision,
+        Operation.PutAll,
+        Operation.Transact {
+  /** Reads the newest version of a key. */
+  record Get(Bytes key) implements Operation<Optional<KeyValue>> {
+    @Override
+    public OperationKind kind() {
+      return OperationKind.GET;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.read(KeyRange.single(key)));
+    }
+
+    @Override
+    public boolean writes() {
+      return false;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return key.length();
+    }
+  }
+
+  /** Reads keys at one revision. */
+  record GetAll(List<Bytes> keys) implements Operation<Map<Bytes, KeyValue>> {
+    public GetAll {
+      keys = List.copyOf(keys);
+    }
+
+    @Override
+    public OperationKind kind() {
+      return OperationKind.GET_ALL;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return keys.stream().map(key -> Access.read(KeyRange.single(key))).toList();
+    }
+
+    @Override
+    public boolean writes() {
+      return false;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return keys.stream().mapToLong(Bytes::length).sum();
+    }
+  }
+
+  /**
+   * Reads the first keys of a range in key order, as many as one response holds. The result is empty only if the range is, and
+   * has no count. {@link RangeResult#more} says whether further keys may follow.
+   */
+  record Page(KeyRange range, RangeOptions options) implements Operation<RangeResult> {
+    public Page {
+      if (!options.inKeyOrder() || options.countOnly()) {
+        throw new IllegalArgumentException(
+            "paged reads need ascending key order and must include keys");
+      }
+    }
+
+    @Override
+    public OperationKind kind() {
+      return OperationKind.PAGE;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.read(range));
+    }
+
+    @Override
+    public boolean writes() {
+      return false;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return (long) range.start().length() + range.end().length();
+    }
+  }
+
+  /** Returns the current revision: it is at least that of every acknowledged write. */
+  record Revision() implements Operation<Long> {
+    @Override
+    public OperationKind kind() {
+      return OperationKind.REVISION;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of();
+    }
+
+    @Override
+    public boolean writes() {
+      return false;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return 0;
+    }
+  }
+
+  /** Puts keys, not atomically, and returns the greatest revision. */
+  record PutAll(Map<Bytes, Bytes> values, PutOptions options) implements Operation<Long> {
+    public PutAll {
+      values = Collections.unmodifiableMap(new HashMap<>(values));
+    }
+
+    @Override
+    public OperationKind kind() {
+      return OperationKind.PUT_ALL;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return values.keySet().stream()
+          .map(key -> Access.write(KeyRange.single(key), options.previous()))
+          .toList();
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return values.entrySet().stream()
+          .mapToLong(entry -> (long) entry.getKey().length() + entry.getValue().length())
+          .sum();
+    }
+  }
+
+  /** Runs a function as a transaction, see {@link KvClient#transact(Function, Duration)}. */
+  record Transact<T>(Function<Transaction, CompletableFuture<T>> body)
+      implements Operation<Committed<T>> {
+    @Override
+    public OperationKind kind() {
+      return OperationKind.TRANSACT;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of();
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.client;
+
+import io.quorate.api.Api;
+
+/** The kinds of {@link Operation}. Later releases may add kinds. */
+@Api
+public enum OperationKind {
+  /** {@link Operation.Get} */
+  GET,
+  /** {@link Operation.GetAll} */
+  GET_ALL,
+  /** {@link TxnOp.Range} */
+  RANGE,
+  /** {@link Operation.Page} */
+  PAGE,
+  /** {@link Operation.Revision} */
+  REVISION,
+  /** {@link TxnOp.Put} */
+  PUT,
+  /** {@link Operation.PutAll} */
+  PUT_ALL,
+  /** {@link TxnOp.Update} */
+  UPDATE,
+  /** {@link TxnOp.Append} */
+  APPEND,
+  /** {@link TxnOp.Delete} */
+  DELETE,
+  /** {@link TxnOp.Nested} */
+  TXN,
+  /** {@link Operation.Transact} */
+  TRANSACT
+}

@@ -1,0 +1,235 @@
+package io.quorate.client.kv;
+
+import io.quorate.client.AnswerMemory;
+import io.quorate.client.AppendResult;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.DeleteResult;
+import io.quorate.client.KeyValue;
+import io.quorate.client.NumberResult;
+import io.quorate.client.Operation;
+import io.quorate.client.OperationKind;
+import io.quorate.client.PutOptions;
+import io.quorate.client.PutResult;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
+import io.quorate.client.call.CallResults;
+import io.quorate.client.call.CallbackPool;
+import io.quorate.client.call.Messages;
+import io.quorate.client.call.OneRegionFirst;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.call.RegionOperation;
+import io.quorate.client.placement.OracleClient;
+import io.quorate.client.placement.OracleState;
+import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.ParallelReads;
+import io.quorate.client.txn.TransactionClient;
+import io.quorate.concurrent.Futures;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.SequentialKeys;
+import io.quorate.proto.RefusalCode;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Executes each kind of operation over any number of regions, and chooses the thread that completes it. Owned by the client. Thread-safe. */
+public final class OperationDispatcher {
+  private final RegionClient regions;
+  private final TransactionClient transactions;
+  private final OracleClient oracle;
+  private final CallbackPool callbacks;
+  private final ClientConfig config;
+
+  public OperationDispatcher(
+      RegionClient regions,
+      TransactionClient transactions,
+      OracleClient oracle,
+      CallbackPool callbacks,
+      ClientConfig config) {
+    this.regions = regions;
+    this.transactions = transactions;
+    this.oracle = oracle;
+    this.callbacks = callbacks;
+    this.config = config;
+  }
+
+  /**
+   * Starts an operation.
+   *
+   * @param memory receives the size of what is read over several regions
+   */
+  public <R> CompletableFuture<R> execute(
+      Operation<R> operation, RequestOptions options, AnswerMemory memory) {
+    CompletableFuture<R> result = new Execution(options, memory).start(operation);
+    return options.executor().isPresent()
+        ? Futures.publish(
+            result, callbacks.preferring(options.executor().get()), CallResults::unwrap)
+        : result;
+  }
+
+  /** One operation in progress. Its future completes on a callback thread, unless the request has an executor. */
+  private final class Execution {
+    private final RequestOptions request;
+    private final AnswerMemory memory;
+    private final boolean direct;
+
+    Execution(RequestOptions request, AnswerMemory memory) {
+      this.request = request;
+      this.memory = memory;
+      this.direct = request.executor().isPresent();
+    }
+
+    @SuppressWarnings("unchecked") // Each kind has one class, which fixes R.
+    <R> CompletableFuture<R> start(Operation<R> operation) {
+      CompletableFuture<?> result = switch (operation.kind()) {
+        case GET -> get((Operation.Get) operation);
+        case GET_ALL -> published(getAll((Operation.GetAll) operation));
+        case RANGE -> published(range((TxnOp.Range) operation));
+        case PAGE -> published(page((Operation.Page) operation));
+        case REVISION -> published(revision(deadline()));
+        case PUT -> put((TxnOp.Put) operation);
+        case PUT_ALL -> published(putAll((Operation.PutAll) operation));
+        case UPDATE -> update((TxnOp.Update) operation);
+        case APPEND -> append((TxnOp.Append) operation);
+        case DELETE -> delete((TxnOp.Delete) operation);
+        case TXN -> commit(((TxnOp.Nested) operation).txn());
+        case TRANSACT -> published(transact((Operation.Transact<?>) operation));
+      };
+      return (CompletableFuture<R>) result;
+    }
+
+    private <T> CompletableFuture<T> published(CompletableFuture<T> result) {
+      return direct ? result : callbacks.publish(result);
+    }
+
+    private Duration timeout(Optional<Duration> own) {
+      return own.orElse(request.timeout().orElse(config.requestTimeout()));
+    }
+
+    private long deadline(Optional<Duration> own) {
+      return System.nanoTime() + timeout(own).toNanos();
+    }
+
+    private long deadline() {
+      return deadline(Optional.empty());
+    }
+
+    private CompletableFuture<Long> revision(long deadlineNanos) {
+      return regions.features().current(deadlineNanos).thenApply(OracleState::revision);
+    }
+
+    private CompletableFuture<Optional<KeyValue>> get(Operation.Get get) {
+      return get.key().isEmpty()
+          ? keyMissing()
+          : regions.execute(RegionOperation.Get.of(get.key()), deadline(), direct);
+    }
+
+    private CompletableFuture<Map<Bytes, KeyValue>> getAll(Operation.GetAll get) {
+      long deadlineNanos = deadline();
+      return revision(deadlineNanos).thenCompose(revision -> {
+        // The revision is chosen after the call began, so a compaction meanwhile must not fail the
+        // reads.
+        RangeOptions options =
+            RangeOptions.DEFAULT.at(revision).withBelowCompacted().withoutCount();
+        return ParallelReads.of(
+            get.keys(),
+            key -> regions
+                .transactions()
+                .range(KeyRange.single(key), options, /* yields= */ false, deadlineNanos, memory)
+                .thenApply(found -> found.kvs().stream().findFirst()));
+      });
+    }
+
+    private CompletableFuture<RangeResult> range(TxnOp.Range read) {
+      return new RangeScan(
+              regions,
+              oracle,
+              read.range(),
+              read.options(),
+              deadline(read.options().timeout()),
+              config.scanParallelism(),
+              /* respectsLocks= */ true,
+              memory)
+          .run();
+    }
+
+    private CompletableFuture<RangeResult> page(Operation.Page page) {
+      RangeOptions options = page.options();
+      long deadlineNanos = deadline(options.timeout());
+      long limit =
+          options.limit() == 0 ? config.pageKeys() : Math.min(options.limit(), config.pageKeys());
+      return (options.revision() > 0
+              ? CompletableFuture.completedFuture(options.revision())
+              : revision(deadlineNanos))
+          .thenCompose(revision -> new PageScan(
+                  regions, options.at(revision).withLimit(limit).withoutCount(), deadlineNanos)
+              .first(page.range()));
+    }
+
+    private CompletableFuture<PutResult> put(TxnOp.Put put) {
+      return put.key().isEmpty()
+          ? keyMissing()
+          : regions.execute(
+              new RegionOperation.Put(
+                  put.key(), Messages.put(put.key(), put.value(), put.options())),
+              deadline(put.options().timeout()),
+              direct);
+    }
+
+    private CompletableFuture<Long> putAll(Operation.PutAll put) {
+      PutOptions options = put.options();
+      return new BulkPut(regions, put.values(), options.withTimeout(timeout(options.timeout())))
+          .run();
+    }
+
+    private CompletableFuture<NumberResult> update(TxnOp.Update update) {
+      return regions.execute(
+          new RegionOperation.Update(update.key(), update.message().getUpdate()),
+          deadline(),
+          direct);
+    }
+
+    private CompletableFuture<AppendResult> append(TxnOp.Append append) {
+      Bytes from = SequentialKeys.of(append.prefix(), regions.newestRevision());
+      return regions.execute(
+          RegionOperation.Append.from(from, Messages.append(append)), deadline(), direct);
+    }
+
+    private CompletableFuture<DeleteResult> delete(TxnOp.Delete delete) {
+      DeleteOptions options = delete.options();
+      return new Deletions(regions, transactions, callbacks)
+          .delete(delete.range(), options.withTimeout(timeout(options.timeout())), direct, memory);
+    }
+
+    private CompletableFuture<TxnResult> commit(Txn txn) {
+      long deadlineNanos = deadline();
+      Supplier<CompletableFuture<TxnResult>> overRegions =
+          () -> published(transactions.commit(txn, deadlineNanos, memory));
+      return txn.operations().anyMatch(op -> op.kind() == OperationKind.APPEND)
+          ? overRegions.get()
+          : OneRegionFirst.orElse(
+              regions.execute(RegionOperation.Commit.of(txn), deadlineNanos, direct), overRegions);
+    }
+
+    private <T> CompletableFuture<Committed<T>> transact(Operation.Transact<T> function) {
+      return transactions.transact(
+          transaction ->
+              regions.cancellableDelays().untilClosed(function.body().apply(transaction)),
+          request.executor().map(callbacks::preferring).orElse(callbacks),
+          deadline());
+    }
+  }
+
+  private static <T> CompletableFuture<T> keyMissing() {
+    return CompletableFuture.failedFuture(
+        new RefusedException(RefusalCode.KEY_NOT_PROVIDED, "key is not provided"));
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.client.kv;
+
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
+import io.quorate.client.call.CallResults;
+import io.quorate.client.call.Messages;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.call.RegionOperation;
+import io.quorate.client.route.RoutingTable.Piece;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.RefusalCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads the first page of a range: from the first region that has keys in it. Thread-safe.
+ *
+ * @param options have the revision and the limit of the page
+ */
+record PageScan(RegionClient regions, RangeOptions options, long deadlineNanos) {
+  CompletableFuture<RangeResult> first(KeyRange range) {
+    return range.isEmpty()
+        ? CompletableFuture.completedFuture(
+            new RangeResult(options.revision(), List.of(), false, 0))
+        : regions
+            .plan(KeyRange.single(range.start()), deadlineNanos)
+            .thenCompose(pieces -> read(part(pieces.get(0), range), range));
+  }
+
+  private static KeyRange part(Piece first, KeyRange range) {
+    return first.route() == null
+        ? first.range()
+        : first.route().region().range().intersect(range);
+  }
+
+  private CompletableFuture<RangeResult> read(KeyRange part, KeyRange range) {
+    boolean last = part.end().equals(range.end());
+    return regions
+        .execute(
+            new RegionOperation.RangePart(
+                part, Messages.range(part, options).build(), /* respectsLocks= */ true),
+            deadlineNanos,
+            /* direct= */ true)
+        .thenCompose(page -> page.kvs().isEmpty() && !last
+            ? first(KeyRange.of(part.end(), range.end()))
+            : CompletableFuture.completedFuture(
+                new RangeResult(options.revision(), page.kvs(), page.more() || !last, 0)))
+        .exceptionallyCompose(
+            failure -> wasSplit(failure) ? first(range) : CompletableFuture.failedFuture(failure));
+  }
+
+  private boolean wasSplit(Throwable failure) {
+    return CallResults.unwrap(failure) instanceof RefusedException refused
+        && refused.code() == RefusalCode.SPANS_REGIONS
+        && deadlineNanos - System.nanoTime() > 0;
+  }
+}
