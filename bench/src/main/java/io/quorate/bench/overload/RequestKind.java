@@ -3,6 +3,7 @@ package io.quorate.bench.overload;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
 import io.quorate.client.watch.Watch;
+import io.quorate.client.watch.WatchUpdate;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Locale;
@@ -65,11 +66,12 @@ enum RequestKind {
   }
 
   private static CompletableFuture<?> watch(QuorateClient client, long number) {
-    Watch watch = client.watch(Bytes.utf8("a/watch/" + number), update -> {});
-    return watch
-        .started()
-        .copy()
+    // Only an update shows that a store has created the watch.
+    CompletableFuture<WatchUpdate> created = new CompletableFuture<>();
+    Watch watch = client.watch(Bytes.utf8("a/watch/" + number), created::complete);
+    var unused = watch.started().thenAccept(first -> watch.requestProgress());
+    return created
         .orTimeout(client.config().requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
-        .whenComplete((started, failure) -> watch.close());
+        .whenComplete((update, failure) -> watch.close());
   }
 }

@@ -56,6 +56,7 @@ public final class WatchClient implements AutoCloseable {
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
   private final Set<WatchSession> touched = new LinkedHashSet<>();
+  private final WatchStarts<WatchSession> starts = new WatchStarts<>();
   private boolean stepping;
   private boolean ticking;
   /** Size of the undelivered updates of all watches in bytes. */
@@ -105,9 +106,22 @@ public final class WatchClient implements AutoCloseable {
     }
     long start = session.options().start();
     if (start > 0) {
-      session.begin(start);
+      beginInTurn(session, start);
     } else {
-      current(now -> session.begin(now + 1));
+      current(now -> beginInTurn(session, now + 1));
+    }
+  }
+
+  private void beginInTurn(WatchSession session, long first) {
+    if (!session.ended()) {
+      starts.add(session, () -> session.begin(first));
+    }
+  }
+
+  /** Called when a store has responded to the session, or it has ended. */
+  void endTurn(WatchSession session) {
+    if (starts.remove(session)) {
+      onLoop(starts::startWaiting);
     }
   }
 
@@ -137,6 +151,7 @@ public final class WatchClient implements AutoCloseable {
     for (WatchSession session : List.copyOf(sessions)) {
       session.tick(now);
     }
+    starts.tick();
     later(TICK_MILLIS, this::tick);
   }
 
@@ -214,6 +229,7 @@ public final class WatchClient implements AutoCloseable {
     bufferedBytes -= keptByIt;
     sessions.remove(session);
     touched.remove(session);
+    endTurn(session);
   }
 
   /** Returns the stream to a store. Opens a new one if the store has a new address or incarnation. */

@@ -49,6 +49,7 @@ final class WatchSession implements Watch {
   private @Nullable WatchMerge merge;
   private long start;
   private boolean ended;
+  private boolean responded;
   /** Undelivered bytes that were last reported to the client. */
   private long counted;
 
@@ -190,6 +191,10 @@ final class WatchSession implements Watch {
 
   /** Handles a response to a region watch. The session's next step runs after the whole message is processed. */
   void onResponse(RegionWatch regionWatch, WatchResponse response) {
+    if (!responded) {
+      responded = true;
+      client.endTurn(this);
+    }
     for (ByteString event : response.getEventsList()) {
       WatchMerge.Entry entry = entry(event);
       if (!regionWatch.isBeforeStart(entry.position())) {
