@@ -22,7 +22,7 @@ final class TransactionAdmission {
   /** A function that takes longer stops counting, since it may wait for other transactions. */
   private static final long SLOW_FUNCTION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** A transaction does not start with less than this time left, or a quarter of its timeout if that is less. */
+  /** A transaction does not start with less than this time left, or half of its timeout if that is less. */
   private static final long ENOUGH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The permission for one attempt to run. */
@@ -85,7 +85,7 @@ final class TransactionAdmission {
       waiting.put(ticket, admitted);
     }
     CompletableFuture<Void> timer =
-        pause.apply(timeoutNanos - Math.min(ENOUGH_NANOS, timeoutNanos / 4));
+        pause.apply(timeoutNanos - Math.min(ENOUGH_NANOS, timeoutNanos / 2));
     var unused = timer.whenComplete((over, closed) -> {
       if (leave(ticket)) {
         admitted.completeExceptionally(
