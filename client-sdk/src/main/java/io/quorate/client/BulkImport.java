@@ -42,6 +42,7 @@ public final class BulkImport implements AutoCloseable {
   private static final int REGIONS_PER_STORE = 2;
 
   private final QuorateClient client;
+  private final Bytes prefix;
   private final ImportEntries entries;
   private final SpoolFile batchFile;
   private Existing existing = Existing.REFUSE;
@@ -82,14 +83,23 @@ public final class BulkImport implements AutoCloseable {
     }
   }
 
-  private BulkImport(QuorateClient client, Path directory) {
-    this.client = client;
+  private BulkImport(KvClient target, Path directory) {
+    this.client = target.base();
+    this.prefix = target.prefix();
     this.entries = new ImportEntries(Spool.unlimited(directory));
     this.batchFile = Spool.unlimited(directory).create();
   }
 
-  /** Starts an import whose temporary files are in the given directory. */
+  /** Same as {@link #open(KvClient, Path)}. */
   public static BulkImport open(QuorateClient client, Path temporary) throws IOException {
+    return open((KvClient) client, temporary);
+  }
+
+  /**
+   * Starts an import whose temporary files are in the given directory. Its batches are no {@link Operation}s, so they do not pass a
+   * wrapper of the client. Failures name keys with the prefix of a view.
+   */
+  public static BulkImport open(KvClient client, Path temporary) throws IOException {
     if (!Files.isDirectory(temporary) || !Files.isWritable(temporary)) {
       throw new IOException(temporary + " is not a writable directory");
     }
@@ -117,9 +127,10 @@ public final class BulkImport implements AutoCloseable {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("the key is empty");
     }
-    if (key.length() + value.length() > Protocol.MAX_REQUEST_BYTES / 2
+    Bytes stored = prefix.concat(key);
+    if (stored.length() + value.length() > Protocol.MAX_REQUEST_BYTES / 2
         && PutRequest.newBuilder()
-                .setKey(key.toByteString())
+                .setKey(stored.toByteString())
                 .setValue(value.toByteString())
                 .build()
                 .getSerializedSize()
@@ -128,7 +139,7 @@ public final class BulkImport implements AutoCloseable {
           "key and value exceed the request limit of " + Protocol.MAX_REQUEST_BYTES + " bytes");
     }
     try {
-      entries.add(key, value, origin);
+      entries.add(stored, value, origin);
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -1,14 +1,14 @@
 package io.quorate.datamove;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.datamove.archive.ArchiveLoop;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.ProgressListener;
 import java.time.Duration;
 
-/** Archives every change of a cluster, with base backups. Not thread-safe. */
+/** Archives every change of a cluster or a prefix view, with base backups. Not thread-safe. */
 public final class Archive {
-  private final QuorateClient client;
+  private final KvClient client;
   private final FileStorage target;
   private String name = "default";
   private Duration baseEvery = Duration.ofDays(1);
@@ -18,13 +18,13 @@ public final class Archive {
   private long bytesPerSecond;
   private ProgressListener listener = new ProgressListener() {};
 
-  private Archive(QuorateClient client, FileStorage target) {
+  private Archive(KvClient client, FileStorage target) {
     this.client = client;
     this.target = target;
   }
 
   /** Prepares to continue an archive, or to start one in an empty place. */
-  public static Archive of(QuorateClient client, FileStorage target) {
+  public static Archive of(KvClient client, FileStorage target) {
     return new Archive(client, target);
   }
 

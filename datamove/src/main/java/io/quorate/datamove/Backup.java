@@ -1,26 +1,27 @@
 package io.quorate.datamove;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.backup.BackupLoop;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.ProgressListener;
 
-/** Writes all keys as of one revision, with leases, users and roles. Not thread-safe. */
+/** Writes all keys as of one revision, with leases, users and roles. The backup of a prefix view has its keys without the prefix, their
+ * leases, and no users. Not thread-safe. */
 public final class Backup {
-  private final QuorateClient client;
+  private final KvClient client;
   private final FileStorage target;
   private int parallel = 4;
   private long bytesPerSecond;
   private ProgressListener listener = new ProgressListener() {};
 
-  private Backup(QuorateClient client, FileStorage target) {
+  private Backup(KvClient client, FileStorage target) {
     this.client = client;
     this.target = target;
   }
 
   /** Prepares a backup into a place that is empty or does not exist. */
-  public static Backup of(QuorateClient client, FileStorage target) {
+  public static Backup of(KvClient client, FileStorage target) {
     return new Backup(client, target);
   }
 

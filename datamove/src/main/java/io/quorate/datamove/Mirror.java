@@ -1,6 +1,6 @@
 package io.quorate.datamove;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.datamove.mirror.ClusterTarget;
 import io.quorate.datamove.mirror.EtcdTarget;
@@ -13,8 +13,9 @@ import java.util.Optional;
 
 /** Keeps a copy of keys in another cluster, where they get new revisions. Used once. Not thread-safe. */
 public final class Mirror {
-  private final QuorateClient source;
+  private final KvClient source;
   private final MirrorTarget target;
+  private final Bytes targetPrefix;
   private Bytes prefix = Bytes.EMPTY;
   private Bytes into = Bytes.EMPTY;
   private Optional<Long> equalAt = Optional.empty();
@@ -23,19 +24,20 @@ public final class Mirror {
   private boolean withoutAuth;
   private ProgressListener listener = new ProgressListener() {};
 
-  private Mirror(QuorateClient source, MirrorTarget target) {
+  private Mirror(KvClient source, MirrorTarget target, Bytes targetPrefix) {
+    this.targetPrefix = targetPrefix;
     this.source = source;
     this.target = target;
   }
 
-  /** Prepares a mirror of all keys into a Quorate cluster. */
-  public static Mirror of(QuorateClient source, QuorateClient target) {
-    return new Mirror(source, new ClusterTarget(target));
+  /** Prepares a mirror of all keys into a Quorate cluster or a prefix view. Its checkpoint is outside of the view. */
+  public static Mirror of(KvClient source, KvClient target) {
+    return new Mirror(source, new ClusterTarget(target.base()), target.prefix());
   }
 
   /** Prepares a mirror of all keys into an etcd cluster. */
-  public static Mirror of(QuorateClient source, EtcdClient target) {
-    return new Mirror(source, new EtcdTarget(target));
+  public static Mirror of(KvClient source, EtcdClient target) {
+    return new Mirror(source, new EtcdTarget(target), Bytes.EMPTY);
   }
 
   /** Names the mirror among those into the target. Default: {@code default}. */
@@ -78,9 +80,15 @@ public final class Mirror {
   /** Runs until the thread is interrupted, or the mirror cannot continue. A later mirror with the same name continues. */
   public void run() throws InterruptedException {
     new MirrorLoop(
-            source,
+            source.base(),
             target,
-            new MirrorLoop.Settings(name, prefix, into, keepHistory, equalAt, withoutAuth),
+            new MirrorLoop.Settings(
+                name,
+                source.prefix().concat(prefix),
+                targetPrefix.concat(into),
+                keepHistory,
+                equalAt,
+                withoutAuth),
             listener)
         .run();
   }

@@ -1,6 +1,6 @@
 package io.quorate.datamove;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.PrefixRestore;
@@ -13,7 +13,7 @@ import io.quorate.model.Bytes;
 /** Restores a backup, a snapshot or a revision of an archive. Not thread-safe. */
 public final class Restore {
   private final BackupSource source;
-  private final QuorateClient target;
+  private final KvClient target;
   private int parallel = 4;
   private long bytesPerSecond;
   private boolean resume;
@@ -21,18 +21,18 @@ public final class Restore {
   private boolean withoutAuth;
   private ProgressListener listener = new ProgressListener() {};
 
-  private Restore(BackupSource source, QuorateClient target) {
+  private Restore(BackupSource source, KvClient target) {
     this.source = source;
     this.target = target;
   }
 
   /** Prepares the restore of a backup. */
-  public static Restore of(FileStorage backup, QuorateClient target) {
+  public static Restore of(FileStorage backup, KvClient target) {
     return new Restore(BackupStore.open(backup), target);
   }
 
   /** Prepares the restore of any source, which remains open. */
-  public static Restore of(BackupSource source, QuorateClient target) {
+  public static Restore of(BackupSource source, KvClient target) {
     return new Restore(source, target);
   }
 
@@ -76,12 +76,21 @@ public final class Restore {
    * A complete restore.
    *
    * @param revision revision of the source
+   * @param leases number of leases in the source
    */
   public record Result(long revision, long keys, long leases) {}
 
-  /** Restores everything into a new cluster. Keys keep their revisions. After a failure, the restore can be resumed. */
+  /** Restores everything into a new cluster, where keys keep their revisions; or all keys into an empty prefix view, where they get new
+   * ones. After a failure, the restore can be resumed.
+   */
   public Result run() {
-    RestoreLoop.Restored restored = new RestoreLoop(target, source, options(), listener).run();
+    if (!target.prefix().isEmpty()) {
+      long keys = runPrefix(Bytes.EMPTY, Bytes.EMPTY);
+      return new Result(
+          source.manifest().revision(), keys, source.manifest().leases().size());
+    }
+    RestoreLoop.Restored restored =
+        new RestoreLoop(target.base(), source, options(), listener).run();
     return new Result(restored.revision(), restored.keys(), restored.leases());
   }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transactions of users other than root. The user web may read and write app/, which spans two regions; wipe may only write it. */
+/** Transactions of users other than root. The user web may read and write app/, which spans two regions, and the key apps; wipe may only write it. */
 class UserTransactionIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -50,6 +50,7 @@ class UserTransactionIT {
     administer("grant_role {user: 'root' role: 'root'}");
     addUser("web", "READWRITE");
     addUser("wipe", "WRITE");
+    administer("grant_permission {name: 'web' perm {permType: READWRITE key: 'apps'}}");
     administer("enable {}");
     web = QuorateClient.open(config("web"));
   }
@@ -109,6 +110,20 @@ class UserTransactionIT {
         .isInstanceOf(RefusedException.class)
         .hasMessageContainingAll("user web has no write permission for key", "z");
     assertThat(web.get(key("app/a/half")).join()).isEmpty();
+  }
+
+  @Test
+  void anImportNeedsNoPermissionForTheKeysBetweenItsOwn(@TempDir Path temporary) throws Exception {
+    web.put(key("apps"), key("old")).join();
+    try (BulkImport bulk = BulkImport.open(web, temporary)) {
+      bulk.onExisting(BulkImport.Existing.REPLACE);
+      bulk.add(key("app/zz"), key("1"));
+      bulk.add(key("apps"), key("new"));
+      assertThat(bulk.run(BulkImport.Options.DEFAULT, progress -> {})).isEqualTo(2);
+    }
+    assertThat(web.blocking().getAll(List.of(key("app/zz"), key("apps"))).values())
+        .extracting(kv -> kv.value().toUtf8())
+        .containsExactly("1", "new");
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.quorate.datamove.archive;
 
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.ChangeFeedOptions;
 import io.quorate.client.changes.ChangeSinkException;
 import io.quorate.client.changes.ChangeSinkOptions;
@@ -11,8 +13,12 @@ import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +28,10 @@ import java.util.function.Consumer;
 public final class ArchiveLoop {
   private static final String ID_FILE = "archive.id";
 
-  private final QuorateClient client;
+  /** Exists only in the archive of a prefix view, and contains that prefix. */
+  private static final String PREFIX_FILE = "archive.prefix";
+
+  private final KvClient client;
   private final Settings settings;
   private final ProgressListener listener;
   private final Consumer<String> progress;
@@ -51,8 +60,8 @@ public final class ArchiveLoop {
     this(client, settings, ProgressListener.ofLines(progress));
   }
 
-  /** Same, with typed progress. */
-  public ArchiveLoop(QuorateClient client, Settings settings, ProgressListener listener) {
+  /** Same, with typed progress, for the keys of any client. */
+  public ArchiveLoop(KvClient client, Settings settings, ProgressListener listener) {
     this.client = client;
     this.settings = settings;
     this.listener = listener;
@@ -67,9 +76,10 @@ public final class ArchiveLoop {
    */
   public void run() {
     // A wrong address is reported at once.
-    var unused = client.placement().oracle().current().join();
+    var unused = client.base().placement().oracle().current().join();
     ArchiveStore store = new ArchiveStore(settings.storage());
     try (WriterLock lock = settings.storage().lock("archive.lock")) {
+      requireSamePrefix();
       listener.onWriting();
       settings.storage().removeUnfinished();
       ChangeFeedOptions feed = ChangeFeedOptions.of(
@@ -83,6 +93,31 @@ public final class ArchiveLoop {
       }
     } catch (InterruptedException e) {
       progress.accept("archive stopped");
+    }
+  }
+
+  /** The keys of two views must not meet in one archive. */
+  private void requireSamePrefix() {
+    FileStorage storage = settings.storage();
+    List<String> files = storage.list().stream().map(FileStorage.Entry::name).toList();
+    Bytes archived = Bytes.EMPTY;
+    if (files.contains(PREFIX_FILE)) {
+      try (InputStream in = storage.read(PREFIX_FILE)) {
+        archived = Bytes.wrap(in.readAllBytes());
+      } catch (IOException e) {
+        throw new StorageException(
+            "cannot read " + storage + "/" + PREFIX_FILE + ": " + e.getMessage(), e);
+      }
+    } else if (!client.prefix().isEmpty()
+        && !files.contains(ID_FILE)
+        && !ArchiveStore.isArchive(storage)) {
+      archived = client.prefix();
+      storage.put(PREFIX_FILE, archived.toByteArray());
+    }
+    if (!archived.equals(client.prefix())) {
+      throw new BackupException(storage + " is the archive of "
+          + (archived.isEmpty() ? "a whole cluster" : "the prefix " + archived)
+          + ": use an empty directory");
     }
   }
 

@@ -1,6 +1,6 @@
 package io.quorate.datamove.archive;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.changes.BufferedChangeSink;
 import io.quorate.client.changes.ChangeBatch;
@@ -9,6 +9,7 @@ import io.quorate.client.changes.Outage;
 import io.quorate.client.placement.OracleState;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
+import io.quorate.datamove.auth.AuthExport;
 import io.quorate.datamove.storage.AppendableStorage;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.LockLostException;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveSink implements BufferedChangeSink {
   private static final long UPKEEP_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final ArchiveStore store;
   private final WriterLock lock;
   private final BaseSchedule bases;
@@ -55,7 +56,7 @@ final class ArchiveSink implements BufferedChangeSink {
 
   /** Creates the sink of an archive whose lock the caller holds. */
   ArchiveSink(
-      QuorateClient client,
+      KvClient client,
       ArchiveStore store,
       WriterLock lock,
       BaseSchedule bases,
@@ -97,7 +98,7 @@ final class ArchiveSink implements BufferedChangeSink {
 
   /** A restored cluster continues above the revisions of the archive. Another one must not be mixed with it. */
   private long start(Optional<Long> last, long newest) {
-    String cluster = Long.toHexString(client.placement().clusterId());
+    String cluster = Long.toHexString(client.base().placement().clusterId());
     List<ArchiveStore.Base> all = store.bases();
     if (all.isEmpty() || all.get(all.size() - 1).manifest().clusterId().equals(cluster)) {
       return skip ? newest : last.orElse(newest);
@@ -111,7 +112,7 @@ final class ArchiveSink implements BufferedChangeSink {
 
   private CompletableFuture<OracleState> requestSample() {
     long nanos = System.nanoTime();
-    sample = client.placement().oracle().current().thenApply(state -> {
+    sample = client.base().placement().oracle().current().thenApply(state -> {
       clock.sample(state.revision(), nanos);
       return state;
     });
@@ -156,7 +157,7 @@ final class ArchiveSink implements BufferedChangeSink {
   private void archiveAuth(OracleState seen) {
     if (seen.authRevision() > authRevision) {
       new AuthFiles(store.storage())
-          .write(seen.revision(), client.placement().auth().export().join());
+          .write(seen.revision(), AuthExport.of(client).join());
       authRevision = seen.authRevision();
     }
   }

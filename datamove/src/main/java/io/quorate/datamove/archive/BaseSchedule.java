@@ -1,6 +1,6 @@
 package io.quorate.datamove.archive;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
 import io.quorate.concurrent.Termination;
@@ -8,6 +8,7 @@ import io.quorate.datamove.archive.ArchiveStore.Base;
 import io.quorate.datamove.backup.BackupLoop;
 import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.StorageException;
+import io.quorate.datamove.transfer.ProgressListener;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +29,7 @@ final class BaseSchedule implements AutoCloseable {
   private static final int MAX_DOUBLINGS = 6;
   private static final long STOP_SECONDS = 10;
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final ArchiveLoop.Settings settings;
   private final Consumer<String> progress;
   private final ArchiveStore store;
@@ -40,7 +41,7 @@ final class BaseSchedule implements AutoCloseable {
 
   /** Deletes what interrupted processes left. The caller has the archive's lock. */
   BaseSchedule(
-      QuorateClient client,
+      KvClient client,
       ArchiveLoop.Settings settings,
       ArchiveStore store,
       Consumer<String> progress) {
@@ -102,7 +103,7 @@ final class BaseSchedule implements AutoCloseable {
               store.nextBase(),
               settings.parallel(),
               settings.bytesPerSecond(),
-              message -> progress.accept("base backup: " + message))
+              ProgressListener.ofLines(message -> progress.accept("base backup: " + message)))
           .run()
           .revision();
     } catch (RuntimeException e) {

@@ -3,6 +3,7 @@ package io.quorate.datamove.backup;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -12,6 +13,7 @@ import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
 import io.quorate.concurrent.ByteRate;
+import io.quorate.datamove.auth.AuthExport;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.transfer.Progress;
@@ -41,7 +43,7 @@ import java.util.function.Consumer;
 public final class BackupLoop {
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(30);
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final BackupStore store;
   private final int parallel;
   private final ByteRate rate;
@@ -86,9 +88,9 @@ public final class BackupLoop {
     this(client, storage, parallel, bytesPerSecond, ProgressListener.ofLines(progress));
   }
 
-  /** Same, with typed progress. */
+  /** Same, with typed progress, for the keys of any client. */
   public BackupLoop(
-      QuorateClient client,
+      KvClient client,
       FileStorage storage,
       int parallel,
       long bytesPerSecond,
@@ -104,7 +106,7 @@ public final class BackupLoop {
 
   /** Runs the backup. If it throws {@link BackupException} or an exception of the client, there is no valid backup. */
   public Taken run() {
-    try (BackupBarrier barrier = BackupBarrier.ofBackup(client)) {
+    try (BackupBarrier barrier = BackupBarrier.ofBackup(client.base())) {
       RangeOptions atRevision = RangeOptions.DEFAULT
           .at(barrier.revision())
           .withBelowCompacted()
@@ -128,9 +130,12 @@ public final class BackupLoop {
       barrier.check();
       // The time to live of a lease that ended meanwhile is unknown.
       named.forEach(lease -> leases.putIfAbsent(lease, 0L));
+      if (!client.prefix().isEmpty()) {
+        leases.keySet().retainAll(named);
+      }
       Manifest manifest = new Manifest(
           auth.isPresent() ? Manifest.FORMAT_WITH_AUTH : Manifest.FORMAT,
-          Long.toHexString(client.placement().clusterId()),
+          Long.toHexString(client.base().placement().clusterId()),
           barrier.revision(),
           System.currentTimeMillis(),
           keys.get(),
@@ -145,8 +150,8 @@ public final class BackupLoop {
 
   /** Returns the users and roles; empty if there are none. */
   private Optional<AuthImage> auth() {
-    AuthImage auth = retries.join(client.placement().auth()::export);
-    if (auth.enabled() && auth.users().isEmpty()) {
+    AuthImage auth = retries.join(() -> AuthExport.of(client));
+    if (auth.enabled() && auth.users().isEmpty() && client.prefix().isEmpty()) {
       progress.accept(
           "the placement driver is too old to export users and roles: the backup records only that authentication is enabled");
     }
@@ -155,27 +160,28 @@ public final class BackupLoop {
         : Optional.empty();
   }
 
-  /** Divides the keyspace into ranges of about the same size, by the current regions. */
+  /** Divides the keys of the client into ranges of about the same size, by the current regions. */
   private List<KeyRange> parts() {
+    Bytes prefix = client.prefix();
     List<KeyRange> parts = new ArrayList<>();
     Bytes from = Bytes.EMPTY;
     boolean more = true;
     while (more) {
-      KeyRange rest = KeyRange.of(from, Bytes.EMPTY);
-      RegionListing listing = retries.join(() -> client.placement().lookup(rest, 0));
+      KeyRange rest = KeyRange.of(prefix.concat(from), KeyRange.prefix(prefix).end());
+      RegionListing listing = retries.join(() -> client.base().placement().lookup(rest, 0));
+      more = listing.more() && !listing.regions().isEmpty();
       for (Located region : listing.regions()) {
-        KeyRange range = region.region().range();
+        Bytes end = region.region().range().end();
         // Each range starts at the end of the previous one. So no key is skipped or read twice if
         // regions change during the listing.
-        if (range.isUnbounded() || range.end().compareTo(from) > 0) {
-          parts.add(KeyRange.of(from, range.end()));
-          from = range.end();
-          if (range.isUnbounded()) {
-            return parts;
-          }
+        if (end.isEmpty() || (!end.startsWith(prefix) && end.compareTo(prefix) > 0)) {
+          more = false;
+        } else if (end.compareTo(prefix.concat(from)) > 0) {
+          Bytes own = end.slice(prefix.length(), end.length());
+          parts.add(KeyRange.of(from, own));
+          from = own;
         }
       }
-      more = listing.more() && !listing.regions().isEmpty();
     }
     parts.add(KeyRange.of(from, Bytes.EMPTY));
     return parts;

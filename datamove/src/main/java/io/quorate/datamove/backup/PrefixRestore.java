@@ -3,6 +3,7 @@ package io.quorate.datamove.backup;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
@@ -38,7 +39,7 @@ public final class PrefixRestore {
   private static final int PUTS_AT_ONCE = 256;
   private static final int BYTES_AT_ONCE = 4 << 20;
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final BackupSource source;
   private final Bytes prefix;
   private final Bytes into;
@@ -76,9 +77,9 @@ public final class PrefixRestore {
     this(client, source, prefix, into, options, ProgressListener.ofLines(progress));
   }
 
-  /** Same, with typed progress. */
+  /** Same, with typed progress, for the keys of any client. */
   public PrefixRestore(
-      QuorateClient client,
+      KvClient client,
       BackupSource source,
       Bytes prefix,
       Bytes into,
@@ -107,7 +108,7 @@ public final class PrefixRestore {
     }
     if (!options.withoutAuth()
         && source.auth().filter(AuthImage::enabled).isPresent()
-        && !new AuthTarget(client).isEnabled()) {
+        && !new AuthTarget(client.base()).isEnabled()) {
       throw AuthTarget.openTarget();
     }
     BackupCheck.checksums(source, options.parallel(), progress);
@@ -156,7 +157,7 @@ public final class PrefixRestore {
         return CompletableFuture.allOf();
       }
       held.put(lease, ttlSeconds);
-      return LeaseGrants.hold(client, lease, ttlSeconds);
+      return LeaseGrants.hold(client.base(), lease, ttlSeconds);
     });
   }
 

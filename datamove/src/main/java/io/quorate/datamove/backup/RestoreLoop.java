@@ -3,6 +3,7 @@ package io.quorate.datamove.backup;
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.backup.BackupException;
@@ -159,7 +160,7 @@ public final class RestoreLoop {
     return recorded.orElse(AuthImage.EMPTY);
   }
 
-  static boolean hasKeys(QuorateClient client, KeyRange range) {
+  static boolean hasKeys(KvClient client, KeyRange range) {
     return !client
         .range(range, RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withoutCount())
         .join()

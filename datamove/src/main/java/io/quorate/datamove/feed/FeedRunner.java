@@ -1,7 +1,7 @@
 package io.quorate.datamove.feed;
 
 import io.quorate.api.Internal;
-import io.quorate.client.QuorateClient;
+import io.quorate.client.KvClient;
 import io.quorate.client.changes.ChangeFeedOptions;
 import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.ChangeSinkLoop;
@@ -46,7 +46,7 @@ public final class FeedRunner {
   /** Time for the parts to finish their requests when the feed ends. */
   private static final Duration STOP = Duration.ofSeconds(30);
 
-  private final QuorateClient client;
+  private final KvClient client;
   private final ChangeFeedOptions feed;
   private final ChangeSinkOptions options;
   private final ProgressListener listener;
@@ -66,7 +66,7 @@ public final class FeedRunner {
    * @param reports receives the status every ten seconds
    */
   public FeedRunner(
-      QuorateClient client,
+      KvClient client,
       ChangeFeedOptions feed,
       ChangeSinkOptions options,
       ProgressListener listener,
@@ -133,7 +133,7 @@ public final class FeedRunner {
 
   private void monitor(CompletionService<Boolean> running) throws InterruptedException {
     long reportedNanos = System.nanoTime();
-    measure = client.placement().oracle().current();
+    measure = client.base().placement().oracle().current();
     for (int left = loops.size(); left > 0; ) {
       Future<Boolean> ended = running.poll(MEASURE_EVERY.toMillis(), TimeUnit.MILLISECONDS);
       if (ended != null) {
@@ -180,7 +180,7 @@ public final class FeedRunner {
         }
         newest = Optional.empty();
       }
-      measure = client.placement().oracle().current();
+      measure = client.base().placement().oracle().current();
     }
   }
 
