@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -58,13 +59,13 @@ final class OptionReference {
   }
 
   /** Empty if it has none; for one that is taken from the environment what holds without. */
-  private static String defaultOf(OptionSpec option) {
+  private static String defaultOf(ArgSpec option) {
     return ENVIRONMENT
         .matcher(Objects.requireNonNullElse(option.defaultValue(), ""))
         .replaceFirst("$1");
   }
 
-  private static String text(OptionSpec option) {
+  static String text(ArgSpec option) {
     String byDefault = defaultOf(option);
     return String.join(" ", option.description())
         .replace("${DEFAULT-VALUE}", byDefault)
@@ -95,7 +96,7 @@ final class OptionReference {
     return page.toString();
   }
 
-  private static String cell(String text) {
+  static String cell(String text) {
     return text.replace("|", "\\|").replace("<", "&lt;").replace("\n", " ");
   }
 

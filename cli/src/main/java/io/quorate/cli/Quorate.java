@@ -143,7 +143,9 @@ public final class Quorate implements Runnable {
   private static CommandLine commandLine(Predicate<String> wanted) {
     CommandLine root = new CommandLine(new Quorate());
     Commands.addTo(root, wanted);
+
     return root.setUsageHelpAutoWidth(true)
+        .setHelpFactory(HexOption::help)
         .setAbbreviatedOptionsAllowed(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.AUTO))

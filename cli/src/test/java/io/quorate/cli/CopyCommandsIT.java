@@ -129,6 +129,9 @@ class CopyCommandsIT {
         Files.writeString(directory.resolve("two.csv"), "key,value\na," + value + "\nb," + value);
     try (EmbeddedCluster target = EmbeddedCluster.builder().stores(1).start()) {
       on(target, "put", "b", "other").ok();
+      // It has no effect on this command, and is still accepted.
+      on(target, "lease", "list", "--hex").ok();
+
       assertThat(on(target, "import", file).exitCode).isEqualTo(ExitCode.USAGE);
       assertThat(on(target, "get", "a").exitCode).isEqualTo(ExitCode.NO);
       Ended partial = on(target, "import", file, "--resume", "--parallel", "1");

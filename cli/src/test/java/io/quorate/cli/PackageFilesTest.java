@@ -22,6 +22,10 @@ class PackageFilesTest {
   /** Writes the page anew instead of comparing it. */
   private static final String UPDATE = "quorate.update.docs";
 
+  private static final String UPDATE_COMMAND =
+      "mvn -pl cli -am test -Dtest=PackageFilesTest -Dsurefire.failIfNoSpecifiedTests=false -D"
+          + UPDATE + "=true";
+
   @TempDir
   private Path directory;
 
@@ -32,11 +36,24 @@ class PackageFilesTest {
       Files.writeString(PAGE, page);
     }
     assertThat(Files.readString(PAGE))
-        .as("docs/options.md is out of date: run"
-            + " 'mvn -pl cli -am test -Dtest=PackageFilesTest -Dsurefire.failIfNoSpecifiedTests=false -D"
-            + UPDATE + "=true'")
+        .as("docs/options.md is out of date: run " + UPDATE_COMMAND)
         .isEqualTo(page);
     assertThat(page).contains("| `data-dir` |", "| `region-split-size` | SIZE |");
+  }
+
+  @Test
+  void referenceListsTheCommandsOfThisBuild() throws Exception {
+    Path file = PAGE.resolveSibling("commands.md");
+    String page = CommandReference.page(Quorate.commandLine());
+    if (Boolean.getBoolean(UPDATE)) {
+      Files.writeString(file, page);
+    }
+    assertThat(Files.readString(file))
+        .as("docs/commands.md is out of date: run " + UPDATE_COMMAND)
+        .isEqualTo(page);
+    assertThat(page)
+        .contains("### quorate region split", "| `--key-column NAME` |")
+        .doesNotContain("${");
   }
 
   /** Stands for a value where there is no default, such as HOST:PORT. */

@@ -38,7 +38,7 @@ class DocumentLinksTest {
       while (link.find()) {
         if (!link.group(1).contains("://")) {
           links++;
-          if (!resolves(page, link.group(1))) {
+          if (!resolves(page, link.group(1)) || leavesTheArchive(root, page, link.group(1))) {
             broken.add(root.relativize(page) + " links to " + link.group(1));
           }
         }
@@ -47,6 +47,15 @@ class DocumentLinksTest {
 
     assertThat(links).isPositive();
     assertThat(broken).isEmpty();
+  }
+
+  /** The archive has the directory {@code docs}, and a README of its own with other headings. */
+  private static boolean leavesTheArchive(Path root, Path page, String link) {
+    Path docs = root.resolve("docs");
+    Path target = page.resolveSibling(link).normalize();
+    return page.startsWith(docs)
+        && !target.startsWith(docs)
+        && !target.equals(root.resolve("README.md"));
   }
 
   private static boolean isPage(Path file) {

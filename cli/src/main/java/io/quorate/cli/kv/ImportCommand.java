@@ -129,7 +129,11 @@ public final class ImportCommand implements Callable<Integer> {
         for (String file : files) {
           try (InputStream in =
               file.equals(STANDARD_INPUT) ? System.in : Files.newInputStream(Path.of(file))) {
-            formatOf(file).read(file, in, reading, new FileSink(file, load));
+            FileSink sink = new FileSink(file, load);
+            formatOf(file).read(file, in, reading, sink);
+            if (sink.keys == 0) {
+              sink.warn("the file has no keys");
+            }
           }
         }
         return run(load, options);
@@ -170,6 +174,7 @@ public final class ImportCommand implements Callable<Integer> {
     /** Without the directory, since it is sorted with every key. */
     private final String name;
 
+    private long keys;
     private long warnings;
 
     FileSink(String file, BulkImport load) {
@@ -180,6 +185,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public void accept(Bytes key, Bytes value, long line) throws IOException {
+      keys++;
       load.add(key, value, name + ", line " + line);
     }
 

@@ -1,0 +1,110 @@
+package io.quorate.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Describes all commands, as the command line defines them, in a page of the manual. Pure. */
+final class CommandReference {
+  /** Options that most commands have. The page describes them once, as {@code get} has them. */
+  private final List<OptionSpec> shared;
+
+  private final StringBuilder page = new StringBuilder();
+
+  private CommandReference(CommandLine root) {
+    CommandSpec get = Objects.requireNonNull(root.getSubcommands().get("get")).getCommandSpec();
+    this.shared = get.mixins().values().stream()
+        .flatMap(mixin -> mixin.options().stream())
+        .filter(option -> !option.usageHelp() && !option.versionHelp() && !option.hidden())
+        .toList();
+  }
+
+  /** Returns the commands below a command that its help shows, each before its own subcommands. */
+  static Stream<CommandSpec> below(CommandLine command) {
+    return command.getSubcommands().values().stream()
+        .distinct()
+        .filter(sub -> !sub.getCommandSpec().usageMessage().hidden())
+        .flatMap(sub -> Stream.concat(Stream.of(sub.getCommandSpec()), below(sub)));
+  }
+
+  static String page(CommandLine root) {
+    return new CommandReference(root).write(root);
+  }
+
+  private String write(CommandLine root) {
+    page.append("""
+        # Commands
+
+        The build generates this page from the command line; `quorate COMMAND --help` prints the same.
+        [Exit codes](monitoring.md) are the same for all commands.
+
+        """);
+    page.append(root.getSubcommands().values().stream()
+        .distinct()
+        .map(CommandLine::getCommandSpec)
+        .filter(command -> !command.usageMessage().hidden())
+        .map(command -> "[" + command.name() + "](#quorate-" + command.name() + ")")
+        .collect(Collectors.joining(", ")));
+    page.append("\n\n## Options of the client\n");
+    table(shared);
+    below(root).forEach(this::describe);
+    return page.toString();
+  }
+
+  private void describe(CommandSpec command) {
+    page.append(command.parent().parent() == null ? "\n## " : "\n### ")
+        .append(command.qualifiedName())
+        .append("\n\n");
+    page.append(OptionReference.cell(String.join(" ", command.usageMessage().description())
+            .replace("%n", " ")
+            .strip()))
+        .append('\n');
+    if (command.findOption(ConfigFile.OPTION) != null) {
+      page.append("\nIts options are in the [list for servers](options.md).\n");
+      return;
+    }
+    List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
+    List<String> common = new ArrayList<>();
+    for (OptionSpec option : command.options()) {
+      if (HexOption.isListed(command, option) && !option.usageHelp() && !option.versionHelp()) {
+        if (shared.stream().anyMatch(other -> row(other).equals(row(option)))) {
+          common.add("`" + option.longestName() + "`");
+        } else {
+          own.add(option);
+        }
+      }
+    }
+    table(own);
+    if (!common.isEmpty()) {
+      page.append("\n[Options of the client](#options-of-the-client): ")
+          .append(common.size() == shared.size() ? "all" : String.join(", ", common))
+          .append(".\n");
+    }
+  }
+
+  private void table(List<? extends ArgSpec> arguments) {
+    if (!arguments.isEmpty()) {
+      page.append("\n| argument | meaning |\n|---|---|\n");
+      arguments.forEach(argument -> page.append(row(argument)));
+    }
+  }
+
+  private static String row(ArgSpec argument) {
+    String name = argument.paramLabel();
+    if (argument instanceof OptionSpec option) {
+      name = String.join(", ", option.names()) + (option.arity().max() == 0 ? "" : " " + name);
+    } else {
+      name += argument.arity().max() > 1 ? "…" : "";
+      name = argument.arity().min() == 0 ? "[" + name + "]" : name;
+    }
+    boolean required = argument.isOption() && argument.required() && argument.group() == null;
+    return "| `" + name.replace("|", "\\|") + "` | " + (required ? "Required. " : "")
+        + OptionReference.cell(OptionReference.text(argument)) + " |\n";
+  }
+}
