@@ -91,6 +91,13 @@ public final class SoakCommand implements Callable<Integer> {
   private Duration pause = Duration.ZERO;
 
   @Option(
+      names = "--value-bytes",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Pads the values of the load threads to this length. Default: 0, no padding.")
+  private int valueBytes;
+
+  @Option(
       names = "--pds",
       paramLabel = "N",
       defaultValue = "3",
@@ -153,7 +160,7 @@ public final class SoakCommand implements Callable<Integer> {
           spec.commandLine(), "every region needs a thread: --threads must be at least --regions");
     }
     List<Fault> selected = selectedFaults();
-    LoadKeys keys = new LoadKeys(soak.regions(), 16);
+    LoadKeys keys = new LoadKeys(soak.regions(), 16, valueBytes);
     SoakLoop.Transactions txns = transactions == 0
         ? SoakLoop.Transactions.NONE
         : new SoakLoop.Transactions(

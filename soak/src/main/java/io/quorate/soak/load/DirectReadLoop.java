@@ -172,7 +172,7 @@ public final class DirectReadLoop implements AutoCloseable {
         completed.add(Op.read(key, 0, 0, 0, startedAt, ended));
       } else {
         KeyValue kv = response.getGet().getKv();
-        long value = Long.parseLong(kv.getValue().toStringUtf8());
+        long value = LoadKeys.parseValue(kv.getValue().toStringUtf8());
         completed.add(Op.read(key, value, kv.getModRevision(), kv.getVersion(), startedAt, ended));
       }
     }

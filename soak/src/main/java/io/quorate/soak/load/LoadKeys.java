@@ -10,8 +10,14 @@ import java.util.stream.IntStream;
  *
  * @param regions number of regions, 1 to 26
  * @param keysPerRegion number of keys in each region
+ * @param valueBytes values are padded to this length
  */
-public record LoadKeys(int regions, int keysPerRegion) {
+public record LoadKeys(int regions, int keysPerRegion, int valueBytes) {
+  /** Keys whose values are not padded. */
+  public LoadKeys(int regions, int keysPerRegion) {
+    this(regions, keysPerRegion, 0);
+  }
+
   public LoadKeys {
     if (regions < 1 || regions > 26 || keysPerRegion < 1) {
       throw new IllegalArgumentException("1 to 26 regions with at least one key each");
@@ -37,6 +43,16 @@ public record LoadKeys(int regions, int keysPerRegion) {
 
   public Bytes bytes(int key) {
     return Bytes.utf8(prefix(region(key)) + "/soak/" + key);
+  }
+
+  /** Returns the value that stands for a number. */
+  Bytes value(long number) {
+    String digits = Long.toString(number);
+    return Bytes.utf8(digits + " ".repeat(Math.max(0, valueBytes - digits.length())));
+  }
+
+  static long parseValue(String value) {
+    return Long.parseLong(value.stripTrailing());
   }
 
   int number(Bytes key) {

@@ -8,7 +8,6 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.concurrent.DaemonThreads;
-import io.quorate.model.Bytes;
 import io.quorate.proto.RefusalCode;
 import io.quorate.soak.check.Op;
 import java.time.Duration;
@@ -115,10 +114,7 @@ public final class LoadLoop implements AutoCloseable {
     long value = nextValue.getAndIncrement();
     long startedAt = System.nanoTime();
     try {
-      long revision = client
-          .blocking()
-          .put(keys.bytes(key), Bytes.utf8(Long.toString(value)))
-          .revision();
+      long revision = client.blocking().put(keys.bytes(key), keys.value(value)).revision();
       ops.add(Op.put(key, value, revision, startedAt, System.nanoTime()));
       acked.incrementAndGet();
       newestBegunOfAcked.accumulateAndGet(keys.region(key), startedAt, Math::max);
@@ -158,7 +154,12 @@ public final class LoadLoop implements AutoCloseable {
 
   static Op read(int key, KeyValue kv, long startedAt, long ended) {
     return Op.read(
-        key, Long.parseLong(kv.value().toUtf8()), kv.modRevision(), kv.version(), startedAt, ended);
+        key,
+        LoadKeys.parseValue(kv.value().toUtf8()),
+        kv.modRevision(),
+        kv.version(),
+        startedAt,
+        ended);
   }
 
   /** Returns a read of every key from the result of one range over all keys. */
