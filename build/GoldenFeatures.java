@@ -1,0 +1,78 @@
+import static io.quorate.model.Bytes.utf8;
+
+import io.quorate.auth.ClusterKey;
+import io.quorate.cli.Quorate;
+import io.quorate.client.BlockingClient;
+import io.quorate.client.BulkImport;
+import io.quorate.client.PutOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes times to live, counters, appends, imports, a lease and a user into a cluster, and copies it as a backup and as a
+ * snapshot. Ends without closing the cluster. Run by build/golden-features. Uses only the API of release 741beee4.
+ */
+final class GoldenFeatures {
+  public static void main(String[] args) throws Exception {
+    Path copies = Path.of(args[1]);
+    Path key = Files.writeString(Path.of("key"), "0123456789abcdef".repeat(4));
+    EmbeddedCluster cluster = EmbeddedCluster.builder()
+        .stores(1).splitKeys("m").clusterKey(ClusterKey.read(key)).dataDir(Path.of(args[0])).start();
+    QuorateClient client = cluster.client();
+    write(client, "flushed/");
+    // After a restart the writes above are in table files, and those below only in logs.
+    cluster.stopStore(1);
+    cluster.startStore(1);
+    cluster.awaitReady(Duration.ofMinutes(1));
+    write(client, "recent/");
+    client.leases().grant(3_000, 71).join();
+    client.blocking().put(utf8("leased"), utf8("v"), PutOptions.DEFAULT.withLease(71));
+    quorate(cluster, "role", "add", "app");
+    quorate(cluster, "role", "grant-permission", "app", "readwrite", "app/", "--prefix");
+    quorate(cluster, "user", "add", "web:golden");
+    quorate(cluster, "user", "grant-role", "web", "app");
+
+    Files.writeString(copies.resolve("keys.json"), quorate(cluster, "range", "--json", "--hex"));
+    quorate(cluster, "backup", copies.resolve("backup").toString());
+    ProcessBuilder save = new ProcessBuilder(
+        "etcdctl", "--endpoints", cluster.storeAddress(1), "snapshot", "save", copies.resolve("snapshot").toString());
+    if (save.inheritIO().start().waitFor() != 0) {
+      throw new IllegalStateException("etcdctl snapshot save failed");
+    }
+    // Only the data directory has this key. It must end in the build that opens the directory.
+    client.blocking().put(utf8("expiring"), utf8("v"), Duration.ofSeconds(2));
+    Runtime.getRuntime().halt(0);
+  }
+
+  private static void write(QuorateClient client, String prefix) throws Exception {
+    BlockingClient kv = client.blocking();
+    kv.put(utf8(prefix + "ttl"), utf8("v"), Duration.ofDays(30));
+    kv.add(utf8(prefix + "counter"), 40);
+    kv.min(utf8(prefix + "counter"), 30);
+    kv.max(utf8(prefix + "counter"), 41);
+    kv.append(utf8(prefix + "log/"), utf8("entry"));
+    try (BulkImport load = BulkImport.open(client, Path.of("."))) {
+      for (int i = 0; i < 3; i++) {
+        load.add(utf8(prefix + "imported/" + i), utf8("v" + i));
+      }
+      load.run(BulkImport.Options.DEFAULT, progress -> {});
+    }
+  }
+
+  private static String quorate(EmbeddedCluster cluster, String... arguments) {
+    List<String> line = new ArrayList<>(List.of(arguments));
+    line.add("--pd=" + cluster.pdAddresses());
+    StringWriter out = new StringWriter();
+    if (Quorate.execute(new PrintWriter(out, true), new PrintWriter(System.err, true), line.toArray(String[]::new)) != 0) {
+      throw new IllegalStateException("quorate " + line + " failed");
+    }
+    return out.toString();
+  }
+}
