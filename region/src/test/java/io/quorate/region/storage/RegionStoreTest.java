@@ -224,9 +224,18 @@ final class RegionStoreTest {
 
   @Test
   void removedRegionsAreRemembered() {
-    assertThat(store.store().tombstone(new RegionId(7))).isEmpty();
+    RegionId id = region.descriptor().id();
+    Tombstone tombstone = new Tombstone(3, 4);
     assertThat(store.store().tombstones()).isEmpty();
-    assertThat(store.store().regions()).containsExactly(region.descriptor());
-    assertThat(region.approximateBytes()).isNotNegative();
+
+    try (WriteBatch batch = new WriteBatch()) {
+      store.store().destroy(batch, id, Optional.of(KeyRange.ALL), tombstone);
+      store.database().write(batch);
+    }
+    store.reopen();
+
+    assertThat(store.store().tombstone(id)).contains(tombstone);
+    assertThat(store.store().tombstones()).containsExactly(id);
+    assertThat(store.store().regions()).isEmpty();
   }
 }
