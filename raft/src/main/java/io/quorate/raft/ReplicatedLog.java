@@ -65,13 +65,25 @@ public interface ReplicatedLog<R> {
   }
 
   /**
-   * Same as {@link #readIndex}. An implementation overrides one of the two.
+   * Same as {@link #readIndex}. An implementation overrides one of the two; otherwise both fail.
    *
    * @deprecated use {@link #readIndex}
    */
   @Deprecated
   default CompletableFuture<ReadPoint> readBarrier() {
-    return readIndex();
+    // Released implementations override either method, so neither can be abstract.
+    return overridesReadIndex()
+        ? readIndex()
+        : CompletableFuture.failedFuture(new UnsupportedOperationException(
+            getClass().getName() + " must implement readIndex()"));
+  }
+
+  private boolean overridesReadIndex() {
+    try {
+      return getClass().getMethod("readIndex").getDeclaringClass() != ReplicatedLog.class;
+    } catch (NoSuchMethodException e) {
+      throw new AssertionError("this interface declares readIndex", e);
+    }
   }
 
   /**
