@@ -11,6 +11,7 @@ import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
+import io.quorate.placement.node.member.FoundingGuard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +144,8 @@ public final class PdRunCommand implements Callable<Integer> {
                         parsed,
                         PlacementParts.of(listening, connecting, registry, shared)
                             .withCertificates(certificates)
-                            .withTokenTtl(authTokenTtl)),
+                            .withTokenTtl(authTokenTtl),
+                        FoundingGuard.DELAY),
                     PlacementNode::failure,
                     PlacementNode::trouble,
                     PlacementNode::diskStall,

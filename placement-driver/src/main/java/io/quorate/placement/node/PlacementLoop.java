@@ -16,6 +16,7 @@ import io.quorate.placement.node.admin.HistoryHost;
 import io.quorate.placement.node.admin.LoadHost;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.FeatureLevelHost;
+import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.placement.node.member.Identity;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.placement.node.recovery.RecoveryHost;
@@ -48,6 +49,7 @@ final class PlacementLoop implements AutoCloseable {
   private final FeatureLevelHost levels;
   private final LoadHost loads;
   private final MemberIdentityStore identity;
+  private final FoundingGuard founding;
   private final LongSupplier draw;
   private final ScheduledExecutorService thread;
   private final RepeatedFailureLog failures =
@@ -62,6 +64,7 @@ final class PlacementLoop implements AutoCloseable {
       FeatureLevelHost levels,
       LoadHost loads,
       MemberIdentityStore identity,
+      FoundingGuard founding,
       LongSupplier draw) {
     this.config = config;
     this.group = group;
@@ -70,6 +73,7 @@ final class PlacementLoop implements AutoCloseable {
     this.levels = levels;
     this.loads = loads;
     this.identity = identity;
+    this.founding = founding;
     this.draw = draw;
     thread = Executors.newSingleThreadScheduledExecutor(
         DaemonThreads.named("pd-" + config.memberId() + "-loop"));
@@ -116,10 +120,7 @@ final class PlacementLoop implements AutoCloseable {
       group.oracle().raise(image.marks().termBase());
     }
     if (!image.isFounded()) {
-      propose(
-          new InitCluster(draw.getAsLong(), config.featureLevel()),
-          proposalResult -> LOG.info(
-              "cluster created: cluster={}", Long.toHexString(group.image().clusterId())));
+      foundIfPermitted();
     } else if (!image.isBootstrapped()) {
       bootstrapIfEnough(image);
     } else {
@@ -138,6 +139,16 @@ final class PlacementLoop implements AutoCloseable {
       throw new IllegalStateException("the data directory belongs to cluster "
           + Long.toHexString(known.cluster().get()) + ", but its log belongs to cluster "
           + Long.toHexString(image.clusterId()));
+    }
+  }
+
+  private void foundIfPermitted() {
+    // Read again: the tick may have read the image before this leader had applied its log.
+    if (!group.image().isFounded() && founding.permitsFounding()) {
+      propose(
+          new InitCluster(draw.getAsLong(), config.featureLevel()),
+          proposalResult -> LOG.info(
+              "cluster created: cluster={}", Long.toHexString(group.image().clusterId())));
     }
   }
 

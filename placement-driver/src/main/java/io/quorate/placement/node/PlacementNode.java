@@ -104,9 +104,19 @@ public final class PlacementNode implements AutoCloseable {
    *     running
    */
   public static PlacementNode start(PlacementConfig config, PlacementParts parts) {
+    return start(config, parts, Duration.ZERO);
+  }
+
+  /**
+   * Starts a member at an address that an existing cluster may still use.
+   *
+   * @param foundingDelay how long it listens for such a cluster before it creates one; zero if there can be none
+   */
+  public static PlacementNode start(
+      PlacementConfig config, PlacementParts parts, Duration foundingDelay) {
     Deque<AutoCloseable> open = new ArrayDeque<>();
     try {
-      return new PlacementNodeAssembly(config, parts, open).start();
+      return new PlacementNodeAssembly(config, parts, open).start(foundingDelay);
     } catch (RuntimeException e) {
       Termination.closeAll(open);
       throw e;

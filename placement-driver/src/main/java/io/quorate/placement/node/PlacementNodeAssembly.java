@@ -20,6 +20,7 @@ import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.group.RebuildHost;
 import io.quorate.placement.node.member.FeatureLevelHost;
+import io.quorate.placement.node.member.FoundingGuard;
 import io.quorate.placement.node.member.Identity;
 import io.quorate.placement.node.member.MemberAddresses;
 import io.quorate.placement.node.member.MemberClient;
@@ -105,7 +106,7 @@ final class PlacementNodeAssembly {
     listen = HostPort.parse("--listen", config.listen());
   }
 
-  PlacementNode start() {
+  PlacementNode start(Duration foundingDelay) {
     LongSupplier draw = draw();
     MemberClient others = new MemberClient(parts.channels());
     MemberIdentityStore identity = MemberIdentityStore.open(
@@ -144,10 +145,12 @@ final class PlacementNodeAssembly {
         new AdminService(group, schedules),
         new LoadService(group, loads),
         new HistoryService(config, group, history, System::currentTimeMillis));
-    String address = serve(group, services, raftConfig);
+    FoundingGuard founding = foundingGuard(identity.identity(), foundingDelay);
+    String address = serve(group, services, founding, raftConfig);
+    founding.onListening();
     addresses.listensAt(address);
-    PlacementLoop loop =
-        new PlacementLoop(config, group, history, recovery, levels, loads, identity, draw);
+    PlacementLoop loop = new PlacementLoop(
+        config, group, history, recovery, levels, loads, identity, founding, draw);
     startLoops(group, schedules, loop);
     logStart(address, group.addresses());
     PlacementNode node = new PlacementNode(
@@ -335,8 +338,20 @@ final class PlacementNodeAssembly {
         parts.key().isPresent());
   }
 
+  private FoundingGuard foundingGuard(Identity identity, Duration delay) {
+    return new FoundingGuard(
+        identity.groupName(),
+        delay,
+        () -> machine.image().isFounded(),
+        System::nanoTime,
+        failure::complete);
+  }
+
   private String serve(
-      PlacementGroup group, List<BindableService> services, RaftConfig raftConfig) {
+      PlacementGroup group,
+      List<BindableService> services,
+      FoundingGuard founding,
+      RaftConfig raftConfig) {
     ExecutorService calls = Executors.newFixedThreadPool(
         CALL_THREADS, DaemonThreads.named("pd-" + config.memberId() + "-call"));
     open.push(calls::shutdownNow);
@@ -355,6 +370,7 @@ final class PlacementNodeAssembly {
         .permitKeepAliveTime(KEEP_ALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true)
         .addService(new AuthService(group, parts.key(), passwords, parts.tokenTtl()))
+        .intercept(founding)
         .intercept(new AuditInterceptor(AUDIT::info))
         .intercept(new PlacementAuthInterceptor(
             parts.key().isPresent(),

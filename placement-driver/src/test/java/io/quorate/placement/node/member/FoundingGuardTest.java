@@ -1,0 +1,59 @@
+package io.quorate.placement.node.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.proto.Envelope;
+import io.quorate.proto.JoinStoreRequest;
+import io.quorate.proto.MembersRequest;
+import io.quorate.proto.RaftFrame;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FoundingGuardTest {
+  private static final long OWN_GROUP = 7;
+
+  private final List<String> refusals = new ArrayList<>();
+  private long now;
+  private final FoundingGuard guard =
+      new FoundingGuard(OWN_GROUP, FoundingGuard.DELAY, () -> false, () -> now, refusals::add);
+
+  @Test
+  void ownMembersNewStoresAndClientsDoNotPreventANewCluster() {
+    now += FoundingGuard.DELAY.toNanos();
+    assertThat(guard.permitsFounding()).isFalse();
+    guard.onListening();
+    guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(OWN_GROUP, 2)).build());
+    guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0, 0)).build());
+    guard.inspect(MembersRequest.newBuilder().setEnvelope(envelope(0xabc, 0)).build());
+    assertThat(guard.permitsFounding()).isFalse();
+
+    now += FoundingGuard.DELAY.toNanos();
+
+    assertThat(guard.permitsFounding()).isTrue();
+    assertThat(refusals).isEmpty();
+  }
+
+  @Test
+  void aMemberOfAnotherGroupStopsThePd() {
+    guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(0xabc, 2)).build());
+    assertRefused("has voted before: member 2");
+  }
+
+  @Test
+  void aStoreOfAnExistingClusterStopsThePd() {
+    guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0xabc, 3)).build());
+    assertRefused("store 3 of the existing cluster abc");
+  }
+
+  private void assertRefused(String reason) {
+    guard.onListening();
+    now += FoundingGuard.DELAY.toNanos();
+    assertThat(guard.permitsFounding()).isFalse();
+    assertThat(refusals).singleElement().asString().contains(reason);
+  }
+
+  private static Envelope envelope(long cluster, long from) {
+    return Envelope.newBuilder().setClusterId(cluster).setFromStore(from).build();
+  }
+}
