@@ -3,6 +3,7 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.Quorate;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.client.ClientConfig;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests one cluster of real processes that loses a disk, then its placement data, and then two of three disks. */
+/** Tests one cluster of real processes that loses a disk, then its placement data, then two of three disks, and then both at once. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RecoveryIT {
@@ -229,5 +230,64 @@ class RecoveryIT {
         .untilAsserted(() -> assertThat(List.of(
                 quorate("get", "a/leased").out(), quorate("get", "z/leased").out()))
             .containsOnly(""));
+  }
+
+  @Test
+  @Order(4)
+  void oneRestartedStoreIsEnoughAfterTheLossOfEverythingElse() throws IOException {
+    putBoth("5");
+    assertThat(quorate("region", "check", "--wait").isDone()).isTrue();
+    long lastLost = Math.max(id("store-1"), id("store-2"));
+    String lost = id("store-1") + "," + id("store-2");
+    long revision = modRevision("z");
+    lose(cluster.pds().toArray(String[]::new));
+    lose("store-1", "store-2");
+    cluster.kill(List.of("store-3"));
+    configure(cluster.pds(), "rebuild=second");
+    // The new stores at the old addresses wait for the end of the rebuild.
+    cluster.startMissing();
+
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(finishWithHoles().err()).contains("hold replicas and have not joined"));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(new ObjectMapper()
+                .readTree(quorate("recover", "pd", "--json").out())
+                .path("highest_revision")
+                .asLong())
+            .isGreaterThanOrEqualTo(revision));
+    await().atMost(TIMEOUT).until(() -> finishWithHoles("--lost-stores", lost).isDone());
+    // A follower may not know the cluster id yet. The first response must already show the regions.
+    Ended shown = await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> quorate("recover", "show", "--lost-stores", lost),
+            ended -> !ended.out().isEmpty());
+    assertThat(shown.out()).contains("RECOVERABLE");
+    Ended recovered = quorate("recover", "regions", "--lost-stores", lost, "--accept-data-loss");
+    assertThat(recovered.exitCode()).as(recovered.err()).isZero();
+
+    bothAre("5");
+    putBoth("6");
+    assertThat(modRevision("a")).isGreaterThan(revision);
+    cluster.startMissing();
+    await().atMost(TIMEOUT).until(() -> id("store-1") > lastLost && id("store-2") > lastLost);
+    awaitRepairWithout(lastLost);
+    await().atMost(TIMEOUT).until(() -> quorate("status").isDone());
+  }
+
+  private Ended finishWithHoles(String... more) {
+    return quorate(Stream.concat(
+            Stream.of("recover", "pd", "--finish", "--with-holes", "--without-authentication"),
+            Stream.of(more))
+        .toArray(String[]::new));
+  }
+
+  private long modRevision(String key) {
+    try (QuorateClient client = QuorateClient.open(ClientConfig.of(cluster.pdAddresses()))) {
+      return client.blocking().get(Bytes.utf8(key)).orElseThrow().modRevision();
+    }
   }
 }

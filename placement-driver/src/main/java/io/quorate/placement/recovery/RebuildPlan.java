@@ -1,7 +1,9 @@
 package io.quorate.placement.recovery;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.GivenUp;
 import io.quorate.model.KeyRange;
+import io.quorate.model.LostAddress;
 import io.quorate.model.Peer;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -37,6 +40,12 @@ public record RebuildPlan(
    * joined.
    */
   private static final long ID_MARGIN = 1_000_000;
+
+  /** Store ids that are skipped if regions are unknown: their members may include stores that no report names. */
+  private static final long STORE_ID_MARGIN = 1_000;
+
+  /** The incarnation of a lost store. It differs from the real one, so the store cannot return with its data. */
+  private static final long UNKNOWN_INCARNATION = -1;
 
   private static final long ID_MAX = Integer.MAX_VALUE;
 
@@ -78,11 +87,76 @@ public record RebuildPlan(
         Protocol.FEATURE_LEVEL,
         all.stream().mapToLong(StoreId::value).max().orElse(0),
         Math.min(ID_MAX - 1, lastId + ID_MARGIN),
-        // Previous terms are at most the bound of the last rebuild plus the elections since, far
-        // below this bound.
-        new ClusterImage.Marks(bound, reported.compacted(), bound, bound),
+        marks(bound, reported.compacted()),
         List.copyOf(reported.stores()));
     return new RebuildPlan(record, reported.regions().size(), holes(reported.regions()), missing);
+  }
+
+  /** Returns this plan with the members of regions that have no leader. Those that have not joined are missing. */
+  public RebuildPlan withMembers(Set<StoreId> members) {
+    Set<StoreId> absent = absent(members);
+    absent.addAll(missing);
+    return new RebuildPlan(record, regions, holes, absent);
+  }
+
+  /**
+   * Returns the record that finishes the rebuild. The lost stores stay in the cluster as draining stores without an
+   * address. So their ids are not reused, and their regions can be repaired or recovered.
+   */
+  public RestoreCluster finish(Set<StoreId> lost) {
+    List<StoreDescriptor> stores = new ArrayList<>(record.stores());
+    long lastStoreId = record.lastStoreId();
+    for (StoreId store : absent(lost)) {
+      stores.add(lostStore(store));
+      lastStoreId = Math.max(lastStoreId, store.value());
+    }
+    return new RestoreCluster(
+        record.clusterId(),
+        record.featureLevel(),
+        lastStoreId + (holes.isEmpty() ? 0 : STORE_ID_MARGIN),
+        record.lastId(),
+        record.marks(),
+        stores);
+  }
+
+  private StoreDescriptor lostStore(StoreId id) {
+    String nowhere = LostAddress.of(id);
+    StoreDescriptor store = new StoreDescriptor(
+        id, UNKNOWN_INCARNATION, nowhere, nowhere, Map.of(), StoreDescriptor.State.DRAINING);
+    // The mark starts the recovery of regions without a majority, which the administrator must
+    // accept first.
+    return holes.isEmpty()
+        ? new StoreDescriptor(
+            id, UNKNOWN_INCARNATION, nowhere, nowhere, GivenUp.mark(store), store.state())
+        : store;
+  }
+
+  /** Returns this plan with a revision that a store has reported for a region without a leader. */
+  public RebuildPlan withRevision(long revision) {
+    long bound = Math.max(record.marks().bound(), revision + REVISION_MARGIN);
+    return new RebuildPlan(
+        new RestoreCluster(
+            record.clusterId(),
+            record.featureLevel(),
+            record.lastStoreId(),
+            record.lastId(),
+            marks(bound, record.marks().compacted()),
+            record.stores()),
+        regions,
+        holes,
+        missing);
+  }
+
+  private static ClusterImage.Marks marks(long bound, long compacted) {
+    // Previous terms are at most the bound of the last rebuild plus the elections since, far below
+    // this bound.
+    return new ClusterImage.Marks(bound, compacted, bound, bound);
+  }
+
+  private Set<StoreId> absent(Set<StoreId> stores) {
+    Set<StoreId> absent = new TreeSet<>(stores);
+    record.stores().forEach(joined -> absent.remove(joined.id()));
+    return absent;
   }
 
   private static List<KeyRange> holes(List<RegionDescriptor> regions) {

@@ -1,8 +1,10 @@
 package io.quorate.placement.recovery;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.GivenUp;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
@@ -18,6 +20,7 @@ import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.RegisterStore;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RebuildPlanTest {
@@ -78,6 +81,34 @@ class RebuildPlanTest {
         .isEqualTo(new ProposalResult.Given(4));
     assertThat(image.with(plan.record()).proposalResult())
         .isInstanceOf(ProposalResult.Refused.class);
+  }
+
+  @Test
+  void lostStoresCanBeGivenUpAndKeepTheirIds() {
+    StoreId lost = new StoreId(5);
+    RebuildPlan plan = plan(List.of(), 1).withMembers(Set.of(new StoreId(3), lost));
+    assertThat(plan.missing()).containsExactly(lost);
+
+    ClusterImage image =
+        ClusterImage.EMPTY.with(plan.finish(Set.of(new StoreId(3), lost))).image();
+
+    assertThat(image.stores()).containsEntry(new StoreId(3), store(3)).containsKey(lost);
+    StoreDescriptor placeholder = requireNonNull(image.stores().get(lost));
+    assertThat(GivenUp.isGivenUp(placeholder))
+        .as("only the administrator accepts a loss of data")
+        .isFalse();
+    assertThat(image.with(GiveUpStore.next(placeholder).orElseThrow()).proposalResult())
+        .isEqualTo(new ProposalResult.Given(5));
+    assertThat(image.with(new RegisterStore(store(5))).proposalResult())
+        .isInstanceOf(ProposalResult.Refused.class);
+    assertThat(image.lastStoreId()).isGreaterThan(5);
+  }
+
+  @Test
+  void revisionsContinueAboveThoseThatAreOnlyInLogs() {
+    RebuildPlan plan = plan(List.of(), 50).withRevision(7_000_000_000L).withRevision(60);
+    assertThat(plan.finish(Set.of()).marks().bound())
+        .isEqualTo(7_000_000_000L + RebuildPlan.REVISION_MARGIN);
   }
 
   @Test

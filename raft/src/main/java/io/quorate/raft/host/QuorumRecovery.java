@@ -1,6 +1,8 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.storage.LogManager;
 import io.quorate.api.Internal;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>One entry carries the new members and data for the state machine ({@link RecoveryEntry}). The most up-to-date replica appends it,
  * and the new members elect that replica, which commits the entry. After a crash the election continues with the same entry.
  *
- * <p>Thread-safe; never blocks.
+ * <p>Thread-safe. The methods that inspect the log may read it from disk.
  *
  * @hidden
  */
@@ -34,6 +37,7 @@ public final class QuorumRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(QuorumRecovery.class);
   private static final long CHECK_MILLIS = 100;
   private static final int CHECKS_MAX = 100;
+  private static final int SEARCHED_ENTRIES_MAX = 1_000;
 
   private final Map<Long, Group> groups;
   private final Executor waiting;
@@ -57,6 +61,37 @@ public final class QuorumRecovery {
     LogManager entries = JraftFields.log(group.node());
     long last = entries.getLastLogIndex();
     return Optional.of(new LogEnd(entries.getTerm(last), last, group.appliedIndex()));
+  }
+
+  /**
+   * Searches the last 1,000 entries that are not applied yet, from the end of the log. A replica without a leader does
+   * not know which entries are committed, so after a crash it may have applied much less than it had before.
+   *
+   * @param match returns a result for the data of an entry, or empty to continue the search
+   */
+  public <T> Optional<T> findLastUnapplied(GroupId id, Function<byte[], Optional<T>> match) {
+    Group group = groups.get(id.value());
+    if (group == null || !group.ready()) {
+      return Optional.empty();
+    }
+    LogManager entries = JraftFields.log(group.node());
+    long last = entries.getLastLogIndex();
+    for (long index = last;
+        index > Math.max(group.appliedIndex(), last - SEARCHED_ENTRIES_MAX);
+        index--) {
+      LogEntry entry = entries.getEntry(index);
+      if (entry != null
+          && entry.getType() == EntryType.ENTRY_TYPE_DATA
+          && entry.getData().hasRemaining()) {
+        byte[] data = new byte[entry.getData().remaining()];
+        entry.getData().duplicate().get(data);
+        Optional<T> found = match.apply(data);
+        if (found.isPresent()) {
+          return found;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -7,14 +7,18 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.LogEnd;
 import io.quorate.raft.ReplicaId;
+import io.quorate.region.command.LogCommands;
+import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.codec.ControlCodec;
+import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.serve.RegionHost;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Recovers regions that have lost the majority of their replicas. Reports the surviving replicas and makes them the
- * only members. Thread-safe; never blocks.
+ * only members. Thread-safe. May read the end of a log from disk.
  */
 public final class MajorityRecovery {
   private final StoreEngine engine;
@@ -27,7 +31,7 @@ public final class MajorityRecovery {
    * A replica of this store that can continue the region.
    *
    * @param region descriptor, as this replica knows it
-   * @param revision greatest revision applied by this replica
+   * @param revision greatest revision in this replica's data or log
    */
   public record Survivor(
       RegionDescriptor region, long replica, LogEnd log, long revision, boolean leading) {}
@@ -45,7 +49,27 @@ public final class MajorityRecovery {
             .recovery()
             .logEnd(new GroupId(region.value()))
             .map(log -> new Survivor(
-                host.descriptor(), host.selfReplica(), log, host.lastRevision(), host.leading())));
+                host.descriptor(), host.selfReplica(), log, lastRevision(host), host.leading())));
+  }
+
+  private long lastRevision(RegionHost host) {
+    long logged = engine
+        .raft()
+        .recovery()
+        .findLastUnapplied(
+            new GroupId(host.descriptor().id().value()), MajorityRecovery::lastRevision)
+        .orElse(0L);
+    // In this order: an entry that is applied during the search is then in the data.
+    return Math.max(logged, host.lastRevision());
+  }
+
+  private static Optional<Long> lastRevision(byte[] entry) {
+    return LogCodec.decodeAny(entry) instanceof LogCommands logged
+        ? logged.commands().stream()
+            .map(LoggedCommand::revision)
+            .filter(revision -> revision > 0)
+            .max(Long::compare)
+        : Optional.empty();
   }
 
   /**

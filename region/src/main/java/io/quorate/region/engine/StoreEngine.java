@@ -433,7 +433,9 @@ public final class StoreEngine implements AutoCloseable {
 
   /** Returns the greatest revision that this store has seen, in its data or from the oracle. */
   public long highestRevision() {
-    return services.oracle().newestKnown().revision();
+    return hosts.values().stream()
+        .mapToLong(RegionHost::lastRevision)
+        .reduce(services.oracle().newestKnown().revision(), Math::max);
   }
 
   /** Rounds of reads that shared a confirmation of leadership, and the reads in them. */

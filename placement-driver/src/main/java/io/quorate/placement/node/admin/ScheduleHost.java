@@ -20,6 +20,7 @@ import io.quorate.placement.schedule.Operator;
 import io.quorate.placement.schedule.OperatorController;
 import io.quorate.placement.schedule.Planner;
 import io.quorate.placement.schedule.ReplicaIds;
+import io.quorate.placement.schedule.Retirement;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Scheduler;
 import io.quorate.placement.schedule.Setting;
@@ -383,10 +384,7 @@ public final class ScheduleHost implements PlacementCommandSource {
   /** Retires drained stores that have no replicas left. */
   private void retire(ClusterView view) {
     for (StoreView store : view.stores()) {
-      boolean empty = store.tally().replicas() == 0
-          && (store.held() == 0 || store.liveness() == StoreDescriptor.State.DOWN);
-      boolean reported = store.liveness() != StoreDescriptor.State.DISCONNECTED;
-      if (store.isDraining() && empty && reported && retiring.compareAndSet(false, true)) {
+      if (Retirement.isDue(store, view) && retiring.compareAndSet(false, true)) {
         group.propose(
             new ChangeStoreState(
                 store.id(), StoreDescriptor.State.DRAINING, StoreDescriptor.State.RETIRED),

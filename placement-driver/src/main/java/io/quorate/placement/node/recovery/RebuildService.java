@@ -3,6 +3,7 @@ package io.quorate.placement.node.recovery;
 import io.grpc.stub.StreamObserver;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
+import io.quorate.placement.cluster.RestoreCluster;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.recovery.RebuildPlan;
@@ -12,6 +13,7 @@ import io.quorate.proto.RebuildResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,11 @@ final class RebuildService {
   private static final String AUTHENTICATION_LOST =
       "nothing was changed. Users and roles are lost with the placement data: after the rebuild authentication is off, and every client that reaches the cluster can read and write all keys. Keep clients away, and add --without-authentication";
 
+  /** Store ids are consecutive, and the schedulers index arrays by them. A lost id further above the known ones is a typing error. */
+  private static final long STORE_ID_DISTANCE_MAX = 10_000;
+
   private final PlacementGroup group;
+  private final RecoveryHost recovery;
   private final boolean keyed;
 
   /**
@@ -33,8 +39,9 @@ final class RebuildService {
    *
    * @param keyed whether it has the cluster's key: without one, authentication was never enabled
    */
-  RebuildService(PlacementGroup group, boolean keyed) {
+  RebuildService(PlacementGroup group, RecoveryHost recovery, boolean keyed) {
     this.group = group;
+    this.recovery = recovery;
     this.keyed = keyed;
   }
 
@@ -55,30 +62,52 @@ final class RebuildService {
       refuse(out, invalid("no store has joined yet: start the stores"));
       return;
     }
-    List<StoreId> silent = group.rebuild().silent(group.registry());
-    RebuildResponse.Builder response = toWire(plan.get(), silent).setAuthenticationLost(keyed);
+    Set<StoreId> silent = new TreeSet<>(group.rebuild().silent(group.registry()));
+    RebuildPlan known = plan.get();
+    if (!known.holes().isEmpty()) {
+      RecoveryHost.Leaderless leaderless = recovery.leaderless();
+      known = known.withMembers(leaderless.members()).withRevision(leaderless.revision());
+      silent.addAll(leaderless.silent());
+    }
+    showOrFinish(request, known, List.copyOf(silent), out);
+  }
+
+  private void showOrFinish(
+      RebuildRequest request,
+      RebuildPlan plan,
+      List<StoreId> silent,
+      StreamObserver<RebuildResponse> out) {
+    RebuildResponse.Builder response = toWire(plan, silent).setAuthenticationLost(keyed);
     if (!request.getFinish()) {
       send(out, response.build());
       return;
     }
     Optional<String> refusal = keyed && !request.getWithoutAuthentication()
         ? Optional.of(AUTHENTICATION_LOST)
-        : refusal(request, plan.get(), silent);
+        : refusal(request, plan, silent);
     if (refusal.isPresent()) {
       refuse(out, invalid(refusal.get()));
       return;
     }
-    LOG.warn("rebuild completed by an administrator: request={}", plan.get().record());
+    RestoreCluster record = plan.finish(lost(request));
+    LOG.warn("rebuild completed by an administrator: request={}", record);
     group.propose(
-        plan.get().record(),
+        record,
         error -> refuse(out, error),
         proposalResult -> send(out, response.setFinished(true).build()));
   }
 
+  private static Set<StoreId> lost(RebuildRequest request) {
+    return request.getLostStoresList().stream().map(StoreId::new).collect(Collectors.toSet());
+  }
+
   private static Optional<String> refusal(
       RebuildRequest request, RebuildPlan plan, List<StoreId> silent) {
-    Set<StoreId> lost =
-        request.getLostStoresList().stream().map(StoreId::new).collect(Collectors.toSet());
+    long idMax = plan.record().lastStoreId() + STORE_ID_DISTANCE_MAX;
+    if (request.getLostStoresList().stream().anyMatch(id -> id < 1 || id > idMax)) {
+      return Optional.of("--lost-stores must list store ids, 1 to " + idMax);
+    }
+    Set<StoreId> lost = lost(request);
     List<StoreId> missing =
         plan.missing().stream().filter(store -> !lost.contains(store)).toList();
     if (!missing.isEmpty()) {

@@ -2,6 +2,7 @@ package io.quorate.placement.node.recovery;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.GivenUp;
+import io.quorate.model.LostAddress;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
@@ -72,6 +73,15 @@ public final class RecoveryHost {
   /** The result, and the stores that are treated as lost. */
   record View(Set<StoreId> lost, List<StuckRegion> regions) {}
 
+  /**
+   * What the stores have reported about the regions that no leader has reported.
+   *
+   * @param members stores with a replica of such a region
+   * @param silent stores that hold such a region and have not described it yet
+   * @param revision greatest revision in their data and logs
+   */
+  record Leaderless(Set<StoreId> members, Set<StoreId> silent, long revision) {}
+
   public RecoveryHost(PlacementGroup group, LongSupplier nanoTime) {
     this.group = group;
     this.nanoTime = nanoTime;
@@ -115,6 +125,42 @@ public final class RecoveryHost {
     return cluster.map(clusterInfo -> view(clusterInfo, allLost(clusterInfo, lost)));
   }
 
+  /** Starts to request reports, like {@link #view(Set)}. */
+  Leaderless leaderless() {
+    synchronized (this) {
+      wantedUntil = nanoTime.getAsLong() + INTEREST_NANOS;
+    }
+    Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh = fresh();
+    Set<StoreId> members = new TreeSet<>();
+    Set<StoreId> silent = new TreeSet<>();
+    unlisted().forEach((store, regions) -> {
+      for (RegionId region : regions) {
+        Map<StoreId, Optional<Survivor>> reported = fresh.getOrDefault(region, Map.of());
+        if (!reported.containsKey(store)) {
+          silent.add(store);
+        }
+        reported
+            .getOrDefault(store, Optional.empty())
+            .ifPresent(
+                survivor -> survivor.region().peers().forEach(peer -> members.add(peer.store())));
+      }
+    });
+    long revision = fresh.values().stream()
+        .flatMap(reported -> reported.values().stream())
+        .flatMap(Optional::stream)
+        .mapToLong(Survivor::revision)
+        .max()
+        .orElse(0);
+    return new Leaderless(members, silent, revision);
+  }
+
+  private Map<StoreId, List<RegionId>> unlisted() {
+    return group
+        .registry()
+        .read(heartbeatTracker -> heartbeatTracker.unlisted(UNLISTED_MAX))
+        .orElse(Map.of());
+  }
+
   private View view(ClusterInfo clusterInfo, Set<StoreId> lost) {
     List<RegionDescriptor> regions =
         clusterInfo.regions().stream().map(RegionInfo::descriptor).toList();
@@ -142,6 +188,16 @@ public final class RecoveryHost {
         .collect(Collectors.toSet());
   }
 
+  /**
+   * Returns whether a store was given up, replaced or named as lost in a rebuild. Regions without a leader may then be
+   * known only from reports, and the first request of an administrator must already show them.
+   */
+  private boolean hasLostStores() {
+    return group.image().stores().values().stream()
+        .anyMatch(store -> store.state() != StoreDescriptor.State.RETIRED
+            && LostAddress.isLost(store.peerAddress()));
+  }
+
   private synchronized Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh() {
     long now = nanoTime.getAsLong();
     Map<RegionId, Map<StoreId, Optional<Survivor>>> fresh = new HashMap<>();
@@ -165,10 +221,11 @@ public final class RecoveryHost {
     synchronized (this) {
       long now = nanoTime.getAsLong();
       boolean wanted = now - wantedUntil < 0;
-      if (!wanted && givenUp.isEmpty()) {
+      boolean idle = !wanted && !hasLostStores();
+      if (idle) {
         reports.clear();
       }
-      if ((!wanted && givenUp.isEmpty()) || now - roundAt < ROUND_NANOS) {
+      if (idle || now - roundAt < ROUND_NANOS) {
         return;
       }
       roundAt = now;
@@ -197,10 +254,7 @@ public final class RecoveryHost {
                 .add(region.descriptor().id().value()));
       }
     }
-    group
-        .registry()
-        .read(heartbeatTracker -> heartbeatTracker.unlisted(UNLISTED_MAX))
-        .orElse(Map.of())
+    unlisted()
         .forEach((store, regions) -> regions.forEach(region ->
             requested.computeIfAbsent(store, any -> new ArrayList<>()).add(region.value())));
     Map<StoreId, List<PlacementCommand>> orders = new HashMap<>();

@@ -2,6 +2,7 @@ package io.quorate.placement.node.recovery;
 
 import io.grpc.stub.StreamObserver;
 import io.quorate.model.GivenUp;
+import io.quorate.model.LostAddress;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
@@ -60,7 +61,7 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
     this.recovery = recovery;
     this.levels = levels;
     this.timeout = timeout;
-    this.rebuild = new RebuildService(group, keyed);
+    this.rebuild = new RebuildService(group, recovery, keyed);
   }
 
   @Override
@@ -119,7 +120,9 @@ public final class RecoveryService extends RecoveryAdminGrpc.RecoveryAdminImplBa
     if (known == null) {
       return Optional.of(invalid("store " + store + " does not belong to this cluster"));
     }
-    if (GivenUp.isGivenUp(known) || known.state() == StoreDescriptor.State.RETIRED) {
+    if (GivenUp.isGivenUp(known)
+        || LostAddress.isLost(known.peerAddress())
+        || known.state() == StoreDescriptor.State.RETIRED) {
       return Optional.empty();
     }
     long silence = group.registry().stores().orElse(List.of()).stream()
