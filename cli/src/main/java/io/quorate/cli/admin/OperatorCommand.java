@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.model.RegionId;
@@ -63,7 +64,7 @@ public final class OperatorCommand implements Runnable {
     OperatorTable.print(
         output,
         cluster.withPlacement(
-            pd -> pd.admin().cancelOperator(new RegionId(region)).join()));
+            pd -> PlacementChange.await(pd.admin().cancelOperator(new RegionId(region)))));
     return ExitCode.OK;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.PlacementClient;
@@ -113,7 +114,7 @@ public final class RecoverCommand implements Runnable {
     RecoveryResponse before = reported(pd.recovery(), lost, REPORT_TIMEOUT);
     table.print(spec.commandLine().getErr(), before);
     spec.commandLine().getErr().flush();
-    pd.recovery().giveUp(lost).join();
+    PlacementChange.await(pd.recovery().giveUp(lost));
     cluster.markWritten(
         "the stores were removed and the recovery continues: see 'quorate recover show'");
     return poll(pd.recovery(), lost, timeout, RecoverCommand::isDone);

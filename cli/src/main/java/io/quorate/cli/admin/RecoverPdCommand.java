@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.model.Wire;
@@ -64,7 +65,7 @@ final class RecoverPdCommand implements Callable<Integer> {
         .setWithHoles(withHoles)
         .build();
     RebuildResponse found =
-        cluster.withPlacement(pd -> pd.recovery().rebuild(request).join());
+        cluster.withPlacement(pd -> PlacementChange.await(pd.recovery().rebuild(request)));
     output.print(json(found), out -> print(out, found));
     return found.getFinished() ? ExitCode.OK : ExitCode.NO;
   }

@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.placement.AdminClient;
@@ -271,7 +272,7 @@ public final class RegionCommand implements Runnable {
       WaitOptions wait,
       Function<AdminClient, CompletableFuture<List<OperatorStatus>>> order) {
     List<OperatorStatus> operators = cluster.withPlacement(pd -> {
-      List<OperatorStatus> ordered = order.apply(pd.admin()).join();
+      List<OperatorStatus> ordered = PlacementChange.await(order.apply(pd.admin()));
       cluster.markWritten("the operators were created: see 'quorate operator list'");
       return wait.wanted()
           ? new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()).operators(ordered)

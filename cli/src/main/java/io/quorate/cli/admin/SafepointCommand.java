@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.proto.HeldBarrier;
@@ -79,7 +80,7 @@ public final class SafepointCommand implements Runnable {
                   "Time after the last renewal when the barrier expires. Default: ${DEFAULT-VALUE}.")
           Duration ttl) {
     long held = cluster.withPlacement(
-        pd -> pd.history().hold(name, owner, revision, ttl).join());
+        pd -> PlacementChange.await(pd.history().hold(name, owner, revision, ttl)));
     output.print(Map.of("revision", held), out -> out.println("held revision " + held));
     return ExitCode.OK;
   }
@@ -90,7 +91,7 @@ public final class SafepointCommand implements Runnable {
       @Mixin Output output,
       @Parameters(index = "0", paramLabel = "NAME", description = "Name of the GC barrier.")
           String name) {
-    long held = cluster.withPlacement(pd -> pd.history().renew(name).join());
+    long held = cluster.withPlacement(pd -> PlacementChange.await(pd.history().renew(name)));
     output.print(Map.of("revision", held), out -> out.println("held revision " + held));
     return ExitCode.OK;
   }
@@ -101,7 +102,7 @@ public final class SafepointCommand implements Runnable {
       @Mixin Output output,
       @Parameters(index = "0", paramLabel = "NAME", description = "Name of the GC barrier.")
           String name) {
-    long held = cluster.withPlacement(pd -> pd.history().release(name).join());
+    long held = cluster.withPlacement(pd -> PlacementChange.await(pd.history().release(name)));
     output.print(
         Map.of("revision", held),
         out -> out.println(held == 0 ? "no such barrier" : "released revision " + held));

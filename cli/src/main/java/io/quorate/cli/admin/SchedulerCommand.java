@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.proto.SchedulerStatus;
@@ -62,7 +63,7 @@ public final class SchedulerCommand implements Runnable {
           Duration time) {
     print(
         output,
-        cluster.withPlacement(pd -> pd.admin().pauseScheduler(name, time).join()));
+        cluster.withPlacement(pd -> PlacementChange.await(pd.admin().pauseScheduler(name, time))));
     return ExitCode.OK;
   }
 
@@ -72,7 +73,9 @@ public final class SchedulerCommand implements Runnable {
       @Mixin Output output,
       @Parameters(paramLabel = "NAME", description = "Name of the scheduler, see 'scheduler list'.")
           String name) {
-    print(output, cluster.withPlacement(pd -> pd.admin().resumeScheduler(name).join()));
+    print(
+        output,
+        cluster.withPlacement(pd -> PlacementChange.await(pd.admin().resumeScheduler(name))));
     return ExitCode.OK;
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.cli.server.StoreRunCommand;
@@ -137,7 +138,7 @@ public final class StoreCommand implements Runnable {
       Predicate<WaitLoop> done) {
     record Changed(StoreState state, boolean done) {}
     Changed changed = cluster.withPlacement(pd -> {
-      StoreState state = pd.admin().changeStore(new StoreId(id), change).join();
+      StoreState state = PlacementChange.await(pd.admin().changeStore(new StoreId(id), change));
       cluster.markWritten("store " + id + " is " + state + " nevertheless");
       boolean over = !wait.wanted()
           || done.test(new WaitLoop(pd, spec.commandLine().getErr(), wait.timeout()));

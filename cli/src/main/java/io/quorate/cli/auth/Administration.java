@@ -1,11 +1,13 @@
 package io.quorate.cli.auth;
 
 import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -19,7 +21,15 @@ final class Administration {
       ClientOptions cluster, Consumer<AdministerRequest.Builder> call) {
     AdministerRequest.Builder request = AdministerRequest.newBuilder();
     call.accept(request);
-    return cluster.withPlacement(pd -> pd.auth().administer(request.build()).join());
+    boolean reads = request.hasStatus()
+        || request.hasUserGet()
+        || request.hasUserList()
+        || request.hasRoleGet()
+        || request.hasRoleList();
+    return cluster.withPlacement(pd -> {
+      CompletableFuture<AdministerResponse> response = pd.auth().administer(request.build());
+      return reads ? response.join() : PlacementChange.await(response);
+    });
   }
 
   /** Prints what was changed for the user or role. */

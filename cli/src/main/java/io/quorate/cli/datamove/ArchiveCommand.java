@@ -5,6 +5,7 @@ import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.datamove.Archive;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.ProgressListener;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +94,7 @@ public final class ArchiveCommand implements Callable<Integer> {
           .keepHistory(keepHistory)
           .parallel(parallel)
           .bytesPerSecond(transfer.rate())
-          .listener(new TransferReport(err, cluster, "the archive keeps what it has stored"))
+          .listener(ProgressListener.ofLines(err::println))
           .run();
       return ExitCode.OK;
     });

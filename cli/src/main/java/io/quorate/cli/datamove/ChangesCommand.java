@@ -145,7 +145,7 @@ public final class ChangesCommand implements Callable<Integer> {
               ChangeSinkOptions.DEFAULT
                   .withRetryFor(sink.retryFor().orElse(keepHistory))
                   .withCopyOnly(copyOnly),
-              new TransferReport(err, cluster, "the destination keeps what it has stored"))
+              ProgressListener.ofLines(err::println))
           .run();
     }
   }

@@ -7,6 +7,7 @@ import io.quorate.cli.server.MetricsOptions;
 import io.quorate.cli.server.Observed;
 import io.quorate.datamove.Mirror;
 import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -123,14 +124,28 @@ public final class MirrorCommand implements Callable<Integer> {
     });
   }
 
+  /** Prints the progress, and keeps the lag for the metric. */
+  private final class Report implements ProgressListener {
+    private volatile long behind;
+
+    @Override
+    public void onLine(String line) {
+      spec.commandLine().getErr().println(line);
+    }
+
+    @Override
+    public void onFollowing(long revision, long behind) {
+      this.behind = behind;
+    }
+  }
+
   private int run(Mirror mirror) {
-    TransferReport report = new TransferReport(
-        spec.commandLine().getErr(), cluster, "the target keeps what has been mirrored");
+    Report report = new Report();
     mirror.name(name).keepHistory(keepHistory).withoutAuth(withoutAuth).listener(report);
     Optional.ofNullable(equalAt).ifPresent(mirror::fromRevision);
     try (Observed<AutoCloseable> served = metrics.start(
         registry -> {
-          Gauge.builder("quorate.mirror.behind", report, TransferReport::behind)
+          Gauge.builder("quorate.mirror.behind", report, now -> now.behind)
               .baseUnit("revisions")
               .description("revisions of the source that are not in the target yet")
               .register(registry);

@@ -10,18 +10,12 @@ final class TransferReport implements ProgressListener {
   private final PrintWriter err;
   private final ClientOptions cluster;
   private final String afterFailure;
-  private volatile long behind;
 
   /** @param afterFailure what has been written and what to do, if the transfer fails after its first write */
   TransferReport(PrintWriter err, ClientOptions cluster, String afterFailure) {
     this.err = err;
     this.cluster = cluster;
     this.afterFailure = afterFailure;
-  }
-
-  /** Returns the number of revisions of the source that are not in the target yet. */
-  long behind() {
-    return behind;
   }
 
   @Override
@@ -32,10 +26,5 @@ final class TransferReport implements ProgressListener {
   @Override
   public void onWriting() {
     cluster.markWritten(afterFailure);
-  }
-
-  @Override
-  public void onFollowing(long revision, long behind) {
-    this.behind = behind;
   }
 }

@@ -74,6 +74,13 @@ public record Failure(String message, int exitCode) {
     return new Failure("unexpected: " + cause, ExitCode.FAILED);
   }
 
+  /** Returns the failure of a request that changes the state of the placement drivers. */
+  public static Failure ofChange(Throwable thrown) {
+    return Futures.cause(thrown) instanceof PlacementException pd && pd.isOutcomeUnknown()
+        ? new Failure(pd.getMessage() + "; the change may have been made", ExitCode.UNKNOWN)
+        : of(thrown);
+  }
+
   /** Returns the failure of a command that starts processes or opens their files, where a local file prevents the start. */
   public static Failure ofStart(Throwable thrown) {
     Failure failure = of(thrown);

@@ -33,6 +33,10 @@ final class LeaderCall<Q, A> {
   private final long deadlineNanos;
   private final CompletableFuture<A> result = new CompletableFuture<>();
   private int failures;
+
+  /** Whether a leader may have executed an attempt. */
+  private boolean outcomeUnknown;
+
   private String lastFailure = "no attempt was made";
 
   /** Creates a call that belongs to the span of the calling thread. */
@@ -104,6 +108,7 @@ final class LeaderCall<Q, A> {
                   PlacementError.Code.INVALID, denied.get().text()));
               return;
             }
+            outcomeUnknown = true;
             finder.failed(leader);
             // An attempt that was cut short by the deadline says less about the cause than the
             // error before it.
@@ -119,6 +124,9 @@ final class LeaderCall<Q, A> {
 
   private void evaluate(Endpoint leader, A response) {
     PlacementError error = errorOf.apply(response);
+    // A leader that is deposed or times out may have proposed the change.
+    outcomeUnknown |= error.getCode() == PlacementError.Code.NOT_LEADER
+        || error.getCode() == PlacementError.Code.UNAVAILABLE;
     switch (error.getCode()) {
       case OK -> {
         open.remove(this);
@@ -143,7 +151,8 @@ final class LeaderCall<Q, A> {
       fail(new PlacementException(
           PlacementError.Code.UNAVAILABLE,
           "the placement driver did not respond within "
-              + config.requestTimeout().toMillis() + " ms; last: " + lastFailure));
+              + config.requestTimeout().toMillis() + " ms; last: " + lastFailure,
+          outcomeUnknown));
     } else if (!result.isDone()) {
       var unused = loop.schedule(this::attempt, pause, TimeUnit.MILLISECONDS);
     }

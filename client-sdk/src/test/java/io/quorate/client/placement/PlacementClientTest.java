@@ -15,6 +15,7 @@ import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +107,20 @@ class PlacementClientTest {
     lead(second, 6);
     assertThat(client.oracle().next(1).join().first()).isEqualTo(3);
     assertThat(client.lookup(KeyRange.ALL, 0).join().regions()).hasSize(2);
+  }
+
+  @Test
+  void onlyARequestThatWasSentToALeaderHasAnUnknownOutcome() {
+    client.allocateIds(1).join();
+    first.stop();
+    try (PlacementClient late = connect(0)) {
+      Map.of(client.allocateIds(1), true, late.allocateIds(1), false)
+          .forEach((request, unknown) -> assertThatThrownBy(request::join)
+              .cause()
+              .isInstanceOfSatisfying(
+                  PlacementException.class,
+                  failure -> assertThat(failure.isOutcomeUnknown()).isEqualTo(unknown)));
+    }
   }
 
   @Test
