@@ -13,7 +13,7 @@ public final class Directories {
 
   /** Deletes a directory with its content, if it exists. Does not follow symbolic links. */
   public static void delete(Path directory) {
-    if (!Files.exists(directory)) {
+    if (!FileStatus.exists(directory)) {
       return;
     }
     try (Stream<Path> files = Files.walk(directory)) {

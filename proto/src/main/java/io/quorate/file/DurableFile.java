@@ -35,7 +35,7 @@ public final class DurableFile {
 
   /** Creates a directory and its missing parents. Those that it creates are durable when the method returns. */
   public static void createDirectories(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
+    if (!FileStatus.isDirectory(directory)) {
       Path parent = directory.toAbsolutePath().getParent();
       if (parent != null) {
         createDirectories(parent);

@@ -5,6 +5,7 @@ import io.quorate.datamove.feed.FeedNames;
 import io.quorate.datamove.sink.FeedPlan;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,12 +35,12 @@ record CheckpointFile(Path path) {
    * @throws io.quorate.client.changes.ChangeSinkException if it belongs to another source
    */
   Optional<Checkpoint> read(FeedPlan source) throws IOException {
-    if (!Files.exists(path)) {
+    if (!FileStatus.exists(path)) {
       return Optional.empty();
     }
     Path plan = sibling(".source");
     // Older versions did not write it.
-    if (Files.exists(plan)) {
+    if (FileStatus.exists(plan)) {
       FeedPlan.parse(Files.readString(plan), plan.toString())
           .requireSameSource(
               source, "the consumer of " + path, "delete the file to begin with a new copy");
@@ -51,7 +52,7 @@ record CheckpointFile(Path path) {
   void bind(FeedPlan source, Optional<Checkpoint> start) throws IOException {
     Path plan = sibling(".source");
     byte[] text = source.encode().getBytes(StandardCharsets.UTF_8);
-    if (Files.exists(plan) && Arrays.equals(Files.readAllBytes(plan), text)) {
+    if (FileStatus.exists(plan) && Arrays.equals(Files.readAllBytes(plan), text)) {
       return;
     }
     // First, so that a crash does not leave the checkpoint of another source under this plan.

@@ -7,6 +7,7 @@ import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ public final class FileTarget implements ChangeTarget {
   @Override
   public FeedPlan plan(FeedPlan fresh) throws IOException {
     Path file = directory.resolve(PLAN);
-    if (!Files.exists(file)) {
+    if (!FileStatus.exists(file)) {
       DurableFile.replace(file, fresh.encode().getBytes(StandardCharsets.UTF_8));
       return fresh;
     }

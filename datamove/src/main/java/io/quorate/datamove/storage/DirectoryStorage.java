@@ -1,6 +1,7 @@
 package io.quorate.datamove.storage;
 
 import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ public final class DirectoryStorage implements AppendableStorage {
     List<Entry> entries = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        boolean folder = Files.isDirectory(file);
+        boolean folder = FileStatus.isDirectory(file);
         entries.add(new Entry(name(file), folder, folder ? 0 : size(file)));
       }
     } catch (NoSuchFileException e) {
@@ -204,7 +205,7 @@ public final class DirectoryStorage implements AppendableStorage {
   private static void createParent(Path file) throws IOException {
     Path parent = file.getParent();
     // Before Java 20, createDirectories fails for a link to a directory.
-    if (parent != null && !Files.isDirectory(parent)) {
+    if (parent != null && !FileStatus.isDirectory(parent)) {
       Files.createDirectories(parent);
     }
   }

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ final class BallastStore {
   }
 
   long size() throws IOException {
-    return Files.exists(file) ? Files.size(file) : 0;
+    return FileStatus.exists(file) ? Files.size(file) : 0;
   }
 
   /** Extends the file by at most one chunk. */

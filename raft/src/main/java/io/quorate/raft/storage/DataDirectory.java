@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import io.quorate.api.Internal;
 import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -61,7 +62,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       DurableFile.createDirectories(path);
       Path identityFile = path.resolve(identityName);
-      if (!Files.exists(identityFile)) {
+      if (!FileStatus.exists(identityFile)) {
         requireEmpty(path, identityName, owner, option);
       }
       channel =
@@ -153,7 +154,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Returns the content of the identity file; empty if it does not exist. */
   public Optional<byte[]> readIdentity() throws IOException {
-    return Files.exists(identityFile)
+    return FileStatus.exists(identityFile)
         ? Optional.of(Files.readAllBytes(identityFile))
         : Optional.empty();
   }

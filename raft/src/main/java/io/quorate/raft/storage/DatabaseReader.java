@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.quorate.api.Internal;
 import io.quorate.concurrent.Termination;
+import io.quorate.file.FileStatus;
 import io.quorate.model.Bytes;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.Membership;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
@@ -88,14 +88,14 @@ public final class DatabaseReader implements AutoCloseable {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     boolean complete = false;
     try {
-      if (!Files.exists(directory.resolve("CURRENT"))) {
+      if (!FileStatus.exists(directory.resolve("CURRENT"))) {
         throw new IllegalStateException(dataDirectory
             + " contains no readable database: name the --data-dir of a store or placement driver");
       }
       lock(dataDirectory, opened);
       DatabaseReader reader = openDatabase(directory, opened);
       Path log = directory.resolve(SegmentStore.DIRECTORY);
-      if (Files.isDirectory(log)) {
+      if (FileStatus.isDirectory(log)) {
         SegmentReader segments = SegmentReader.open(
             log,
             group -> reader.bounds(new GroupId(group)).map(LogBounds::start).orElse(Long.MAX_VALUE),
@@ -116,7 +116,7 @@ public final class DatabaseReader implements AutoCloseable {
 
   private static void lock(Path dataDirectory, Deque<AutoCloseable> opened) throws IOException {
     Path file = dataDirectory.resolve("LOCK");
-    if (!Files.exists(file)) {
+    if (!FileStatus.exists(file)) {
       return;
     }
     FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);

@@ -1,10 +1,10 @@
 package io.quorate.raft.storage;
 
 import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -86,8 +86,8 @@ record OpenedDatabase(
       Path directory, Map<String, ColumnFamilyOptions> specs, Deque<AutoCloseable> opened)
       throws IOException, RocksDBException {
     // Both are created after RocksDB has made its own files durable.
-    if (Files.exists(directory.resolve(SyncedSequenceFile.FILE))
-        || Files.exists(directory.resolve(SegmentStore.DIRECTORY))) {
+    if (FileStatus.exists(directory.resolve(SyncedSequenceFile.FILE))
+        || FileStatus.exists(directory.resolve(SegmentStore.DIRECTORY))) {
       RocksFiles.requireExisting(directory);
     }
     boolean segmented = KnownFamilies.check(directory, specs, opened);

@@ -1,5 +1,6 @@
 package io.quorate.raft.storage;
 
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class RocksFiles {
    * @throws DataLossException if a file is missing
    */
   static void requireExisting(Path directory) throws IOException {
-    if (!Files.exists(directory.resolve(CURRENT))) {
+    if (!FileStatus.exists(directory.resolve(CURRENT))) {
       throw new DataLossException(
           directory, "the database, or its file " + CURRENT + ", is missing");
     }
@@ -50,7 +51,7 @@ final class RocksFiles {
     if (!manifest.matches("MANIFEST-\\d+")) {
       throw new DataLossException(directory, "the file " + CURRENT + " is corrupt");
     }
-    if (!Files.exists(directory.resolve(manifest))) {
+    if (!FileStatus.exists(directory.resolve(manifest))) {
       throw new DataLossException(directory, "the file " + manifest + " is missing");
     }
     if (writeAheadLogs(directory).isEmpty()) {
@@ -69,7 +70,7 @@ final class RocksFiles {
     try {
       for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
         Path file = Path.of(table.path(), table.fileName());
-        if (!Files.exists(file) || Files.size(file) < table.size()) {
+        if (!FileStatus.exists(file) || Files.size(file) < table.size()) {
           throw new DataLossException(
               directory, "the file " + file.getFileName() + " is missing or truncated");
         }

@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.file.Checksums;
 import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
 import io.quorate.raft.segment.SegmentedLog;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -56,7 +57,7 @@ final class SegmentInventory implements AutoCloseable {
   static void check(Path database) throws IOException {
     Path directory = database.resolve(SegmentStore.DIRECTORY);
     List<Integer> found =
-        Files.isDirectory(directory) ? SegmentedLog.segmentsIn(directory) : List.of();
+        FileStatus.isDirectory(directory) ? SegmentedLog.segmentsIn(directory) : List.of();
     if (found.isEmpty()) {
       throw new DataLossException(
           database, "the Raft log in " + SegmentStore.DIRECTORY + " is missing");
@@ -64,7 +65,7 @@ final class SegmentInventory implements AutoCloseable {
     int newest = found.get(found.size() - 1);
     // Older versions keep no inventory. They release a segment only if this many remain.
     int oldest = Math.max(1, newest - SegmentStore.SEGMENTS + 1);
-    if (Files.exists(database.resolve(FILE))) {
+    if (FileStatus.exists(database.resolve(FILE))) {
       ByteBuffer recorded = read(database);
       // With another manifest, such a version may have run since.
       boolean current = recorded.getInt(8) == manifest(database);

@@ -1,6 +1,7 @@
 package io.quorate.raft.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.file.FileStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ final class SyncedSequenceFile implements AutoCloseable {
    */
   static long read(Path directory) throws IOException {
     Path path = directory.resolve(FILE);
-    if (!Files.exists(path)) {
+    if (!FileStatus.exists(path)) {
       return 0;
     }
     byte[] bytes = Files.readAllBytes(path);

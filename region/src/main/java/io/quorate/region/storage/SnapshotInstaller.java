@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import io.quorate.file.FileStatus;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -216,7 +217,7 @@ public final class SnapshotInstaller {
 
   private void ingest(Path files) throws RocksDBException, IOException {
     Map<String, List<String>> byFamily = new TreeMap<>();
-    if (Files.exists(files)) {
+    if (FileStatus.exists(files)) {
       try (Stream<Path> found = Files.list(files)) {
         for (Path file : found.sorted().toList()) {
           String name = file.getFileName().toString();

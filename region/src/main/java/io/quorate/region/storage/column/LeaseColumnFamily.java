@@ -138,10 +138,11 @@ public final class LeaseColumnFamily {
   }
 
   private static void collect(
-      RocksIterator entry, long lease, KeyRange range, int limit, List<Bytes> to) {
+      RocksIterator entry, long lease, KeyRange range, int limit, List<Bytes> to)
+      throws RocksDBException {
     byte[] head = key(lease, Bytes.EMPTY);
     for (entry.seek(key(lease, range.start()));
-        to.size() < limit && entry.isValid();
+        to.size() < limit && StoreDatabase.isValid(entry);
         entry.next()) {
       byte[] key = entry.key();
       if (key.length < KEY_HEAD || !Arrays.equals(key, 0, KEY_HEAD, head, 0, KEY_HEAD)) {
@@ -155,8 +156,8 @@ public final class LeaseColumnFamily {
     }
   }
 
-  private static boolean isBefore(RocksIterator entry, byte[] end) {
-    return entry.isValid() && Arrays.compareUnsigned(entry.key(), end) < 0;
+  private static boolean isBefore(RocksIterator entry, byte[] end) throws RocksDBException {
+    return StoreDatabase.isValid(entry) && Arrays.compareUnsigned(entry.key(), end) < 0;
   }
 
   static @Nullable Registration registration(StoreDatabase database, RegionId region, long lease) {

@@ -4,6 +4,7 @@ import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.region.storage.format.RegionMeta;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -133,14 +134,45 @@ public final class StoreDatabase implements AutoCloseable {
   /** Reads several keys together. Returns their values in their order; null for a missing one. */
   List<byte @Nullable []> readAll(ColumnFamilyHandle family, List<byte[]> keys) {
     try {
-      return switch (keys.size()) {
-        case 0 -> List.of();
-        case 1 -> Collections.singletonList(db.get(family, keys.get(0)));
-        default -> db.multiGetAsList(Collections.nCopies(keys.size(), family), keys);
-      };
+      List<byte @Nullable []> values = new ArrayList<>(keys.size());
+      // A batch cannot prove that a key is missing. New keys come in runs, so they are read only
+      // once.
+      while (values.size() < keys.size()) {
+        byte[] value = db.get(family, keys.get(values.size()));
+        values.add(value);
+        if (value != null && keys.size() - values.size() > 1) {
+          values.addAll(multiGet(family, keys.subList(values.size(), keys.size())));
+        }
+      }
+      return values;
     } catch (RocksDBException e) {
       throw readFailed("reading keys", e);
     }
+  }
+
+  /** RocksDB returns null for a failed read as for a missing key. A single read tells them apart. */
+  private List<byte @Nullable []> multiGet(ColumnFamilyHandle family, List<byte[]> keys)
+      throws RocksDBException {
+    List<byte @Nullable []> values =
+        new ArrayList<>(db.multiGetAsList(Collections.nCopies(keys.size(), family), keys));
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i) == null) {
+        values.set(i, db.get(family, keys.get(i)));
+      }
+    }
+    return values;
+  }
+
+  /**
+   * Returns whether the iterator is on a record, and throws if it has stopped because of a failed read. The next seek would
+   * clear that failure.
+   */
+  public static boolean isValid(RocksIterator records) throws RocksDBException {
+    if (records.isValid()) {
+      return true;
+    }
+    records.status();
+    return false;
   }
 
   public RocksDB db() {
@@ -199,6 +231,11 @@ public final class StoreDatabase implements AutoCloseable {
   /** Estimates the size of the range's versions on disk and in memory, in bytes. */
   public long approximateBytes(KeyRange range) {
     return DataRange.bytes(db, data, range);
+  }
+
+  /** Returns an upper bound of the number of the range's versions, see {@link DataRange#maxVersions}. */
+  public long maxVersions(KeyRange range) {
+    return DataRange.maxVersions(db, data, range);
   }
 
   /** Counts deletions that are not compacted yet, see {@link DataRange#removals}. */
