@@ -249,7 +249,8 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
               sink.accept(response);
               ranges.release(reserved);
             }),
-            later -> sink.accept(rangesTooLarge(request, later)));
+            later -> sink.accept(rangesTooLarge(request, later)),
+            sink);
         return;
       }
     }
@@ -295,6 +296,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     }
     Refusal tooMuch = Refusal.newBuilder()
         .setCode(RefusalCode.INVALID_ARGUMENT)
+        .setTooLarge(true)
         .setMessage("quorate: the request reads or deletes more than the " + ranges.limit()
             + " bytes of keys that fit into this store's memory (a share of --request-memory);"
             + " divide the range")

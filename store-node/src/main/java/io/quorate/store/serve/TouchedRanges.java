@@ -2,6 +2,7 @@ package io.quorate.store.serve;
 
 import com.google.protobuf.ByteString;
 import io.quorate.memory.MemoryPool;
+import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.Envelope;
@@ -117,8 +118,9 @@ final class TouchedRanges {
    *
    * @param fits receives the number of reserved bytes, which the caller must release
    * @param refused receives whether the memory is only in use at the moment; if false, the request never fits
+   * @param failed receives the response to the request if a range could not be read; the request must not run then
    */
-  void reserve(Consumer<Long> fits, Consumer<Boolean> refused) {
+  void reserve(Consumer<Long> fits, Consumer<Boolean> refused, Consumer<Response> failed) {
     RangeRequest next = left.poll();
     if (next == null) {
       fits.accept(reserved);
@@ -131,11 +133,23 @@ final class TouchedRanges {
         .setRange(next)
         .build();
     regions.handle(from, read, response -> {
+      if (response.hasRefusal() && next.getRevision() > 0) {
+        // This replica may not know the revision yet, or the branch may not run. The newest keys
+        // are the estimate.
+        left.push(next.toBuilder().clearRevision().build());
+        reserve(fits, refused, failed);
+        return;
+      }
+      if (!response.hasRange()) {
+        memory.release(reserved);
+        failed.accept(failure(response));
+        return;
+      }
       long bytes = bytes(response, next);
       if (memory.tryGrow(bytes)) {
         reserved += bytes;
         rest(response, next);
-        reserve(fits, refused);
+        reserve(fits, refused, failed);
       } else {
         boolean later = reserved + bytes <= memory.limit();
         memory.release(reserved);
@@ -144,7 +158,18 @@ final class TouchedRanges {
     });
   }
 
-  /** Returns the size of a page. A failed read counts as 0, since the request itself will fail in the same way. */
+  /** Returns the response to a request whose range could not be read. A refusal says nothing about an earlier attempt. */
+  private Response failure(Response read) {
+    return read.hasRefusal() && request.getRepeated()
+        ? read.toBuilder()
+            .setRegionError(Wire.error(new RegionError.Indeterminate(
+                "the retry was rejected, the outcome of the first attempt is unknown: "
+                    + read.getRefusal().getMessage())))
+            .build()
+        : read;
+  }
+
+  /** Returns the size of a page. */
   private static long bytes(Response response, RangeRequest range) {
     RangeResponse found = response.getRange();
     if (!range.getSkipCount()) {
