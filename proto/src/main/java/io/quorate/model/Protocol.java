@@ -46,6 +46,12 @@ public final class Protocol {
   /** Feature level from which a put or an update of a number can keep the deadline of its key. */
   public static final int KEPT_DEADLINES = 8;
 
+  /** Feature level from which garbage collection also removes what was replaced at the GC safe point. */
+  public static final int GC_AT_SAFE_POINT = 8;
+
+  /** Feature level from which a revocation closes its lease in all regions before it deletes a key. */
+  public static final int CLOSED_LEASES = 8;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

@@ -4,6 +4,7 @@ import io.quorate.api.Internal;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseRegisterRequest;
 import io.quorate.proto.LeaseResponse;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the lease requests between stores. Stores use the ordinary client for them. Both requests are idempotent.
@@ -77,43 +79,59 @@ public final class LeasePeers {
         lease.getGrantRevision(), response.getRevision(), Wire.range(lease.getRanges(0)));
   }
 
+  /** Like {@link #revoke}, for a cluster below feature level {@link Protocol#CLOSED_LEASES}. */
+  public CompletableFuture<Long> strip(
+      long lease, long grantRevision, List<KeyRange> ranges, Duration timeout) {
+    Step step = new Step(lease, grantRevision, timeout, false);
+    return parts(ranges, timeout).thenCompose(all -> deleteKeys(step, all));
+  }
+
   /**
-   * Deletes the keys of a lease that is being revoked, in all given ranges. If the keys fit into one transaction, they
-   * are deleted at one revision. Remaining keys, also those that were put meanwhile, are deleted one region after the
-   * other.
+   * Deletes the keys of a lease that is being revoked, in all given ranges. All regions first stop to accept puts under the lease.
+   * If the keys fit into one transaction, they are deleted at one revision, otherwise one region after the other.
    *
    * @param timeout of each request
    * @return number of deleted keys; every region of the ranges then has a record that the lease has ended
    */
-  public CompletableFuture<Long> strip(
+  public CompletableFuture<Long> revoke(
       long lease, long grantRevision, List<KeyRange> ranges, Duration timeout) {
+    Step delete = new Step(lease, grantRevision, timeout, false);
+    Step close = new Step(lease, grantRevision, timeout, true);
+    return parts(ranges, timeout)
+        .thenCompose(all -> all.size() == 1
+            // One entry does both. The request fails if the region was split meanwhile.
+            ? from(delete, all.get(0).start(), all.get(0).end(), all.get(0))
+            : eachRegion(close, all).thenCompose(closed -> deleteKeys(delete, all)));
+  }
+
+  private CompletableFuture<List<KeyRange>> parts(List<KeyRange> ranges, Duration timeout) {
     CompletableFuture<List<KeyRange>> parts = CompletableFuture.completedFuture(List.of());
     for (KeyRange range : ranges) {
       parts = parts.thenCombine(calls.parts(range, timeout), LeasePeers::joined);
     }
-    KeyDeletion keyDeletion = new KeyDeletion(lease, grantRevision, timeout);
-    return parts.thenCompose(all -> {
-      CompletableFuture<Long> atOnce = all.size() > 1
-          ? deletion.run(lease, all, timeout)
-          : CompletableFuture.completedFuture(0L);
-      return atOnce.thenCompose(
-          gone -> eachRegion(keyDeletion, all).thenApply(rest -> gone + rest));
-    });
+    return parts;
   }
 
-  private CompletableFuture<Long> eachRegion(KeyDeletion deletion, List<KeyRange> all) {
+  private CompletableFuture<Long> deleteKeys(Step step, List<KeyRange> parts) {
+    CompletableFuture<Long> atOnce = parts.size() > 1
+        ? deletion.run(step.lease(), parts, step.timeout())
+        : CompletableFuture.completedFuture(0L);
+    return atOnce.thenCompose(gone -> eachRegion(step, parts).thenApply(rest -> gone + rest));
+  }
+
+  private CompletableFuture<Long> eachRegion(Step step, List<KeyRange> all) {
     List<CompletableFuture<Long>> lanes = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       KeyRange part = all.get(i);
       if (i < LANES) {
-        lanes.add(from(deletion, part.start(), part.end()));
+        lanes.add(from(step, part.start(), part.end(), null));
       } else {
         lanes.set(
             i % LANES,
             lanes
                 .get(i % LANES)
                 .thenCompose(done ->
-                    from(deletion, part.start(), part.end()).thenApply(more -> done + more)));
+                    from(step, part.start(), part.end(), null).thenApply(more -> done + more)));
       }
     }
     return lanes.stream()
@@ -128,29 +146,33 @@ public final class LeasePeers {
     return both;
   }
 
-  private record KeyDeletion(long lease, long grantRevision, Duration timeout) {}
+  /** @param keepKeys whether the regions only close the lease */
+  private record Step(long lease, long grantRevision, Duration timeout, boolean keepKeys) {}
 
   /**
    * Processes one region after the other. Each response contains the end of its region, so no key is skipped when
    * regions are split or merged meanwhile.
+   *
+   * @param span range that must be in one region; null for any number of them
    */
-  private CompletableFuture<Long> from(KeyDeletion deletion, Bytes at, Bytes end) {
+  private CompletableFuture<Long> from(Step step, Bytes at, Bytes end, @Nullable KeyRange span) {
     LeaseStripRequest body = LeaseStripRequest.newBuilder()
         .setAt(at.toByteString())
-        .setId(deletion.lease())
-        .setGrantRevision(deletion.grantRevision())
+        .setId(step.lease())
+        .setGrantRevision(step.grantRevision())
+        .setKeepKeys(step.keepKeys())
         .build();
     return calls
         .call(
             new LeaseCalls.Ask<>(
                 at,
-                null,
+                span,
                 false,
                 body.getSerializedSize(),
                 request -> request.setLeaseStrip(body),
                 Response.BodyCase.LEASE,
                 Response::getLease),
-            deletion.timeout())
+            step.timeout())
         .thenCompose(response -> {
           Bytes next =
               response.getMore() ? at : Wire.range(response.getRanges(0)).end();
@@ -158,7 +180,7 @@ public final class LeasePeers {
               && (next.isEmpty() || (!end.isEmpty() && next.compareTo(end) >= 0));
           return over
               ? CompletableFuture.completedFuture(response.getDeleted())
-              : from(deletion, next, end).thenApply(more -> response.getDeleted() + more);
+              : from(step, next, end, null).thenApply(more -> response.getDeleted() + more);
         });
   }
 }

@@ -33,6 +33,10 @@ public final class BarrierKeeper implements AutoCloseable {
   private final String name;
   private final String owner;
   private final Duration ttl;
+
+  /** Whether an earlier process of the same owner has left a barrier. */
+  private boolean resumed;
+
   private final ScheduledExecutorService thread;
   private volatile long wanted;
   private volatile Held held;
@@ -69,6 +73,7 @@ public final class BarrierKeeper implements AutoCloseable {
   public static BarrierKeeper hold(
       HistoryClient history, String name, String owner, long revision, Duration ttl) {
     BarrierKeeper keeper = new BarrierKeeper(history, name, owner, revision, ttl);
+    keeper.requireNoConflict();
     keeper.start();
     return keeper;
   }
@@ -79,6 +84,7 @@ public final class BarrierKeeper implements AutoCloseable {
     List<HeldBarrier> earlier = shown.getBarriersList().stream()
         .filter(barrier -> barrier.getName().startsWith(name + "@"))
         .toList();
+    resumed = !earlier.isEmpty();
     Optional<HeldBarrier> protecting = protecting(earlier.stream(), revision);
     earlier.stream()
         .map(HeldBarrier::getName)
@@ -118,6 +124,21 @@ public final class BarrierKeeper implements AutoCloseable {
 
   private Held hold(String each, long revision) {
     return new Held(each, history.hold(each, owner, revision, ttl).join(), false);
+  }
+
+  /** Runs after the barrier was created, so that of two conflicting owners at least one sees the other. */
+  private void requireNoConflict() {
+    List<HeldBarrier> all = history.show().join().getBarriersList();
+    Optional<String> conflict = BarrierConflicts.of(name, all);
+    if (conflict.isPresent()) {
+      if (resumed) {
+        leave();
+      } else {
+        close();
+      }
+      throw new CompletionException(
+          new PlacementException(PlacementError.Code.INVALID, conflict.get()));
+    }
   }
 
   private void start() {

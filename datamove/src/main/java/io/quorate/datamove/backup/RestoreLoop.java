@@ -12,7 +12,6 @@ import io.quorate.concurrent.ByteRate;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.transfer.Batcher;
-import io.quorate.datamove.transfer.Compaction;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
@@ -183,7 +182,7 @@ public final class RestoreLoop {
           + here + ": another client writes to it");
     }
     // Compact last, since GC could otherwise remove restored versions.
-    retries.run(() -> Compaction.upTo(client, first));
+    retries.run(() -> RestoredHistory.close(client));
     // From now on the owners of the leases must keep them alive.
     retries.run(() -> LeaseGrants.forEach(
         manifest.leases(),

@@ -321,9 +321,9 @@ public final class MigrationLoop {
     Optional<AuthImage> copied =
         settings.withoutAuth() ? Optional.empty() : Optional.of(auth.copy());
     settle(watch);
-    // The history before the last copied page is incomplete: no client may ever read it.
-    target.raiseAbove(state.copiedAt());
-    Compaction.upTo(client, state.copiedAt());
+    // The history up to the last copied page is incomplete: no client may ever watch it.
+    target.raiseAbove(state.copiedAt() + 1);
+    Compaction.upTo(client, state.copiedAt() + 1);
     CutOver.Opened opened = new CutOver(
             source, client, lock, settings.gatewayTimeout(), revision -> {
               leases.settle(() -> drain(watch, Math.max(revision, source.revision())));

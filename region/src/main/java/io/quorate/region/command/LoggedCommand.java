@@ -65,6 +65,10 @@ public record LoggedCommand(
     if (past.refusal().isPresent()) {
       return ApplyResult.refused(past.refusal().get());
     }
+    if (past.changed() && past.revision() <= view.gcSafePoint()) {
+      // Garbage collection may have removed what the first execution replaced.
+      return new ApplyResult(List.of(), new Outcome.Forgotten(revision));
+    }
     ApplyResult before = command.apply(
         new HistoricalRegionView(view, past.revision()), new ApplyPosition(index, past.revision()));
     boolean same =

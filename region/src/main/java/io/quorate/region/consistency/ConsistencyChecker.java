@@ -7,11 +7,13 @@ import io.quorate.raft.LogException;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.storage.RegionChecksum;
 import io.quorate.region.storage.RegionStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,12 +115,14 @@ public final class ConsistencyChecker {
   private void run(long index, RegionChecksum walk, CompletableFuture<RegionChecksum.Sum> result) {
     try (walk) {
       RegionChecksum.Sum computed = walk.run();
-      Optional<Bytes> unindexed = walk.checkIndex();
+      List<Bytes> unindexed = walk.wronglyIndexedKeys();
       synchronized (this) {
-        indexFault = unindexed
-            .map(key -> "the index of newest versions is wrong for key " + key
-                + "; replace the replica with 'quorate region move-peer'")
-            .orElse("");
+        indexFault = unindexed.isEmpty()
+            ? ""
+            : "the index of newest versions is wrong for "
+                + (unindexed.size() == 1 ? "key " : "keys ")
+                + unindexed.stream().map(Bytes::toString).collect(Collectors.joining(", "))
+                + "; write each key again or put and delete it, then repeat the check";
       }
       result.complete(computed);
     } catch (RuntimeException e) {

@@ -438,6 +438,11 @@ public final class StoreEngine implements AutoCloseable {
         .reduce(services.oracle().newestKnown().revision(), Math::max);
   }
 
+  /** Returns the cluster's feature level, as far as this store knows. */
+  public long featureLevel() {
+    return services.oracle().newestKnown().featureLevel();
+  }
+
   /** Rounds of reads that shared a confirmation of leadership, and the reads in them. */
   public BatchCounter readRounds() {
     return readRounds;
@@ -450,6 +455,9 @@ public final class StoreEngine implements AutoCloseable {
     }
     if (featureLevel >= Protocol.HEAD_INDEX) {
       store.useHeadIndex(database);
+    }
+    if (featureLevel >= Protocol.GC_AT_SAFE_POINT) {
+      store.collectAtSafePoint();
     }
   }
 

@@ -16,6 +16,14 @@ import io.quorate.region.mvcc.ByteWriter;
 public record Registration(long lease, long grantRevision, long revokedAt, KeyRanges known) {
   private static final int FORMAT = 1;
 
+  /** {@link #revokedAt} while the keys are not deleted yet. No GC safe point passes it. */
+  private static final long CLOSED = Long.MAX_VALUE;
+
+  /** Returns the end record of a lease whose keys still exist. */
+  public static Registration closed(long lease, long grantRevision) {
+    return new Registration(lease, grantRevision, CLOSED, KeyRanges.NONE);
+  }
+
   /** Returns whether keys may be put under the lease. */
   public boolean isLive() {
     return revokedAt == 0;

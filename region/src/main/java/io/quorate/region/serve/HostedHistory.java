@@ -40,9 +40,13 @@ record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
   @Override
   public long approximateVersions() {
     KeySizeHistogram seen = store.measure(SAMPLE);
-    return seen.whole() || seen.storedBytes() == 0
-        ? seen.versions()
-        : (long) ((double) seen.versions() * store.approximateBytes() / seen.storedBytes());
+    if (seen.whole() || seen.storedBytes() == 0) {
+      return seen.versions();
+    }
+    // The estimate is far too high if the removed versions were larger than the remaining ones.
+    long estimate =
+        (long) ((double) seen.versions() * store.approximateBytes() / seen.storedBytes());
+    return Math.min(estimate, store.maxVersions());
   }
 
   @Override

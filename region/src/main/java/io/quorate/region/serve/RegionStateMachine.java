@@ -402,6 +402,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     size.changed(createdKeys);
     writtenKeys.add(mutations.size());
     writtenBytes.add(bytes);
+    session.restores().forEach(watchers::restored);
     watchers.applied(index, store.lastRevision(), events);
     hook.applied(store.descriptor(), index, events);
   }

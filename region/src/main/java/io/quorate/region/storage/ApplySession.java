@@ -74,6 +74,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
   private final BitSet marked = new BitSet();
 
   private final boolean recordsReplaced;
+  private final List<AppliedRestore> restores = new ArrayList<>(0);
   private final PendingLeases leases;
   private final PendingDedupeEntries dedupeEntries;
   private final PendingLocks locks;
@@ -147,6 +148,10 @@ public final class ApplySession implements RegionView, AutoCloseable {
       bulkLoad &= applyResult.mutations().isEmpty()
           || loggedCommand.command() instanceof Import
           || loggedCommand.command() instanceof Restore;
+      if (loggedCommand.command() instanceof Restore restore
+          && applyResult.outcome() instanceof Outcome.Done) {
+        restores.add(new AppliedRestore(restore, loggedCommand.revision()));
+      }
       dedupeEntries.add(loggedCommand, applyResult);
       applyResult.leases().forEach(leases::add);
       applyResult.locks().forEach(change -> dedupeEntries.noteCommit(change, locks));
@@ -157,6 +162,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
       // it is greater, it was still assigned before the revisions of all later commands.
       if (applyResult.outcome() instanceof Outcome.Done done) {
         lastRevision = Math.max(lastRevision, Math.max(loggedCommand.revision(), done.revision()));
+      } else if (applyResult.outcome() instanceof Outcome.Forgotten forgotten) {
+        // Replicas of older builds can still repeat the response of a write at the GC safe point.
+        lastRevision = Math.max(lastRevision, forgotten.newest());
       }
       outcomes.add(applyResult.outcome());
     }
@@ -181,6 +189,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
   /** Returns the mutations that are watch events. */
   public List<Mutation> events() {
     return Collections.unmodifiableList(events);
+  }
+
+  /** Returns the commands that wrote without events. */
+  public List<AppliedRestore> restores() {
+    return restores;
   }
 
   /** Returns the changes of leases that this region owns. */
@@ -247,6 +260,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
   public void finishCommit(Runnable shown) {
     shown.run();
     before.locks().apply(locks.changes());
+    if (changesLocks()) {
+      region.limitSettledRevision(Long.MAX_VALUE);
+    }
   }
 
   /** Returns whether the session changes locks or records of transactions. */
@@ -318,6 +334,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
       }
     }
     dedupeEntries.written(lastRevision);
+    if (changesLocks()) {
+      region.limitSettledRevision(before.position().lastRevision());
+    }
     region.moveTo(before.at(position));
   }
 

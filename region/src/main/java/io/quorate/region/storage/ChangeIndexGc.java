@@ -3,11 +3,15 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
-import io.quorate.region.mvcc.BigEndian;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.StoreDatabase;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
@@ -16,123 +20,137 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Removes old versions by the change index, from the GC checkpoint up to the goal, in steps. The index contains every
- * version of this span, and each key has at most one version below it. The first entry of a key names that one; after an entry of an older build it is searched. Owned by a
- * {@link GcPass}.
+ * Removes old versions by the change index, from the GC checkpoint up to the GC safe point, in steps. A step may end inside
+ * a revision. Owned by a {@link GcPass}.
+ */
+/*
+ * The index names the version that a put replaced. But restored and copied versions can share a position, and then hide each
+ * other in the index. A version that stayed behind would appear again without its tombstone. So all versions under a
+ * tombstone are searched.
  */
 final class ChangeIndexGc implements GcPass.Work {
   private final StoreDatabase database;
   private final RegionDescriptor region;
   private final long goal;
+
+  /** Last revision whose changes make the versions under them removable: the goal, or the GC safe point. */
+  private final long lastReplacing;
+
   private final Supplier<Removals> newRemovals;
-  private long upTo;
+
+  /** Key of the next index entry. */
+  private byte[] next;
+
   private long removed;
   private long visited;
 
-  /**
-   * The changes of one key in a step.
-   *
-   * @param newest storage key of the last one
-   */
-  private record Span(ChangeRecord.Change first, Bytes newest) {}
+  /** A change with the storage key of its version. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Indexed(ChangeRecord.Change change, byte[] version) {}
 
   ChangeIndexGc(
       StoreDatabase database,
       RegionDescriptor region,
       long collected,
       long goal,
+      long lastReplacing,
       Supplier<Removals> newRemovals) {
     this.newRemovals = newRemovals;
     this.database = database;
     this.region = region;
     this.goal = goal;
-    this.upTo = collected;
+    this.lastReplacing = lastReplacing;
+    this.next = ChangeRecord.key(region.id(), collected + 1, 0);
   }
 
   @Override
-  public long step(int records) throws RocksDBException {
-    TreeMap<Bytes, Span> newest = new TreeMap<>();
-    long reached = goal;
+  public OptionalLong step(int records) throws RocksDBException {
+    // For each key: its first change of the step, with the version of its last one.
+    Map<Bytes, Indexed> spans = new TreeMap<>();
+    List<Indexed> atSafePoint = new ArrayList<>();
     Removals removals = newRemovals.get();
-    try (Slice upper = new Slice(ChangeRecord.key(region.id(), goal + 1, 0));
+    try (Slice upper = new Slice(ChangeRecord.key(region.id(), lastReplacing + 1, 0));
         ReadOptions options = new ReadOptions()
             .setTotalOrderSeek(true)
             .setFillCache(false)
             .setIterateUpperBound(upper);
-        RocksIterator change =
+        RocksIterator entry =
             database.db().newIterator(database.family(StoreDatabase.CHANGES), options)) {
-      int seen = 0;
-      long revision = upTo;
-      for (change.seek(ChangeRecord.key(region.id(), upTo + 1, 0));
-          change.isValid();
-          change.next()) {
-        byte[] place = change.key();
-        long next = BigEndian.getLong(place, Long.BYTES);
-        if (seen >= records && next != revision) {
-          reached = revision;
-          break;
+      entry.seek(next);
+      for (int seen = 0; seen < records && StoreDatabase.isValid(entry); seen++, entry.next()) {
+        visited++;
+        ChangeRevision position = ChangeRecord.position(entry.key());
+        ChangeRecord.Change change = ChangeRecord.decode(entry.value());
+        if (!region.range().contains(change.key())) {
+          continue;
         }
-        seen++;
-        revision = next;
-        ChangeRecord.Change recorded = ChangeRecord.decode(change.value());
-        if (region.range().contains(recorded.key())) {
-          byte[] version = VersionKey.encode(
-              Keyspace.USER,
-              recorded.key(),
-              revision,
-              BigEndian.getInt(place, 2 * Long.BYTES),
-              recorded.delete());
-          Span earlier = newest.get(recorded.key());
-          newest.put(
-              recorded.key(),
-              new Span(earlier == null ? recorded : earlier.first(), Bytes.wrap(version)));
+        byte[] version = VersionKey.encode(
+            Keyspace.USER, change.key(), position.revision(), position.sub(), change.delete());
+        if (position.revision() > goal) {
+          atSafePoint.add(new Indexed(change, version));
+        } else {
+          Indexed earlier = spans.get(change.key());
+          spans.put(
+              change.key(), new Indexed(earlier == null ? change : earlier.change(), version));
           if (earlier != null) {
-            removals.add(earlier.newest().unsafeArray());
+            removals.add(earlier.version());
           }
         }
       }
-      change.status();
-      visited += seen;
-      removeBelow(newest, removals);
-      removals.write();
+      removeReplaced(spans.values(), atSafePoint, removals);
       removed += removals.written();
+      if (!StoreDatabase.isValid(entry)) {
+        return OptionalLong.empty();
+      }
+      next = entry.key();
+      return OptionalLong.of(Math.min(goal, ChangeRecord.position(next).revision()) - 1);
     }
-    upTo = reached;
-    return reached;
   }
 
-  /**
-   * Removes the versions below the span, which are older than all in it. A tombstone with no versions left under it is
-   * removed last.
-   */
-  private void removeBelow(Map<Bytes, Span> spans, Removals removals) throws RocksDBException {
-    try (RocksIterator version =
+  /** Removes the versions under the changes. A tombstone below the safe point follows them. */
+  private void removeReplaced(
+      Collection<Indexed> spans, List<Indexed> atSafePoint, Removals removals)
+      throws RocksDBException {
+    if (!spans.isEmpty()) {
+      // The search must not find what is already on the list.
+      removals.write();
+    }
+    try (RocksIterator versions =
         database.db().newIterator(database.data(), database.pointOptions())) {
-      for (Span span : spans.values()) {
-        byte[] kept = span.newest().unsafeArray();
-        Optional<ChangeRevision> replaced = span.first().replaced();
-        // Copied changes may share a position and hide each other in the index. A version that is
-        // missed here would
-        // appear again without its tombstone, so the versions of a deleted key are always searched.
-        if (replaced.isEmpty() || VersionKey.isTombstone(kept)) {
-          version.seek(VersionKey.seekFrom(kept, upTo));
-          while (version.isValid() && VersionKey.sameKey(kept, version.key())) {
-            removals.add(version.key());
-            version.next();
-          }
-          version.status();
-        } else if (!replaced.get().equals(ChangeRecord.NOTHING)) {
-          removals.add(VersionKey.encode(
-              Keyspace.USER,
-              span.first().key(),
-              replaced.get().revision(),
-              replaced.get().sub(),
-              false));
-        }
-        if (VersionKey.isTombstone(kept)) {
-          removals.addTombstone(kept);
+      for (Indexed span : spans) {
+        removeUnder(span, versions, removals);
+        if (VersionKey.isTombstone(span.version())) {
+          removals.addTombstone(span.version());
         }
       }
+      for (Indexed change : atSafePoint) {
+        removeUnder(change, versions, removals);
+      }
+    }
+    removals.write();
+  }
+
+  private void removeUnder(Indexed kept, RocksIterator versions, Removals removals)
+      throws RocksDBException {
+    byte[] version = kept.version();
+    Optional<ChangeRevision> replaced = kept.change().replaced();
+    if (replaced.isEmpty() || VersionKey.isTombstone(version)) {
+      for (versions.seek(
+              VersionKey.seekFrom(version, Math.min(goal, VersionKey.revision(version))));
+          StoreDatabase.isValid(versions) && VersionKey.sameKey(version, versions.key());
+          versions.next()) {
+        // The versions of a key are stored from the newest to the oldest.
+        if (Arrays.compareUnsigned(versions.key(), version) > 0) {
+          removals.add(versions.key());
+        }
+      }
+    } else if (!replaced.get().equals(ChangeRecord.NOTHING) && replaced.get().revision() <= goal) {
+      removals.add(VersionKey.encode(
+          Keyspace.USER,
+          kept.change().key(),
+          replaced.get().revision(),
+          replaced.get().sub(),
+          false));
     }
   }
 

@@ -5,6 +5,7 @@ import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -20,10 +21,14 @@ final class FullScanGc implements GcPass.Work {
   private final StoreDatabase database;
   private final KeyRange range;
   private final long goal;
+
+  /** Last revision whose changes make the versions under them removable: the goal, or the GC safe point. */
+  private final long lastReplacing;
+
   private final Supplier<Removals> newRemovals;
   /** Storage key of the last visited version; null before the first one. */
   private byte @Nullable [] at;
-  /** Whether a version of the current key at or below the goal was found. */
+  /** Whether a version of the current key at or below the GC safe point was found. */
   private boolean shown;
   /** This version, if it is a tombstone. It is removed after all versions under it. */
   private byte @Nullable [] tombstone;
@@ -31,15 +36,21 @@ final class FullScanGc implements GcPass.Work {
   private long removed;
   private long visited;
 
-  FullScanGc(StoreDatabase database, KeyRange range, long goal, Supplier<Removals> newRemovals) {
+  FullScanGc(
+      StoreDatabase database,
+      KeyRange range,
+      long goal,
+      long lastReplacing,
+      Supplier<Removals> newRemovals) {
     this.newRemovals = newRemovals;
     this.database = database;
     this.range = range;
     this.goal = goal;
+    this.lastReplacing = lastReplacing;
   }
 
   @Override
-  public long step(int records) throws RocksDBException {
+  public OptionalLong step(int records) throws RocksDBException {
     Removals removals = newRemovals.get();
     try (Slice lower = new Slice(DataRange.lower(range));
         Slice upper = new Slice(DataRange.upper(range.end()));
@@ -64,7 +75,7 @@ final class FullScanGc implements GcPass.Work {
       removals.write();
       removed += removals.written();
       visited += seen;
-      return done ? goal : 0;
+      return done ? OptionalLong.empty() : OptionalLong.of(0);
     }
   }
 
@@ -88,6 +99,8 @@ final class FullScanGc implements GcPass.Work {
     }
     at = place;
     if (VersionKey.revision(place) > goal) {
+      // No read sees what a version at the safe point has replaced.
+      shown |= VersionKey.revision(place) == lastReplacing;
       return;
     }
     if (shown) {

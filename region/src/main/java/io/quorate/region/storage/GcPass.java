@@ -5,6 +5,7 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.rocksdb.WriteBatch;
 
 /**
  * Removes old versions from one replica, step by step. Of the versions below the GC safe point, each key keeps only the
- * newest one, and none if that is a tombstone. Then the index entries of these changes are removed. Versions written
+ * newest one, and none if that is a tombstone or was replaced at the safe point. Then the index entries of these changes are removed. Versions written
  * exactly at the safe point stay. Not thread-safe.
  */
 /*
@@ -55,9 +56,9 @@ public final class GcPass {
      * Continues the work.
      *
      * @param records approximate number of records to visit
-     * @return revision up to which the region is clean; the goal when everything is done
+     * @return revision below the goal up to which the region is clean; empty when everything is done
      */
-    long step(int records) throws RocksDBException;
+    OptionalLong step(int records) throws RocksDBException;
 
     /** Returns the number of versions removed so far. */
     long removed();
@@ -79,9 +80,11 @@ public final class GcPass {
     this.recorded = recorded;
     this.goal = goal;
     Supplier<Removals> removals = () -> new Removals(store, region.index(), mark);
+    long lastReplacing = store.collectsAtSafePoint() ? goal + 1 : goal;
     this.work = recorded.needsScan()
-        ? new FullScanGc(store.database(), mark.region().range(), goal, removals)
-        : new ChangeIndexGc(store.database(), mark.region(), recorded.upTo(), goal, removals);
+        ? new FullScanGc(store.database(), mark.region().range(), goal, lastReplacing, removals)
+        : new ChangeIndexGc(
+            store.database(), mark.region(), recorded.upTo(), goal, lastReplacing, removals);
   }
 
   /** Returns whether a pass up to the revision would have work. */
@@ -120,8 +123,9 @@ public final class GcPass {
       return true;
     }
     try {
-      long upTo = work.step(records);
-      boolean done = upTo >= goal;
+      OptionalLong reached = work.step(records);
+      long upTo = reached.orElse(goal);
+      boolean done = reached.isEmpty();
       steps++;
       boolean trim = done || steps % STEPS_PER_TRIM == 0;
       over = done;

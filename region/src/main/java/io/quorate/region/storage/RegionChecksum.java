@@ -8,6 +8,7 @@ import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.HeadCheck;
 import io.quorate.region.storage.column.StoreDatabase;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +60,15 @@ public final class RegionChecksum implements AutoCloseable {
 
   /** Compares the replica's index of newest versions with these. Returns a key for which they differ. */
   public Optional<Bytes> checkIndex() {
+    return wronglyIndexedKeys().stream().findFirst();
+  }
+
+  /** Returns the first keys for which the index differs, at most {@link HeadCheck#MAX_KEYS}. */
+  public List<Bytes> wronglyIndexedKeys() {
     try {
       return store.database().heads() == null
-          ? Optional.empty()
-          : HeadCheck.firstMismatch(store.database(), range, snapshot, indexed);
+          ? List.of()
+          : HeadCheck.mismatches(store.database(), range, snapshot, indexed);
     } catch (RocksDBException e) {
       throw store.database().readFailed("checking the index of newest versions", e);
     }

@@ -44,6 +44,7 @@ public final class RegionStore {
   private final RegionChanges changes;
   private final ReplicaIndex index;
   private volatile State state;
+  private volatile long settledLimit = Long.MAX_VALUE;
 
   /** Held while the region is written, also by its left neighbour during a merge. */
   private final ReplicaOwnership replicaOwnership = new ReplicaOwnership();
@@ -154,6 +155,26 @@ public final class RegionStore {
   /** Estimates the size of the versions in bytes. */
   public long approximateBytes() {
     return store.database().approximateBytes(descriptor().range());
+  }
+
+  /** Returns an upper bound of the number of versions, including removed ones that still take space. */
+  public long maxVersions() {
+    return store.database().maxVersions(descriptor().range());
+  }
+
+  /**
+   * Returns the greatest applied revision whose locks are in {@link #locks}. Apply changes the table after the data, so a read
+   * that waits for no applied index must not be at a later revision.
+   */
+  public long settledRevision() {
+    // In this order: the limit is set before the revision rises.
+    long last = lastRevision();
+    return Math.min(last, settledLimit);
+  }
+
+  /** Limits {@link #settledRevision} until the next call. Apply thread only. */
+  void limitSettledRevision(long revision) {
+    settledLimit = revision;
   }
 
   /** Starts to apply a batch of entries, which are written in one write. */

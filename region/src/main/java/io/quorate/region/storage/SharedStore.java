@@ -43,6 +43,7 @@ public final class SharedStore implements AutoCloseable {
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
   private final Object creationLock = new Object();
   private volatile @Nullable Ingestion ingestion;
+  private volatile boolean collectsAtSafePoint;
 
   /**
    * Creates a store on an open database.
@@ -86,6 +87,15 @@ public final class SharedStore implements AutoCloseable {
     if (database.heads() == null) {
       database.useHeads(raft.createFamily(StoreDatabase.HEADS));
     }
+  }
+
+  /** Lets garbage collection remove what was replaced at the GC safe point. Replicas of older builds still read it. */
+  public void collectAtSafePoint() {
+    collectsAtSafePoint = true;
+  }
+
+  boolean collectsAtSafePoint() {
+    return collectsAtSafePoint;
   }
 
   StoreDatabase database() {

@@ -2,6 +2,7 @@ package io.quorate.region.watch;
 
 import io.quorate.failure.CorruptDataException;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.storage.AppliedRestore;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.ChangeScan;
 import io.quorate.region.storage.NotedChange;
@@ -25,6 +26,9 @@ final class CatchUp {
   private final WatchLimits limits;
   private final WatchMeters meters;
   private final ScanCache scans;
+
+  /** Least revision after all restored keys. The restore ends with a compaction, which outlasts this replica. */
+  private volatile long firstWatchable;
 
   CatchUp(RegionStore store, WatchLimits limits, WatchMeters meters, ScanCache scans) {
     this.store = store;
@@ -84,13 +88,23 @@ final class CatchUp {
     }
   }
 
+  /** Refuses reads of the history that a restore has changed. Apply thread only. */
+  void restored(AppliedRestore restore) {
+    firstWatchable = Math.max(firstWatchable, restore.firstWatchable());
+  }
+
+  /** Returns the least revision that is still available. */
+  long least(long compacted) {
+    return Math.max(Math.max(compacted, firstWatchable), store.gcSafePoint());
+  }
+
   /**
    * Reads a slice, or runs one step of a version scan. Takes a limited time in both cases.
    *
    * @param compacted reads below this revision are refused
    */
   Slice read(WatchSpec spec, Job job, long compacted) {
-    if (job.next() < Math.max(compacted, store.gcSafePoint())) {
+    if (job.next() < least(compacted)) {
       return Slice.failed(Result.COMPACTED, job);
     }
     long mark = store.readMark();

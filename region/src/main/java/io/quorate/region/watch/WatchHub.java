@@ -8,6 +8,7 @@ import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.order.ResolvedRevision;
+import io.quorate.region.storage.AppliedRestore;
 import io.quorate.region.storage.ChangeRevision;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.LockTable;
@@ -135,6 +136,15 @@ public final class WatchHub {
     matched.clear();
     if (kept != null && !kept.isEmpty()) {
       tail.add(appliedIndex, kept);
+    }
+  }
+
+  /** Called on the apply thread before {@link #applied}. Ends the watches that would miss restored keys. */
+  public void restored(AppliedRestore restore) {
+    catchUp.restored(restore);
+    synchronized (lock) {
+      watchers.endAsCompacted(
+          cursor -> restore.affects(cursor.spec().range()), restore.revision() + 1);
     }
   }
 
@@ -445,7 +455,7 @@ public final class WatchHub {
 
   /** Returns the least revision that is still available. */
   private long least(Cursor cursor) {
-    return Math.max(compacted(cursor), store.gcSafePoint());
+    return catchUp.least(compacted(cursor));
   }
 
   private static long compacted(Cursor cursor) {

@@ -2,10 +2,12 @@ package io.quorate.region.watch;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionError;
+import io.quorate.proto.WatchResponse;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -82,9 +84,18 @@ final class WatcherSet {
 
   /** Ends the selected watches and names the region that serves them now. */
   void end(Predicate<Cursor> which, RegionError where) {
+    end(which, watcher -> WatchCancelResponses.moved(watcher, where));
+  }
+
+  /** @param least revision at which a watch can start */
+  void endAsCompacted(Predicate<Cursor> which, long least) {
+    end(which, watcher -> WatchCancelResponses.compacted(watcher, least));
+  }
+
+  private void end(Predicate<Cursor> which, Function<WatchSpec, WatchResponse> last) {
     for (Cursor cursor : cursors) {
       if (cursor.last() == null && which.test(cursor)) {
-        cursor.end(WatchCancelResponses.moved(cursor.spec(), where));
+        cursor.end(last.apply(cursor.spec()));
         cursor.connection().schedule(cursor);
       }
     }

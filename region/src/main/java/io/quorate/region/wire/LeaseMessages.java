@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseKeepAliveRequest;
 import io.quorate.proto.LeaseResponse;
+import io.quorate.proto.LeaseStripRequest;
 import io.quorate.proto.LeaseTimeToLiveResponse;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -44,13 +45,7 @@ public final class LeaseMessages {
             new LeaseOwnerCommand.Register(
                 request.getLeaseRegister().getId(),
                 Wire.range(request.getLeaseRegister().getRange())));
-      case LEASE_STRIP ->
-        named(
-            request.getLeaseStrip().getId(),
-            new LeaseKeyCommand.DeleteKeys(
-                Bytes.of(request.getLeaseStrip().getAt()),
-                request.getLeaseStrip().getId(),
-                request.getLeaseStrip().getGrantRevision()));
+      case LEASE_STRIP -> named(request.getLeaseStrip().getId(), strip(request.getLeaseStrip()));
       case LEASE_KEEP_ALIVE -> keepAlive(request.getLeaseKeepAlive());
       case LEASE_TIME_TO_LIVE ->
         new Parsed.Leases(
@@ -71,6 +66,13 @@ public final class LeaseMessages {
         : id == 0
             ? new Parsed.Refused(Refusal.invalid("quorate: lease id 0 is not valid"))
             : new Parsed.Write(new LeaseOwnerCommand.Grant(id, Math.max(0, ttl)));
+  }
+
+  private static LeaseKeyCommand strip(LeaseStripRequest request) {
+    Bytes at = Bytes.of(request.getAt());
+    return request.getKeepKeys()
+        ? new LeaseKeyCommand.Close(at, request.getId(), request.getGrantRevision())
+        : new LeaseKeyCommand.DeleteKeys(at, request.getId(), request.getGrantRevision());
   }
 
   private static Parsed named(long id, io.quorate.region.command.Command command) {

@@ -225,6 +225,7 @@ final class RegionSamples {
     command("lease-finish", new LeaseOwnerCommand.Finish(1, 2));
     command("lease-attach", new LeaseKeyCommand.Attach(1, 2, RANGE, 3));
     command("lease-delete-keys", new LeaseKeyCommand.DeleteKeys(KEY, 1, 2));
+    command("lease-close", new LeaseKeyCommand.Close(KEY, 1, 2));
   }
 
   private void transactionCommands() {

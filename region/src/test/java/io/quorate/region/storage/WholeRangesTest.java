@@ -7,6 +7,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.proto.RefusalCode;
+import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
@@ -16,11 +17,13 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
+import io.quorate.region.command.Restore;
 import io.quorate.region.command.Result;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
+import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.RangeResult;
@@ -304,6 +307,55 @@ class WholeRangesTest {
     apply(Put.of(key(1), utf8("cold")));
     assertThat(Objects.requireNonNull(store.store().database().heads()).getAll(List.of(key(1))))
         .containsExactly(Head.of(region.newest(key(1))));
+  }
+
+  /** Collects garbage in steps of a few records, and returns the number of versions that remain. */
+  private long collectAt(long safePoint) {
+    region
+        .changes()
+        .advanceGcSafePoint(region.appliedIndex() + 1, 1, new AdvanceGcSafePoint(safePoint));
+    GcPass pass = region.clean().orElseThrow();
+    for (long visited = 0; !pass.step(7); visited = pass.looked()) {
+      assertThat(pass.looked() - visited).isLessThanOrEqualTo(7);
+    }
+    return region.measure(Long.MAX_VALUE).versions();
+  }
+
+  @Test
+  void deletedKeysDoNotReturnIfTheirRestoredVersionsShareAPosition() {
+    revision = 10;
+    apply(new Restore(IntStream.range(0, 3)
+        .mapToObj(number -> new KeyVersion(key(number), new Version(5, 0, 5, 1, 0, utf8("old"))))
+        .toList()));
+    apply(new DeleteRange(KeyRange.of(key(0), key(2)), false));
+
+    assertThat(collectAt(revision + 1)).isOne();
+  }
+
+  @Test
+  void aDeletionAtTheSafePointFreesTheValuesAndKeepsItsEvents() {
+    store.store().collectAtSafePoint();
+    apply(batch(0, 100));
+    apply(new DeleteRange(KeyRange.of(key(0), key(100)), false));
+
+    assertThat(collectAt(revision)).isEqualTo(100);
+    assertThat(region
+            .changeReader()
+            .sweep(KeyRange.ALL, ChangeRevision.endOf(0), revision, 200)
+            .changes())
+        .hasSize(100)
+        .allMatch(NotedChange::delete);
+  }
+
+  @Test
+  void aRevisionIsSettledOnlyWithItsLocks() {
+    apply(batch(0, 20));
+    long before = revision;
+    try (ApplySession session = region.begin()) {
+      session.apply(region.appliedIndex() + 1, 1, entry(lock(0), Put.of(key(1), utf8("later"))));
+      session.commit(() -> assertThat(region.settledRevision()).isEqualTo(before));
+    }
+    assertThat(region.settledRevision()).isEqualTo(revision);
   }
 
   @Test

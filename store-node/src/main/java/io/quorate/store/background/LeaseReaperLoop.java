@@ -2,11 +2,13 @@ package io.quorate.store.background;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.lease.LeasePeers;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.Termination;
 import io.quorate.failure.ClosedException;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.RegionHost;
@@ -14,6 +16,7 @@ import io.quorate.region.serve.lease.LeaseOwnerClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -137,25 +140,27 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
 
   private void begin(RegionHost ownerRegion, LeaseRecord lease, Identity identity) {
     running.add(identity);
-    var unused = client()
-        .leasePeers()
-        .strip(lease.id(), lease.grantRevision(), lease.ranges().ranges(), TIMEOUT)
-        .whenComplete((deleted, failure) -> run(() -> {
-          boolean full = running.size() == MAX_RUNNING;
-          running.remove(identity);
-          pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
-          if (failure == null) {
-            ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
-          } else {
-            LOG.info(
-                "deleting the keys of a lease is incomplete, retrying: lease={} cause={}",
-                Long.toHexString(lease.id()),
-                String.valueOf(failure.getMessage()));
-          }
-          if (full) {
-            scanOrLog();
-          }
-        }));
+    LeasePeers peers = client().leasePeers();
+    List<KeyRange> ranges = lease.ranges().ranges();
+    CompletableFuture<Long> deletion = engine.featureLevel() >= Protocol.CLOSED_LEASES
+        ? peers.revoke(lease.id(), lease.grantRevision(), ranges, TIMEOUT)
+        : peers.strip(lease.id(), lease.grantRevision(), ranges, TIMEOUT);
+    var unused = deletion.whenComplete((deleted, failure) -> run(() -> {
+      boolean full = running.size() == MAX_RUNNING;
+      running.remove(identity);
+      pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
+      if (failure == null) {
+        ownerRegion.finishRevoke(lease.id(), lease.grantRevision());
+      } else {
+        LOG.info(
+            "deleting the keys of a lease is incomplete, retrying: lease={} cause={}",
+            Long.toHexString(lease.id()),
+            String.valueOf(failure.getMessage()));
+      }
+      if (full) {
+        scanOrLog();
+      }
+    }));
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.quorate.store.placement;
 
+import io.quorate.client.placement.BarrierConflicts;
 import io.quorate.client.placement.HistoryClient;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.model.Protocol;
 import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import io.quorate.region.oracle.Oracle;
@@ -88,7 +88,7 @@ public final class PlacementOracle implements Oracle {
                 .toList(),
             response.getRevision(),
             response.getBarriersList().stream()
-                .anyMatch(barrier -> barrier.getName().equals(Protocol.RESTORE_BARRIER))));
+                .anyMatch(barrier -> BarrierConflicts.isRestore(barrier.getName()))));
   }
 
   @Override

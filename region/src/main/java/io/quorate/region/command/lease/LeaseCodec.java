@@ -16,6 +16,7 @@ public final class LeaseCodec {
   static final int ATTACH = 15;
   static final int DELETE_KEYS = 16;
   static final int EXPIRE_KEYS = 17;
+  static final int CLOSE = 18;
 
   private LeaseCodec() {}
 
@@ -35,6 +36,7 @@ public final class LeaseCodec {
         new LeaseKeyCommand.Attach(in.takeLong(), in.takeVarint(), readRange(in), in.takeVarint());
       case DELETE_KEYS ->
         new LeaseKeyCommand.DeleteKeys(in.takeBytes(), in.takeLong(), in.takeVarint());
+      case CLOSE -> new LeaseKeyCommand.Close(in.takeBytes(), in.takeLong(), in.takeVarint());
       case EXPIRE_KEYS -> ExpireKeys.read(in);
       default ->
         throw in.corrupt(

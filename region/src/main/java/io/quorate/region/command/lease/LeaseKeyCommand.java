@@ -2,6 +2,7 @@ package io.quorate.region.command.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
@@ -83,6 +84,60 @@ public sealed interface LeaseKeyCommand extends LeaseCommand {
           .putBytes(range.start())
           .putBytes(range.end())
           .putVarint(homeRevision);
+    }
+  }
+
+  /**
+   * Refuses all further puts under a revoked lease in this region, and deletes nothing. All regions of a lease apply it before the
+   * first key is deleted.
+   *
+   * @param at a key that identifies the region
+   */
+  record Close(Bytes at, long id, long grantRevision) implements LeaseKeyCommand {
+    @Override
+    public List<Bytes> routes() {
+      return List.of(at);
+    }
+
+    @Override
+    public KeyRange written() {
+      return NO_KEYS;
+    }
+
+    @Override
+    public int weight() {
+      return 64 + at.length();
+    }
+
+    @Override
+    public int featureLevel() {
+      return Protocol.CLOSED_LEASES;
+    }
+
+    @Override
+    public ApplyResult apply(RegionView view, ApplyPosition applyPosition) {
+      KeyRange region = view.descriptor().range();
+      Outcome done = done(id, grantRevision, applyPosition, List.of(region), 0, false);
+      Registration known = view.leases().registration(id);
+      // An expired end record counts as missing: some replicas may have deleted it.
+      if (known != null
+          && (known.isLive()
+              ? known.grantRevision() > grantRevision
+              : known.isMark(view.gcSafePoint()) && known.grantRevision() >= grantRevision)) {
+        return new ApplyResult(List.of(), done);
+      }
+      // A transaction that has locked a put under the lease must end first.
+      return LockConflicts.ofStrip(view.locks(), region, id, List.of())
+          .map(ApplyResult::refused)
+          .orElseGet(() -> new ApplyResult(
+              List.of(),
+              List.of(new LeaseChange.Registered(id, Registration.closed(id, grantRevision))),
+              done));
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.putByte(LeaseCodec.CLOSE).putBytes(at).putLong(id).putVarint(grantRevision);
     }
   }
 

@@ -1,12 +1,10 @@
 package io.quorate.region.serve.lease;
 
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseKeepAliveRequest;
 import io.quorate.proto.LeaseKeepAliveResponse;
-import io.quorate.proto.LeaseKeysResponse;
 import io.quorate.proto.LeaseListResponse;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -16,7 +14,6 @@ import io.quorate.region.command.Result;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
-import io.quorate.region.mvcc.Version;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
@@ -299,7 +296,12 @@ public final class LeaseLoop {
             LeaseMessages.timeToLive(led.lease(id), led.secondsLeft(id, context.now())));
       }
       case LEASE_LIST -> response.setLeaseList(list(message));
-      case LEASE_KEYS -> response.setLeaseKeys(keys(message));
+      case LEASE_KEYS ->
+        response = LeaseKeyListing.read(
+            store,
+            message.getLeaseKeys(),
+            limit(message.getLeaseKeys().getLimit()),
+            call.pastTxns());
       default -> throw new IllegalStateException("not a lease request: " + message.getBodyCase());
     }
     if (!context.ownsKeys(call)) {
@@ -395,24 +397,6 @@ public final class LeaseLoop {
     LeaseListResponse.Builder response =
         LeaseListResponse.newBuilder().setMore(found.size() > limit);
     found.stream().limit(limit).forEach(lease -> response.addIds(lease.id()));
-    return response.build();
-  }
-
-  private LeaseKeysResponse keys(Request message) {
-    int limit = limit(message.getLeaseKeys().getLimit());
-    long id = message.getLeaseKeys().getId();
-    KeyRange range = Wire.range(message.getLeaseKeys().getRange());
-    List<Bytes> found = store.leases().keys(id, range, limit + 1);
-    LeaseKeysResponse.Builder response = LeaseKeysResponse.newBuilder();
-    if (found.size() > limit) {
-      response.setNext(found.get(limit).toByteString());
-    }
-    for (Bytes key : found.subList(0, Math.min(limit, found.size()))) {
-      Version newest = store.newest(key);
-      if (newest.isLive() && newest.lease() == id) {
-        response.addKeys(key.toByteString());
-      }
-    }
     return response.build();
   }
 

@@ -149,7 +149,7 @@ public final class Reader {
 
   /** Serves a serializable read. The applied data is the region's complete state at the last applied revision. */
   public void local(Call call) {
-    long known = Math.max(1, Math.max(store.lastRevision(), resolver.resolved()));
+    long known = Math.max(1, Math.max(store.settledRevision(), resolver.resolved()));
     // Stay below every revision at which a transaction may still commit. If the query names a
     // revision, the read checks the locks instead.
     long revision =

@@ -5,6 +5,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.format.Head;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -14,14 +16,17 @@ import org.rocksdb.Snapshot;
 
 /** Compares the {@link HeadIndex} of a replica with its versions, in one snapshot. Stateless. Blocks on disk I/O. */
 public final class HeadCheck {
+  /** Maximum number of keys that one check returns. */
+  public static final int MAX_KEYS = 20;
+
   private HeadCheck() {}
 
   /**
-   * Returns the first key of the range whose head differs from its newest version.
+   * Returns the first keys of the range whose heads differ from their newest versions.
    *
    * @param complete whether every live key must have a head
    */
-  public static Optional<Bytes> firstMismatch(
+  public static List<Bytes> mismatches(
       StoreDatabase database, KeyRange range, Snapshot snapshot, boolean complete)
       throws RocksDBException {
     RegionColumnRanges.FamilySlice slice = HeadIndex.slice(range);
@@ -34,22 +39,27 @@ public final class HeadCheck {
         KeyWalk keys =
             new RocksWalk(database, range, VersionSource.NEWEST, /* values= */ true, snapshot)) {
       heads.seek(slice.lower().unsafeArray());
-      while (true) {
+      List<Bytes> found = new ArrayList<>();
+      while (found.size() < MAX_KEYS) {
         Optional<Bytes> key = keys.next() ? Optional.of(keys.key()) : Optional.empty();
         // Only the head of a deleted key may outlive its versions.
         for (;
             heads.isValid()
                 && (key.isEmpty() || HeadIndex.userKey(heads.key()).compareTo(key.get()) < 0);
             heads.next()) {
-          if (Head.decode(heads.value()).version().isLive()) {
-            return Optional.of(HeadIndex.userKey(heads.key()));
+          if (found.size() < MAX_KEYS && Head.decode(heads.value()).version().isLive()) {
+            found.add(HeadIndex.userKey(heads.key()));
           }
         }
         heads.status();
-        if (key.isEmpty() || !matches(heads, keys, complete)) {
-          return key;
+        if (key.isEmpty()) {
+          break;
+        }
+        if (!matches(heads, keys, complete) && found.size() < MAX_KEYS) {
+          found.add(key.get());
         }
       }
+      return found;
     }
   }
 

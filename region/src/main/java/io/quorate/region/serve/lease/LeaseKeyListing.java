@@ -1,0 +1,59 @@
+package io.quorate.region.serve.lease;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Wire;
+import io.quorate.proto.LeaseKeysRequest;
+import io.quorate.proto.LeaseKeysResponse;
+import io.quorate.proto.Response;
+import io.quorate.region.command.LockConflicts;
+import io.quorate.region.command.Refusal;
+import io.quorate.region.storage.RegionStore;
+import io.quorate.region.transaction.Lock;
+import io.quorate.region.transaction.TxnId;
+import io.quorate.region.transaction.WriteLock;
+import io.quorate.region.wire.Responses;
+import java.util.List;
+
+/** Lists the keys of a lease in one region. Locks have the same effect as on a get of these keys. Stateless. */
+final class LeaseKeyListing {
+  private LeaseKeyListing() {}
+
+  /**
+   * Returns a page of keys, or a refusal with the locks of transactions that may already have changed it.
+   *
+   * @param past transactions whose locks do not block the read
+   */
+  static Response.Builder read(
+      RegionStore store, LeaseKeysRequest request, int limit, List<TxnId> past) {
+    long lease = request.getId();
+    KeyRange range = Wire.range(request.getRange());
+    // Before the data: when a lock is released, the writes of its transaction are already visible.
+    List<WriteLock> locks = store.locks().holdingBack(range, Long.MAX_VALUE, Integer.MAX_VALUE);
+    List<Lock> undecided = locks.stream()
+        .filter(lock -> !lock.isCommittedDeletion() && !past.contains(lock.txn()))
+        .filter(lock -> lock.intent().lease() == lease
+            || !store.leases().keys(lease, lock.range(), 1).isEmpty())
+        .limit(LockConflicts.MAX_NAMED)
+        .map(Lock.class::cast)
+        .toList();
+    if (!undecided.isEmpty()) {
+      return Responses.of(Refusal.locked(undecided));
+    }
+    List<KeyRange> deleted = locks.stream()
+        .filter(WriteLock::isCommittedDeletion)
+        .map(WriteLock::range)
+        .toList();
+    List<Bytes> found = store.leases().keys(lease, range, limit + 1);
+    LeaseKeysResponse.Builder page = LeaseKeysResponse.newBuilder();
+    if (found.size() > limit) {
+      page.setNext(found.get(limit).toByteString());
+    }
+    found.stream()
+        .limit(limit)
+        .filter(key -> deleted.stream().noneMatch(gone -> gone.contains(key))
+            && store.head(key).lease() == lease)
+        .forEach(key -> page.addKeys(key.toByteString()));
+    return Response.newBuilder().setLeaseKeys(page);
+  }
+}
