@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -76,7 +77,15 @@ public final class EmbeddedCluster implements AutoCloseable {
     private UnaryOperator<StoreConfig> storeConfig = UnaryOperator.identity();
     private UnaryOperator<PlacementConfig> pdConfig = UnaryOperator.identity();
 
+    private BiFunction<StoreConfig, MeterRegistry, StoreNode> storeStarter = StoreNode::start;
+
     private Builder() {}
+
+    /** Replaces the way to start a store, for tests that change its internal limits. */
+    Builder storeStarter(BiFunction<StoreConfig, MeterRegistry, StoreNode> starter) {
+      storeStarter = starter;
+      return this;
+    }
 
     /** Sets the number of stores. The default is 3. */
     public Builder stores(int count) {
@@ -228,7 +237,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     StoreConfig config = StoreConfig.defaults(
             addresses, Endpoint.parseList(pdAddresses()), directory.resolve("store-" + store))
         .withKey(plan.key);
-    StoreNode node = StoreNode.start(plan.storeConfig.apply(config), plan.storeMeters.get());
+    StoreNode node =
+        plan.storeStarter.apply(plan.storeConfig.apply(config), plan.storeMeters.get());
     stores.put(store, node);
     // A restarted store uses its previous ports, like a real process.
     storeAddresses.put(

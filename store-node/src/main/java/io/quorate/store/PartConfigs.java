@@ -1,6 +1,11 @@
 package io.quorate.store;
 
+import io.quorate.client.ClientConfig;
+import io.quorate.client.Credentials;
 import io.quorate.client.placement.PlacementClientConfig;
+import io.quorate.client.placement.SystemTokens;
+import io.quorate.client.transport.ChannelFactory;
+import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.RequestMemory;
@@ -8,7 +13,7 @@ import io.quorate.memory.RequestMemory.Part;
 import io.quorate.raft.host.RaftConfig;
 import io.quorate.region.engine.StoreEngineConfig;
 
-/** Derives the configurations of a store's components from that of the store. Pure. */
+/** Derives the configurations of a store's components from that of the store. Stateless. */
 final class PartConfigs {
   private PartConfigs() {}
 
@@ -31,8 +36,28 @@ final class PartConfigs {
         .withTracer(config.requestLog().tracer());
   }
 
-  static StoreEngineConfig engine(StoreConfig config, RequestMemory memory) {
-    StoreEngineConfig defaults = StoreEngineConfig.defaults();
+  static ChannelFactory peerChannels(StoreConfig config, IoThreads threads) {
+    ChannelFactory channels =
+        new ChannelFactory(transport(config).withShared(threads), "store-cluster");
+    config.key().ifPresent(key -> channels.authenticate(new SystemTokens(key)));
+    return channels;
+  }
+
+  static ClientConfig ownClient(
+      StoreConfig config, StoreIdentity identity, TransportConfig transport) {
+    ClientConfig plain = ClientConfig.of(config.pd())
+        .withClusterId(identity.clusterId())
+        .withNearStore(identity.store().value())
+        .withTracer(config.requestLog().tracer())
+        .withTransport(transport);
+    return config
+        .key()
+        .map(key -> plain.withCredentials(Credentials.system(key)))
+        .orElse(plain);
+  }
+
+  static StoreEngineConfig engine(
+      StoreConfig config, StoreEngineConfig defaults, RequestMemory memory) {
     return new StoreEngineConfig(
         defaults.region(),
         defaults.regionThreads(),

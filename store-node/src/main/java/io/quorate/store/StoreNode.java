@@ -7,11 +7,9 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.admission.Tenants;
 import io.quorate.api.Api;
 import io.quorate.client.ClientConfig;
-import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.client.placement.SystemTokens;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.IoThreads;
@@ -29,6 +27,7 @@ import io.quorate.raft.storage.DiskSpaceLoop;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.engine.EngineParts;
 import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionHost;
@@ -124,9 +123,14 @@ public final class StoreNode implements AutoCloseable {
 
   /** Same as {@link #start(StoreConfig)}, with its metrics in the given registry. */
   public static StoreNode start(StoreConfig config, MeterRegistry metrics) {
+    return start(config, metrics, StoreEngineConfig.defaults());
+  }
+
+  /** @param limits for all that the configuration does not set; tests make them small */
+  static StoreNode start(StoreConfig config, MeterRegistry metrics, StoreEngineConfig limits) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
-      return new StoreNode(config, metrics, opened);
+      return new StoreNode(config, limits, metrics, opened);
     } catch (RuntimeException e) {
       Termination.closeAll(opened);
       throw e instanceof DataLossException
@@ -135,7 +139,11 @@ public final class StoreNode implements AutoCloseable {
     }
   }
 
-  private StoreNode(StoreConfig config, MeterRegistry metrics, Deque<AutoCloseable> opened) {
+  private StoreNode(
+      StoreConfig config,
+      StoreEngineConfig limits,
+      MeterRegistry metrics,
+      Deque<AutoCloseable> opened) {
     this.config = config;
     this.memory = config.limits().memory(Spool.in(config.dataDir()));
     StoreIdentityStore directory = StoreIdentityStore.open(config.dataDir());
@@ -149,15 +157,12 @@ public final class StoreNode implements AutoCloseable {
     opened.push(io);
     clients = bindClients(metrics);
     opened.push(clients);
-    // Separate from the client loops, so that client load does not delay Raft heartbeats and
-    // elections.
+    // Separate loops, so that client load does not delay Raft heartbeats and elections.
     IoThreads cluster = new IoThreads(TransportConfig.defaults().ioThreads(), "store-cluster");
     opened.push(cluster);
     peers = bindPeers(cluster, metrics);
     opened.push(peers);
-    ChannelFactory channels =
-        new ChannelFactory(PartConfigs.transport(config).withShared(cluster), "store-cluster");
-    config.key().ifPresent(key -> channels.authenticate(new SystemTokens(key)));
+    ChannelFactory channels = PartConfigs.peerChannels(config, cluster);
     opened.push(channels);
     PlacementClient placement =
         PlacementClient.connect(PartConfigs.placement(config, known), channels);
@@ -166,7 +171,7 @@ public final class StoreNode implements AutoCloseable {
 
     AddressBook addresses = new AddressBook();
     RegionReporter reporter = new RegionReporter();
-    engine = openEngine(directory, placement, channels, addresses, reporter, metrics);
+    engine = openEngine(limits, directory, placement, channels, addresses, reporter, metrics);
     opened.push(engine);
     if (!identity.equals(known)) {
       // After the database was created, and before its first vote: from now on it must exist.
@@ -180,24 +185,25 @@ public final class StoreNode implements AutoCloseable {
         dispatch,
         config.key().map(key -> new AuthView(placement, System::nanoTime)),
         DataAudit.of(config.requestLog()));
+    EnvelopeCheck envelopes = new EnvelopeCheck(identity);
     exchange = new StoreService(
-        new EnvelopeCheck(identity),
-        guard,
-        config.limits(),
-        memory,
-        processors::isBusy,
-        Tenants.BY_USER_OR_CLIENT);
-    watches = new WatchService(new EnvelopeCheck(identity), guard, engine::connect);
+        envelopes, guard, config.limits(), memory, processors::isBusy, Tenants.BY_USER_OR_CLIENT);
+    watches = new WatchService(envelopes, guard, engine::connect);
     own = new InProcessStoreServer(config.key(), List.of(exchange, watches));
     opened.push(own);
     StoreMetrics.bind(metrics, engine, exchange, watches);
     heartbeatLoop = startServing(placement, addresses, reporter, metrics, opened);
-    StoreMetrics.bind(metrics, channels, heartbeatLoop::placementSilence);
-    peers.serve(new PeerStatusService(heartbeatLoop::placementSilence));
-    opened.push(IsolationLoop.start(
-        config, identity.store(), engine, addresses, channels, heartbeatLoop::placementSilence));
+    opened.push(watchIsolation(addresses, channels, metrics));
     parts.addAll(opened);
     logReady();
+  }
+
+  private IsolationLoop watchIsolation(
+      AddressBook addresses, ChannelFactory channels, MeterRegistry metrics) {
+    StoreMetrics.bind(metrics, channels, heartbeatLoop::placementSilence);
+    peers.serve(new PeerStatusService(heartbeatLoop::placementSilence));
+    return IsolationLoop.start(
+        config, identity.store(), engine, addresses, channels, heartbeatLoop::placementSilence);
   }
 
   private void logReady() {
@@ -248,6 +254,7 @@ public final class StoreNode implements AutoCloseable {
   }
 
   private StoreEngine openEngine(
+      StoreEngineConfig limits,
       StoreIdentityStore directory,
       PlacementClient placement,
       ChannelFactory channels,
@@ -263,7 +270,10 @@ public final class StoreNode implements AutoCloseable {
         metrics,
         space.gate());
     return StoreEngine.open(
-        PartConfigs.engine(config, memory), identity.store(), directory.database(), engineParts);
+        PartConfigs.engine(config, limits, memory),
+        identity.store(),
+        directory.database(),
+        engineParts);
   }
 
   private RaftHost raftHost(
@@ -378,16 +388,10 @@ public final class StoreNode implements AutoCloseable {
 
   /** Returns the configuration of the store's own client, which it uses for requests to other regions. */
   private ClientConfig self() {
-    ClientConfig plain = ClientConfig.of(config.pd())
-        .withClusterId(identity.clusterId())
-        .withNearStore(identity.store().value())
-        .withTracer(config.requestLog().tracer())
-        .withTransport(
-            PartConfigs.transport(config).withShared(io).withOwn(own.port(clientAddress())));
-    return config
-        .key()
-        .map(key -> plain.withCredentials(Credentials.system(key)))
-        .orElse(plain);
+    return PartConfigs.ownClient(
+        config,
+        identity,
+        PartConfigs.transport(config).withShared(io).withOwn(own.port(clientAddress())));
   }
 
   /** Returns the store's identity. */

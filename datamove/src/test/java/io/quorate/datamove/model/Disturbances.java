@@ -1,0 +1,196 @@
+package io.quorate.datamove.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.placement.AdminClient;
+import io.quorate.client.placement.Located;
+import io.quorate.datamove.Background;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.model.Peer;
+import io.quorate.model.RegionDescriptor;
+import io.quorate.model.StoreId;
+import io.quorate.proto.OperatorStatus;
+import io.quorate.store.StoreStartException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.rocksdb.RocksDBException;
+
+/** Changes the regions of a run's cluster and harms its processes, one at a time. Each method ends with all of them running. Blocks. */
+final class Disturbances {
+  /** Acknowledged requests for which a fault lasts, unless it stops them. */
+  private static final int REQUESTS_PER_FAULT = 60;
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(3);
+
+  private final Run run;
+  private final Random random;
+  private final Workload workload;
+  private final EmbeddedCluster processes;
+  private final AdminClient admin;
+
+  Disturbances(Run run, Random random, Workload workload) {
+    this.run = run;
+    this.random = random;
+    this.workload = workload;
+    this.processes = run.cluster().processes();
+    this.admin = run.cluster().client().placement().admin();
+  }
+
+  /** Returns the disturbances that the seed has switched on. */
+  List<Background.Task> enabled() {
+    Map<Feature, Background.Task> all = new EnumMap<>(Feature.class);
+    all.put(
+        Feature.SPLITS,
+        () -> operate(
+            Coverage.Path.SPLIT,
+            admin.split(List.of(Requests.key(random.nextInt(Requests.KEYS))), false)));
+    all.put(
+        Feature.MERGES,
+        () -> operate(Coverage.Path.MERGE, admin.merge(anyRegion().id())));
+    all.put(Feature.MOVES, this::move);
+    all.put(Feature.ABSENCES, () -> stop(anyStore(), Coverage.Path.STORE_ABSENCE));
+    all.put(Feature.CRASHES, () -> stop(anyStore(), Coverage.Path.STORE_CRASH));
+    all.put(Feature.PD_RESTARTS, this::restartPd);
+    all.put(Feature.DAMAGED_FILES, () -> damageFiles(anyStore()));
+    all.keySet().retainAll(run.features());
+    return List.copyOf(all.values());
+  }
+
+  /** Lets the clients work. */
+  void awaitRequests() {
+    int enough = run.history().done.size() + REQUESTS_PER_FAULT;
+    awaitOrGiveUp(() -> run.history().done.size() >= enough);
+  }
+
+  private static boolean awaitOrGiveUp(Callable<Boolean> condition) {
+    try {
+      Run.eventually("progress").atMost(MAX_WAIT).until(condition);
+      return true;
+    } catch (ConditionTimeoutException e) {
+      return false;
+    }
+  }
+
+  private int anyStore() {
+    return 1 + random.nextInt(ModelCluster.STORES);
+  }
+
+  private RegionDescriptor anyRegion() {
+    List<Located> regions = run.cluster().client().placement().listRegions().join();
+    return regions.get(random.nextInt(regions.size())).region();
+  }
+
+  private void move() {
+    RegionDescriptor region = anyRegion();
+    StoreId to = new StoreId(anyStore());
+    List<StoreId> stores = region.peers().stream().map(Peer::store).toList();
+    if (stores.contains(to)) {
+      operate(Coverage.Path.LEADER_TRANSFER, admin.transferLeader(region.id(), to));
+    } else {
+      operate(
+          Coverage.Path.MOVE,
+          admin.movePeer(region.id(), stores.get(random.nextInt(stores.size())), to));
+    }
+  }
+
+  /** Waits for an operator. One that takes longer runs on beside the next disturbance. */
+  private void operate(Coverage.Path path, CompletableFuture<List<OperatorStatus>> started) {
+    run.history().note(path.toString());
+    List<Long> ids = started.join().stream().map(OperatorStatus::getNumber).toList();
+    if (awaitOrGiveUp(() -> admin.listOperators(20).join().stream()
+        .anyMatch(operator -> ids.contains(operator.getNumber())
+            && operator.getState() == OperatorStatus.State.SUCCESS))) {
+      run.coverage().reached(path);
+    }
+  }
+
+  private void stop(int store, Coverage.Path how) {
+    run.cluster().assertHealthy(store);
+    run.history().note(how + " of store " + store);
+    if (how == Coverage.Path.STORE_CRASH) {
+      // A failed database refuses all further writes, and closes without a sync.
+      run.cluster()
+          .store(store)
+          .engine()
+          .database()
+          .reportFailure(new RocksDBException("Input/output error"));
+    }
+    processes.killStore(store);
+    awaitRequests();
+    processes.startStore(store);
+    run.coverage().reached(how);
+  }
+
+  private void restartPd() {
+    run.history().note("restart of PD");
+    processes.stopPd(1);
+    processes.startPd(1);
+    run.coverage().reached(Coverage.Path.PD_RESTART);
+  }
+
+  /** Starts a store with a changed byte in the first block of each data file of one family. Afterwards the files are mended. */
+  private void damageFiles(int store) throws IOException {
+    run.cluster().assertHealthy(store);
+    String family = List.of("heads", "heads", "data", "changes", "lease").get(random.nextInt(5));
+    run.history().note("damaged files of " + family + " on store " + store);
+    run.cluster().store(store).engine().database().flush();
+    processes.killStore(store);
+    List<Path> files = filesOf(store, family);
+    flipFirstBlocks(files);
+    try {
+      processes.startStore(store);
+      workload.gets(IntStream.range(0, Requests.KEYS).mapToObj(Requests::key).toList());
+      awaitRequests();
+      if (run.cluster().store(store).failure().isDone()) {
+        run.coverage().reached(Coverage.Path.STOP_BY_DAMAGED_FILE);
+      }
+    } catch (IllegalStateException | StoreStartException refused) {
+      assertThat(refused).hasMessageContaining(".sst");
+    } finally {
+      processes.killStore(store);
+      flipFirstBlocks(files);
+      processes.startStore(store);
+    }
+  }
+
+  private List<Path> filesOf(int store, String family) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(run.cluster().database(store), "*.sst")) {
+      for (Path file : files) {
+        // The end of the property with the family's name.
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("name" + family)) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static void flipFirstBlocks(List<Path> files) throws IOException {
+    for (Path path : files) {
+      // RocksDB deletes the files of an interrupted compaction.
+      if (Files.exists(path)) {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+          int first = file.read();
+          file.seek(0);
+          file.write(~first);
+        }
+      }
+    }
+  }
+}

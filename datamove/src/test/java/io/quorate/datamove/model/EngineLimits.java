@@ -1,0 +1,73 @@
+package io.quorate.datamove.model;
+
+import static io.quorate.datamove.model.ModelCluster.oneOf;
+
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.embedded.LimitedClusters;
+import io.quorate.region.engine.StoreEngineConfig;
+import io.quorate.region.history.CleaningLimits;
+import io.quorate.region.serve.call.RegionHostConfig;
+import io.quorate.region.watch.WatchLimits;
+import java.time.Duration;
+import java.util.Random;
+
+/** Draws the limits of a store that have no option, from tiny to default. Stateless. */
+final class EngineLimits {
+  private EngineLimits() {}
+
+  static EmbeddedCluster.Builder draw(EmbeddedCluster.Builder cluster, Random random) {
+    StoreEngineConfig usual = StoreEngineConfig.defaults();
+    return LimitedClusters.with(
+        cluster,
+        new StoreEngineConfig(
+            region(usual.region(), random),
+            usual.regionThreads(),
+            usual.readerThreads(),
+            usual.maxQueuedReads(),
+            usual.store().withCountedBlockKeys(oneOf(random, 2, 16, 256)),
+            usual.tick(),
+            usual.moves(),
+            new CleaningLimits(
+                100_000,
+                oneOf(random, 3, 50, 4_096),
+                200,
+                usual.cleaning().tick(),
+                oneOf(random, 50, 50_000)),
+            usual.merges(),
+            usual.leases(),
+            watch(usual.watch(), random),
+            Duration.ofMillis(oneOf(random, 200, 1_000))));
+  }
+
+  private static RegionHostConfig region(RegionHostConfig usual, Random random) {
+    return new RegionHostConfig(
+        usual.maxQueuedWrites(),
+        usual.maxQueuedWriteBytes(),
+        usual.maxWaitingReads(),
+        /* maxBatchCommands= */ oneOf(random, 1, 3, 256),
+        /* maxBatchBytes= */ oneOf(random, 512, 1 << 20),
+        usual.groupCommitDelay(),
+        /* maxInFlightEntries= */ oneOf(random, 1, 3),
+        /* maxReadRounds= */ oneOf(random, 1, 2),
+        usual.maxRevisionRetries(),
+        usual.maxRequestBytes(),
+        usual.maxTxnOperations(),
+        /* maxPageBytes= */ oneOf(random, 16 << 10, 1 << 20),
+        usual.defaultTimeout(),
+        usual.oracleTimeout(),
+        usual.fenceAfter());
+  }
+
+  private static WatchLimits watch(WatchLimits usual, Random random) {
+    return new WatchLimits(
+        /* watcherBytes= */ oneOf(random, 2 << 10, 4 << 20),
+        usual.connectionBytes(),
+        usual.storeBytes(),
+        /* tailBytes= */ oneOf(random, 0, 1 << 20),
+        /* sliceBytes= */ oneOf(random, 2 << 10, 128 << 10),
+        /* sliceChanges= */ oneOf(random, 3, 8_192),
+        /* sweepChanges= */ oneOf(random, 40, 16_384),
+        usual.watches(),
+        usual.threads());
+  }
+}

@@ -1,0 +1,37 @@
+package io.quorate.datamove.model;
+
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+
+/** What a seed can switch on, besides puts, gets and ranges. */
+enum Feature {
+  ETCD_API,
+  TRANSACTIONS,
+  COUNTERS,
+  APPENDS,
+  TIMES_TO_LIVE,
+  LEASES,
+  DELETIONS,
+  IMPORTS,
+  COMPACTIONS,
+  LARGE_VALUES,
+  SHORT_TIMEOUTS,
+  BACKUP,
+  ARCHIVE,
+  MIRROR,
+  FEED,
+  SPLITS,
+  MERGES,
+  MOVES,
+  ABSENCES,
+  CRASHES,
+  PD_RESTARTS,
+  DAMAGED_FILES;
+
+  static Set<Feature> draw(Random random) {
+    Set<Feature> on = EnumSet.allOf(Feature.class);
+    on.removeIf(feature -> random.nextInt(5) < 2);
+    return on;
+  }
+}

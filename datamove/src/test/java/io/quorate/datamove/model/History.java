@@ -1,0 +1,55 @@
+package io.quorate.datamove.model;
+
+import io.quorate.datamove.model.Request.Response;
+import io.quorate.model.Bytes;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** What the clients of one run have sent and received. Thread-safe. */
+final class History {
+  /** @param floor greatest revision that was acknowledged before the request began */
+  record Done(String client, Request request, long floor, Response response) {}
+
+  /** Compares something that a client saw with the complete model. */
+  record Observation(String what, Consumer<Keyspace> check) {}
+
+  final Queue<Done> done = new ConcurrentLinkedQueue<>();
+
+  /** Requests that may or may not have been applied. */
+  final Queue<Request> unknown = new ConcurrentLinkedQueue<>();
+
+  final Queue<Observation> observations = new ConcurrentLinkedQueue<>();
+
+  /** Keys that imports may have written, at any revision. */
+  final Map<Bytes, Bytes> imported = new ConcurrentHashMap<>();
+
+  /** Leases that are short, or whose revocation was sent. */
+  final Set<Long> endingLeases = ConcurrentHashMap.newKeySet();
+
+  /** Disturbances and other notable steps, for the report of a failure. */
+  final Queue<String> notes = new ConcurrentLinkedQueue<>();
+
+  private final AtomicLong floor = new AtomicLong(1);
+
+  /** Returns the greatest acknowledged revision. */
+  long floor() {
+    return floor.get();
+  }
+
+  void acknowledged(long revision) {
+    floor.accumulateAndGet(revision, Math::max);
+  }
+
+  void observe(String what, Consumer<Keyspace> check) {
+    observations.add(new Observation(what, check));
+  }
+
+  void note(String what) {
+    notes.add("revision " + floor() + ": " + what);
+  }
+}

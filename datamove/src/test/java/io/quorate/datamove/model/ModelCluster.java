@@ -1,0 +1,110 @@
+package io.quorate.datamove.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.region.split.SplitLimits;
+import io.quorate.store.StoreNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The cluster of one run, with limits that the seed draws from tiny to default. Thread-safe. */
+final class ModelCluster implements AutoCloseable {
+  static final int STORES = 4;
+
+  private final Path directory;
+  private final EmbeddedCluster processes;
+  private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final Map<Integer, QuorateClient> nearClients = new ConcurrentHashMap<>();
+  private final QuorateClient client;
+
+  ModelCluster(Path directory, Random random) {
+    this.directory = directory;
+    long cacheBytes = oneOf(random, 0, 8 << 10, 64 << 20);
+    long requestBytes = oneOf(random, 16 << 20, 64 << 20);
+    long splitKeys = oneOf(random, 2_000, 1_000_000);
+    long bypassBytes = oneOf(random, 16 << 10, 16 << 20);
+    long bufferBytes = oneOf(random, 4 << 20, 32 << 20);
+    EmbeddedCluster.Builder builder = EmbeddedCluster.builder()
+        .stores(STORES)
+        .dataDir(directory)
+        .splitKeys(random
+            .ints(random.nextInt(4), 1, Requests.KEYS)
+            .distinct()
+            .sorted()
+            .mapToObj(Requests::key)
+            .toList())
+        .configureStores(config -> config
+            .withBounds(cacheBytes, config.limits().withMemory(requestBytes, Duration.ofSeconds(1)))
+            .withHeartbeats(Duration.ofMillis(200), Duration.ofSeconds(1))
+            .withSplit(config
+                .split()
+                .withLimits(new SplitLimits(64 << 20, splitKeys, 1_000_000, 1L << 30)))
+            .withDatabase(config
+                .database()
+                .withWalBypassAfterBytes(bypassBytes)
+                .withWriteBufferBytes(bufferBytes, bufferBytes / 4)));
+    this.processes = EngineLimits.draw(builder, random).start();
+    this.client = processes.client();
+  }
+
+  static int oneOf(Random random, int... values) {
+    return values[random.nextInt(values.length)];
+  }
+
+  EmbeddedCluster processes() {
+    return processes;
+  }
+
+  QuorateClient client() {
+    return client;
+  }
+
+  /** Returns a client whose serializable reads go to the replicas of the store. */
+  QuorateClient clientNear(int store) {
+    return nearClients.computeIfAbsent(
+        store,
+        id -> QuorateClient.open(ClientConfig.of(processes.pdAddresses()).withNearStore(id)));
+  }
+
+  /** Returns a channel to etcd's API of the store. */
+  ManagedChannel channel(int store) {
+    return channels.computeIfAbsent(
+        store,
+        id -> Grpc.newChannelBuilder(
+                processes.storeAddress(id), InsecureChannelCredentials.create())
+            .build());
+  }
+
+  StoreNode store(int store) {
+    return processes.store(store).orElseThrow();
+  }
+
+  Path database(int store) {
+    return directory.resolve("store-" + store).resolve("db");
+  }
+
+  void assertHealthy(int store) {
+    assertThat(store(store).failure().getNow(""))
+        .as("failure of store %d", store)
+        .isEmpty();
+    assertThat(store(store).engine().failures())
+        .as("stopped replicas of store %d", store)
+        .isEmpty();
+  }
+
+  @Override
+  public void close() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    nearClients.values().forEach(QuorateClient::close);
+    processes.close();
+  }
+}

@@ -1,0 +1,229 @@
+package io.quorate.datamove.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.BlockingClient;
+import io.quorate.client.BulkImport;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
+import io.quorate.client.lease.LeaseStatus;
+import io.quorate.datamove.model.Request.Delete;
+import io.quorate.datamove.model.Request.Response;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.RefusalCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** The clients of one run. Each method is one action of a client, and records it in the history. Thread-safe. */
+final class Workload {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final Run run;
+  private final History history;
+  private final BlockingClient client;
+  private final AtomicLongArray leases = new AtomicLongArray(3);
+  private final AtomicInteger imports = new AtomicInteger();
+
+  Workload(Run run) {
+    this.run = run;
+    this.history = run.history();
+    this.client = run.cluster().client().blocking();
+  }
+
+  /** Acts until the condition ends. During disturbances an error is an allowed answer. */
+  void client(Random random, BooleanSupplier running) {
+    Requests requests =
+        new Requests(random, run.features(), () -> leases.get(random.nextInt(leases.length())));
+    while (running.getAsBoolean()) {
+      try {
+        act(random, requests);
+      } catch (QuorateException e) {
+        if (e instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
+          run.coverage().reached(Coverage.Path.COMPACTED_READ);
+        }
+      }
+    }
+  }
+
+  private void act(Random random, Requests requests) {
+    int choice = random.nextInt(100);
+    if (choice < 10) {
+      gets(Stream.generate(requests::anyKey).limit(1 + random.nextInt(8)).toList());
+    } else if (choice < 15) {
+      readPast(
+          requests.anyRange(),
+          Math.max(run.firstRevision(), history.floor() - random.nextInt(300)));
+    } else if (choice < 18) {
+      readReplica(
+          run.cluster().clientNear(1 + random.nextInt(ModelCluster.STORES)), requests.anyRange());
+    } else if (choice < 21 && run.has(Feature.LEASES)) {
+      changeLease(random);
+    } else if (choice < 23 && run.has(Feature.LEASES)) {
+      listLease(leases.get(random.nextInt(leases.length())));
+    } else {
+      boolean hurried = run.has(Feature.SHORT_TIMEOUTS) && random.nextInt(8) == 0;
+      Request request = requests.next();
+      send(
+          driver(random, request),
+          request,
+          hurried ? Duration.ofMillis(1 + random.nextInt(30)) : TIMEOUT);
+    }
+  }
+
+  private Driver driver(Random random, Request request) {
+    Driver other = random.nextBoolean() && run.has(Feature.ETCD_API)
+        ? new EtcdDriver(run.cluster().channel(1 + random.nextInt(ModelCluster.STORES)))
+        : new InteractiveDriver(client);
+    return other.supports(request) && random.nextBoolean() ? other : new SdkDriver(client);
+  }
+
+  /** Returns whether the request has succeeded. */
+  boolean send(Driver driver, Request request, Duration timeout) {
+    long floor = history.floor();
+    try {
+      Response response = driver.send(request, timeout);
+      history.done.add(
+          new History.Done(driver.getClass().getSimpleName(), request, floor, response));
+      history.acknowledged(response.revision());
+      return true;
+    } catch (RuntimeException e) {
+      if (!driver.isCertain(e)) {
+        history.unknown.add(request);
+        run.coverage().reached(Coverage.Path.UNKNOWN_OUTCOME);
+      } else if (String.valueOf(e.getMessage()).contains("lease not found")) {
+        assertThat(request.leases())
+            .as("leases of refused %s", request)
+            .containsAnyElementsOf(history.endingLeases);
+      }
+      return false;
+    }
+  }
+
+  /** Sends gets at the same time, so that a store reads them together. */
+  void gets(List<Bytes> keys) {
+    long floor = history.floor();
+    List<CompletableFuture<Optional<KeyValue>>> results =
+        keys.stream().map(run.cluster().client()::get).toList();
+    for (int i = 0; i < keys.size(); i++) {
+      Bytes key = keys.get(i);
+      results
+          .get(i)
+          .thenAccept(found -> history.observe(
+              "get of " + key + " after revision " + floor,
+              model -> assertThat(model.since(key, floor)).contains(found)))
+          .exceptionally(failure -> null)
+          .join();
+    }
+  }
+
+  void readPast(KeyRange range, long revision) {
+    RangeResult found = client.range(range, RangeOptions.DEFAULT.at(revision));
+    observe("range", range, revision, found);
+  }
+
+  /** Reads from the replicas of one store, whatever they have applied. Each region has its own revision then. */
+  private void readReplica(QuorateClient near, KeyRange range) {
+    RangeResult found = near.blocking().range(range, RangeOptions.DEFAULT.withStale());
+    for (KeyValue kv : found.kvs()) {
+      history.observe(
+          "serializable range",
+          model -> assertThat(model.get(kv.key(), kv.modRevision())).contains(kv));
+    }
+  }
+
+  void observe(String how, KeyRange range, long revision, RangeResult found) {
+    history.observe(how + " of " + range + " at revision " + revision, model -> {
+      Differences.assertNone(found.kvs(), model.range(range, revision));
+      assertThat(found.count()).isEqualTo(found.kvs().size());
+    });
+  }
+
+  private void changeLease(Random random) {
+    int slot = random.nextInt(leases.length());
+    boolean expires = random.nextInt(4) == 0;
+    long granted = client.leases().grant(expires ? 2 : 3600).id();
+    if (expires) {
+      history.endingLeases.add(granted);
+    }
+    long old = leases.get(slot);
+    if (old != 0 && history.endingLeases.add(old)) {
+      try {
+        // Other clients continue to put keys under it.
+        client.leases().revoke(old);
+        long after = client.snapshot().revision();
+        history.observe(
+            "keys of revoked lease " + old + " at revision " + after,
+            model ->
+                assertThat(model.range(Requests.ALL, after)).noneMatch(kv -> kv.lease() == old));
+      } finally {
+        leases.set(slot, granted);
+      }
+    }
+    leases.set(slot, granted);
+  }
+
+  void listLease(long lease) {
+    if (lease == 0) {
+      return;
+    }
+    long floor = history.floor();
+    LeaseStatus status = client.leases().timeToLive(lease, true);
+    history.observe("keys of lease " + lease + " after revision " + floor, model -> {
+      assertThat(status.exists() || history.endingLeases.contains(lease)).isTrue();
+      for (int number = 0; status.exists() && number < Requests.KEYS; number++) {
+        Bytes key = Requests.key(number);
+        assertThat(model
+                .since(key, floor)
+                .map(kv -> kv.map(KeyValue::lease).equals(Optional.of(lease))))
+            .as("whether %s has the lease", key)
+            .contains(status.keys().contains(key));
+      }
+    });
+  }
+
+  /** Imports a range, sometimes one that is ingested as a file and too large to be deleted by one entry, and often deletes it again. */
+  void importRange(Random random) throws Exception {
+    KeyRange range =
+        KeyRange.prefix(Requests.IMPORTED.concat(Bytes.utf8(imports.incrementAndGet() + "/")));
+    boolean large = random.nextInt(3) == 0;
+    Map<Bytes, Bytes> entries = new TreeMap<>();
+    for (int i = large ? 3_500 : 1 + random.nextInt(50); i > 0; i--) {
+      entries.put(
+          range.start().concat(Bytes.utf8("%0700d".formatted(i))), Bytes.utf8(i + ".".repeat(60)));
+    }
+    history.imported.putAll(entries);
+    history.note("import of " + entries.size() + " keys into " + range);
+    try (BulkImport load = BulkImport.open(run.cluster().client(), run.directory())) {
+      for (Map.Entry<Bytes, Bytes> entry : entries.entrySet()) {
+        load.add(entry.getKey(), entry.getValue());
+      }
+      load.run(BulkImport.Options.DEFAULT, progress -> {});
+    }
+    long after = client.snapshot().revision();
+    history.observe(
+        "import of " + range,
+        model -> assertThat(model.range(range, after).size()).isEqualTo(entries.size()));
+    if (large) {
+      run.coverage().reached(Coverage.Path.LARGE_IMPORT);
+    }
+    if (run.has(Feature.DELETIONS)
+        && send(new SdkDriver(client), Request.of(new Delete(range)), TIMEOUT)
+        && large) {
+      run.coverage().reached(Coverage.Path.LARGE_DELETION);
+    }
+  }
+}

@@ -1,0 +1,14 @@
+package io.quorate.embedded;
+
+import io.quorate.region.engine.StoreEngineConfig;
+import io.quorate.store.LimitedStores;
+
+/** Gives tests the internal limits of a cluster's stores. */
+public final class LimitedClusters {
+  private LimitedClusters() {}
+
+  public static EmbeddedCluster.Builder with(
+      EmbeddedCluster.Builder cluster, StoreEngineConfig limits) {
+    return cluster.storeStarter((config, metrics) -> LimitedStores.start(config, metrics, limits));
+  }
+}
