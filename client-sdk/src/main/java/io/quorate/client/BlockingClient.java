@@ -70,6 +70,10 @@ public final class BlockingClient {
     return execute((TxnOp.Update) TxnOp.add(key, delta));
   }
 
+  public NumberResult add(Bytes key, long delta, NumberOptions options) {
+    return execute((TxnOp.Update) TxnOp.add(key, delta, options));
+  }
+
   public NumberResult min(Bytes key, long number) {
     return execute((TxnOp.Update) TxnOp.min(key, number));
   }
@@ -96,6 +100,10 @@ public final class BlockingClient {
 
   public Optional<KeyValue> get(Bytes key, Duration timeout) {
     return execute(new Operation.Get(key), RequestOptions.INLINE.withTimeout(timeout));
+  }
+
+  public Optional<Duration> timeToLive(Bytes key) {
+    return execute(new Operation.TimeToLive(key));
   }
 
   public DeleteResult delete(Bytes key) {

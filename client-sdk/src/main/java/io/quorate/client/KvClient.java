@@ -104,6 +104,11 @@ public interface KvClient {
     return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.ADD, delta)));
   }
 
+  /** Same as {@link #add(Bytes, long)}, with options for the deadline of the key. */
+  default CompletableFuture<NumberResult> add(Bytes key, long delta, NumberOptions options) {
+    return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.ADD, delta), options));
+  }
+
   /** Lowers the number at a key to at most the given one, like {@link #add}. A missing key receives it. */
   default CompletableFuture<NumberResult> min(Bytes key, long number) {
     return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.MIN, number)));
@@ -133,6 +138,14 @@ public interface KvClient {
   /** Same as {@link #get(Bytes)}, with its own timeout. */
   default CompletableFuture<Optional<KeyValue>> get(Bytes key, Duration timeout) {
     return execute(new Operation.Get(key), RequestOptions.DEFAULT.withTimeout(timeout));
+  }
+
+  /**
+   * Returns the time until a key may be deleted; empty if it does not exist or has no time to live. For a key under a lease, use
+   * {@link LeaseClient#timeToLive}.
+   */
+  default CompletableFuture<Optional<Duration>> timeToLive(Bytes key) {
+    return execute(new Operation.TimeToLive(key));
   }
 
   /** Reads any number of keys at one revision. Returns those that exist, in the given order. */

@@ -5,6 +5,7 @@ import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.Transaction;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ public sealed interface Operation<R> extends OperationProperties
         TxnOp.Nested,
         Operation.Get,
         Operation.GetAll,
+        Operation.TimeToLive,
         Operation.Page,
         Operation.Revision,
         Operation.PutAll,
@@ -80,6 +82,29 @@ public sealed interface Operation<R> extends OperationProperties
     @Override
     public long sizeBytes() {
       return keys.stream().mapToLong(Bytes::length).sum();
+    }
+  }
+
+  /** Returns the remaining time to live of a key. */
+  record TimeToLive(Bytes key) implements Operation<Optional<Duration>> {
+    @Override
+    public OperationKind kind() {
+      return OperationKind.TIME_TO_LIVE;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.read(KeyRange.single(key)));
+    }
+
+    @Override
+    public boolean writes() {
+      return false;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return key.length();
     }
   }
 

@@ -9,6 +9,8 @@ public enum OperationKind {
   GET,
   /** {@link Operation.GetAll} */
   GET_ALL,
+  /** {@link Operation.TimeToLive} */
+  TIME_TO_LIVE,
   /** {@link TxnOp.Range} */
   RANGE,
   /** {@link Operation.Page} */

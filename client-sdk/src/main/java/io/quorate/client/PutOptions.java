@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param ignoreLease whether to keep the current lease or time to live; the key must exist and {@code lease} must be 0
  * @param timeout of the whole request; absent: the client's request timeout
  * @param ttlMillis time to live of the key; 0 removes the current one
+ * @param keepDeadline whether a key that exists keeps its lease or deadline, so that {@code ttlMillis} applies only to a new key
  */
 @Api
 public record PutOptions(
@@ -22,8 +23,20 @@ public record PutOptions(
     boolean ignoreValue,
     boolean ignoreLease,
     Optional<Duration> timeout,
-    long ttlMillis) {
+    long ttlMillis,
+    boolean keepDeadline) {
   public static final PutOptions DEFAULT = new PutOptions(0, false, false, false, Optional.empty());
+
+  /** Creates options that start the time to live again. */
+  public PutOptions(
+      long lease,
+      boolean previous,
+      boolean ignoreValue,
+      boolean ignoreLease,
+      Optional<Duration> timeout,
+      long ttlMillis) {
+    this(lease, previous, ignoreValue, ignoreLease, timeout, ttlMillis, false);
+  }
 
   /** Creates options without a time to live. */
   public PutOptions(
@@ -54,26 +67,38 @@ public record PutOptions(
         ignoreValue,
         ignoreLease,
         timeout,
-        ttl.plusNanos(999_999).toMillis());
+        ttl.plusNanos(999_999).toMillis(),
+        keepDeadline);
+  }
+
+  /** Returns options with which a key that exists keeps its lease, its deadline, or that it has neither. Needs feature level 8. */
+  public PutOptions keepingDeadline() {
+    return new PutOptions(lease, previous, ignoreValue, ignoreLease, timeout, ttlMillis, true);
+  }
+
+  /** Same as {@link #keepingDeadline}, and a new key receives this time to live. */
+  public PutOptions withTtlIfNew(Duration ttl) {
+    return withTtl(ttl).keepingDeadline();
   }
 
   public PutOptions withLease(long id) {
-    return new PutOptions(id, previous, ignoreValue, ignoreLease, timeout, ttlMillis);
+    return new PutOptions(id, previous, ignoreValue, ignoreLease, timeout, ttlMillis, keepDeadline);
   }
 
   public PutOptions withPrevious() {
-    return new PutOptions(lease, true, ignoreValue, ignoreLease, timeout, ttlMillis);
+    return new PutOptions(lease, true, ignoreValue, ignoreLease, timeout, ttlMillis, keepDeadline);
   }
 
   public PutOptions ignoringValue() {
-    return new PutOptions(lease, previous, true, ignoreLease, timeout, ttlMillis);
+    return new PutOptions(lease, previous, true, ignoreLease, timeout, ttlMillis, keepDeadline);
   }
 
   public PutOptions ignoringLease() {
-    return new PutOptions(lease, previous, ignoreValue, true, timeout, ttlMillis);
+    return new PutOptions(lease, previous, ignoreValue, true, timeout, ttlMillis, keepDeadline);
   }
 
   public PutOptions withTimeout(Duration whole) {
-    return new PutOptions(lease, previous, ignoreValue, ignoreLease, Optional.of(whole), ttlMillis);
+    return new PutOptions(
+        lease, previous, ignoreValue, ignoreLease, Optional.of(whole), ttlMillis, keepDeadline);
   }
 }

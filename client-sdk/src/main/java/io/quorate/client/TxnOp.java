@@ -27,6 +27,11 @@ public sealed interface TxnOp extends OperationProperties {
     return new Update(key, new NumberChange(NumberChange.Kind.ADD, delta));
   }
 
+  /** Adds to the number at a key, with options for its deadline. */
+  static TxnOp add(Bytes key, long delta, NumberOptions options) {
+    return new Update(key, new NumberChange(NumberChange.Kind.ADD, delta), options);
+  }
+
   /** Lowers the number at a key to at most the given one. */
   static TxnOp min(Bytes key, long number) {
     return new Update(key, new NumberChange(NumberChange.Kind.MIN, number));
@@ -113,7 +118,13 @@ public sealed interface TxnOp extends OperationProperties {
   }
 
   /** Changes the number at a key. */
-  record Update(Bytes key, NumberChange change) implements TxnOp, Operation<NumberResult> {
+  record Update(Bytes key, NumberChange change, NumberOptions options)
+      implements TxnOp, Operation<NumberResult> {
+    /** Creates the change with the default options. */
+    public Update(Bytes key, NumberChange change) {
+      this(key, change, NumberOptions.DEFAULT);
+    }
+
     @Override
     public OperationKind kind() {
       return OperationKind.UPDATE;
@@ -132,8 +143,11 @@ public sealed interface TxnOp extends OperationProperties {
     @Override
     public io.quorate.proto.Operation message() {
       return io.quorate.proto.Operation.newBuilder()
-          .setUpdate(
-              UpdateRequest.newBuilder().setKey(key.toByteString()).setUpdate(change.message()))
+          .setUpdate(UpdateRequest.newBuilder()
+              .setKey(key.toByteString())
+              .setUpdate(change.message())
+              .setKeepDeadline(options.keepDeadline())
+              .setTtlMs(options.ttlMillis()))
           .build();
     }
 

@@ -80,6 +80,7 @@ class ClosedClientTest {
     calls.put("execute", () -> client.execute(new Operation.Revision()));
     calls.put(
         "commit", () -> client.commit(new Txn(List.of(), List.of(TxnOp.get(KEY)), List.of())));
+    calls.put("timeToLive", () -> client.timeToLive(KEY));
     calls.put("putAll", () -> client.putAll(Map.of(KEY, KEY)));
     calls.put("add", () -> client.add(KEY, 1));
     calls.put("min", () -> client.min(KEY, 1));

@@ -3,7 +3,6 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.TextFormat;
 import com.google.protobuf.TextFormat.ParseException;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.BulkImport;
@@ -18,7 +17,6 @@ import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.proto.AdministerRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,32 +44,13 @@ class UserTransactionIT {
         .splitKeys("app/m", "y")
         .clusterKey(ClusterKey.random())
         .start();
-    administer("user_add {name: 'root' password: 'secret'}");
-    administer("grant_role {user: 'root' role: 'root'}");
-    addUser("web", "READWRITE");
-    addUser("wipe", "WRITE");
-    administer("grant_permission {name: 'web' perm {permType: READWRITE key: 'apps'}}");
-    administer("enable {}");
+    Users.addRoot(cluster);
+    Users.add(cluster, "web", "READWRITE");
+    Users.add(cluster, "wipe", "WRITE");
+    Users.administer(
+        cluster, "grant_permission {name: 'web' perm {permType: READWRITE key: 'apps'}}");
+    Users.enable(cluster);
     web = QuorateClient.open(config("web"));
-  }
-
-  private static void addUser(String name, String permission) throws ParseException {
-    administer("user_add {name: '%s' password: 'secret'}".formatted(name));
-    administer("role_add {name: '%s'}".formatted(name));
-    administer("grant_permission {name: '%s' perm {permType: %s key: 'app/' range_end: 'app0'}}"
-        .formatted(name, permission));
-    administer("grant_role {user: '%s' role: '%s'}".formatted(name, name));
-  }
-
-  private static void administer(String request) throws ParseException {
-    assertThat(cluster
-            .client()
-            .placement()
-            .auth()
-            .administer(TextFormat.parse(request, AdministerRequest.class))
-            .join()
-            .getRefusal())
-        .isEmpty();
   }
 
   @AfterAll

@@ -21,6 +21,10 @@ import java.util.function.Consumer;
  */
 @Internal
 public abstract class TxnValidation<T, O, R> {
+  /** Message for a put that keeps a deadline and also says something about a lease. */
+  public static final String DEADLINE_WITH_LEASE =
+      "quorate: a write that keeps the deadline also keeps the lease: remove the lease option";
+
   protected abstract List<KeyRange> compared(T txn);
 
   protected abstract List<O> success(T txn);

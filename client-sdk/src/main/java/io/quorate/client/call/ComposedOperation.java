@@ -42,8 +42,8 @@ public record ComposedOperation<T>(
    * their own rules.
    */
   @Override
-  public boolean named() {
-    return writes && kind == OpKind.PREWRITE;
+  public boolean hasIdempotencyKey() {
+    return writes && responseType == Response.BodyCase.PREWRITE;
   }
 
   @Override

@@ -24,16 +24,16 @@ public final class FeatureGate {
   private final OracleClient oracle;
 
   /** The level never falls. */
-  private final AtomicLong level = new AtomicLong();
+  private final AtomicLong level = new AtomicLong(Protocol.FEATURE_LEVEL);
 
   FeatureGate(RegionClient regions, OracleClient oracle) {
     this.regions = regions;
     this.oracle = oracle;
   }
 
-  /** Returns whether the cluster is known to have level {@link Protocol#KEY_OPERATIONS}. */
-  boolean isOpen() {
-    return level.get() >= Protocol.KEY_OPERATIONS;
+  /** Returns whether the cluster is known to have a level. */
+  boolean has(int needed) {
+    return level.get() >= needed;
   }
 
   /** Requests PD's current state, and notes its level. */
@@ -45,11 +45,6 @@ public final class FeatureGate {
   }
 
   /** Returns a future that completes when the cluster has the level, and otherwise fails with a {@link QuorateException}. */
-  public CompletableFuture<Void> await(long deadlineNanos) {
-    return await(Protocol.KEY_OPERATIONS, deadlineNanos);
-  }
-
-  /** Same, for any level. */
   public CompletableFuture<Void> await(int needed, long deadlineNanos) {
     long now = System.nanoTime();
     return level.get() >= needed

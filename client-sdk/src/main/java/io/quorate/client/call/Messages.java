@@ -15,6 +15,7 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.AppendRequest;
 import io.quorate.proto.CompareResult;
@@ -28,7 +29,9 @@ import io.quorate.proto.RangeRequest;
 import io.quorate.proto.RangeResponse;
 import io.quorate.proto.TxnRequest;
 import io.quorate.proto.TxnResponse;
+import io.quorate.proto.UpdateRequest;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Converts the values of the API to the messages of a region, and its responses to results. Pure. */
 public final class Messages {
@@ -43,6 +46,7 @@ public final class Messages {
         .setPrevious(options.previous())
         .setIgnoreValue(options.ignoreValue())
         .setIgnoreLease(options.ignoreLease())
+        .setKeepDeadline(options.keepDeadline())
         .build();
   }
 
@@ -133,6 +137,28 @@ public final class Messages {
         .setLease(kv.lease())
         .setTtlMs(kv.ttlMillis())
         .build();
+  }
+
+  static int featureLevel(PutRequest put) {
+    if (put.getKeepDeadline()) {
+      return Protocol.KEPT_DEADLINES;
+    }
+    return put.getTtlMs() != 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
+  }
+
+  static int featureLevel(UpdateRequest update) {
+    return update.getKeepDeadline() ? Protocol.KEPT_DEADLINES : Protocol.KEY_OPERATIONS;
+  }
+
+  static int featureLevel(TxnRequest txn) {
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+        .mapToInt(operation -> switch (operation.getKindCase()) {
+          case PUT -> featureLevel(operation.getPut());
+          case UPDATE -> featureLevel(operation.getUpdate());
+          case TXN -> featureLevel(operation.getTxn());
+          case RANGE, DELETE_RANGE, KIND_NOT_SET -> Protocol.FEATURE_LEVEL;
+        })
+        .reduce(Protocol.FEATURE_LEVEL, Math::max);
   }
 
   static PutResult result(long revision, PutResponse message) {

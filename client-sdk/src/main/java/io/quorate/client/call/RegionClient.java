@@ -21,7 +21,6 @@ import io.quorate.client.txn.LockResolver;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
-import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
@@ -128,7 +127,7 @@ public final class RegionClient {
         System.nanoTime(),
         deadlineNanos,
         operation.writes() ? sequence.incrementAndGet() : 0,
-        operation.named() && config.retriesWrites(),
+        operation.hasIdempotencyKey() && config.retriesWrites(),
         direct);
     if (config.tracer() != RequestTracer.NONE) {
       call.trace(config.tracer());
@@ -140,18 +139,22 @@ public final class RegionClient {
               RefusalCode.REQUEST_TOO_LARGE,
               "the request has " + operation.sizeBytes() + " bytes, the limit is "
                   + config.maxRequestBytes()));
-    } else if (features.isOpen() || !operation.needsKeyOperations()) {
+    } else if (features.has(operation.featureLevel())) {
       startUnlessClosed(call);
     } else {
-      var unused = features.await(deadlineNanos).whenComplete((open, failure) -> {
-        if (failure == null) {
-          startUnlessClosed(call);
-        } else {
-          reject(
-              call,
-              CallResults.unwrap(failure) instanceof QuorateException cause ? cause : closedNow());
-        }
-      });
+      var unused = features
+          .await(operation.featureLevel(), deadlineNanos)
+          .whenComplete((open, failure) -> {
+            if (failure == null) {
+              startUnlessClosed(call);
+            } else {
+              reject(
+                  call,
+                  CallResults.unwrap(failure) instanceof QuorateException cause
+                      ? cause
+                      : closedNow());
+            }
+          });
     }
     return call.future();
   }
@@ -311,7 +314,7 @@ public final class RegionClient {
   /** Handles a failed attempt: updates the routes, then retries or gives up. */
   void failed(RegionCall<?> call, Failure failure, Deliveries deliveries) {
     if (failure instanceof Failure.Answered regionFailure) {
-      learn(call, regionFailure.error());
+      directory.learn(regionFailure.error(), call.route(), call.peer());
     }
     if (call.operation().writes() && failure.mayHaveHappened()) {
       call.markOutcomeUnknown();
@@ -358,22 +361,6 @@ public final class RegionClient {
           }
         });
     rejectIfClosed(call);
-  }
-
-  private void learn(RegionCall<?> call, RegionError error) {
-    Route route = call.route();
-    Peer peer = call.peer();
-    if (error instanceof RegionError.EpochMismatch mismatch) {
-      directory.learn(mismatch.current());
-    } else if (error instanceof RegionError.KeyOutOfRange out) {
-      directory.learn(List.of(out.current()));
-    } else if (error instanceof RegionError.NotLeader notLeader && route != null && peer != null) {
-      if (notLeader.leader().isPresent() && !notLeader.leader().get().equals(peer)) {
-        directory.leaderIs(route.region(), notLeader.leader().get());
-      } else {
-        directory.leaderFailed(route.region(), peer);
-      }
-    }
   }
 
   private void retry(RegionCall<?> call, Decision.Retry retry) {

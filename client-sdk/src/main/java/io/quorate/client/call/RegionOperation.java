@@ -52,7 +52,7 @@ public interface RegionOperation<T> {
   }
 
   /** Returns whether the request carries an idempotency key, which allows retries after an unknown outcome. */
-  default boolean named() {
+  default boolean hasIdempotencyKey() {
     return writes();
   }
 
@@ -76,9 +76,9 @@ public interface RegionOperation<T> {
     return false;
   }
 
-  /** Returns whether the cluster must have feature level {@link Protocol#KEY_OPERATIONS}. */
-  default boolean needsKeyOperations() {
-    return false;
+  /** Returns the feature level that the cluster must have. */
+  default int featureLevel() {
+    return Protocol.FEATURE_LEVEL;
   }
 
   /**
@@ -162,8 +162,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public boolean needsKeyOperations() {
-      return body.getTtlMs() != 0;
+    public int featureLevel() {
+      return Messages.featureLevel(body);
     }
 
     @Override
@@ -200,8 +200,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public boolean needsKeyOperations() {
-      return true;
+    public int featureLevel() {
+      return Messages.featureLevel(body);
     }
 
     @Override
@@ -241,8 +241,8 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public boolean needsKeyOperations() {
-      return true;
+    public int featureLevel() {
+      return Protocol.KEY_OPERATIONS;
     }
 
     /** After an unknown outcome no region is skipped, since any of them may have the key of the earlier attempt. */
@@ -364,8 +364,10 @@ public interface RegionOperation<T> {
     }
 
     @Override
-    public boolean needsKeyOperations() {
-      return body.getKvsList().stream().anyMatch(kv -> kv.getTtlMs() != 0);
+    public int featureLevel() {
+      return body.getKvsList().stream().anyMatch(kv -> kv.getTtlMs() != 0)
+          ? Protocol.KEY_OPERATIONS
+          : Protocol.FEATURE_LEVEL;
     }
 
     @Override
@@ -390,7 +392,7 @@ public interface RegionOperation<T> {
   }
 
   /** Commits a transaction in one region. The span covers all its keys. */
-  record Commit(KeyRange span, boolean writes, boolean needsKeyOperations, TxnRequest body)
+  record Commit(KeyRange span, boolean writes, int featureLevel, TxnRequest body)
       implements OfSpan<TxnResult> {
     /** Creates the operation with the smallest range that contains all keys of the transaction. */
     public static Commit of(Txn txn) {
@@ -406,10 +408,8 @@ public interface RegionOperation<T> {
       });
       KeyRange span =
           bounds[0] == null ? KeyRange.single(Bytes.EMPTY) : KeyRange.of(bounds[0], bounds[1]);
-      boolean keyOperations = txn.operations()
-          .anyMatch(op -> op instanceof TxnOp.Update
-              || (op instanceof TxnOp.Put put && put.options().ttlMillis() != 0));
-      return new Commit(span, txn.writes(), keyOperations, Messages.txn(txn));
+      TxnRequest body = Messages.txn(txn);
+      return new Commit(span, txn.writes(), Messages.featureLevel(body), body);
     }
 
     @Override

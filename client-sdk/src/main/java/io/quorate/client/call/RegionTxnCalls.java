@@ -23,6 +23,7 @@ import io.quorate.client.txn.PrimaryState;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.CommitRequest;
@@ -77,12 +78,12 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
 
   @Override
   public boolean hasKeyOperations() {
-    return regions.features().isOpen();
+    return regions.features().has(Protocol.KEY_OPERATIONS);
   }
 
   @Override
-  public CompletableFuture<Void> requireKeyOperations(long deadlineNanos) {
-    return regions.features().await(deadlineNanos);
+  public CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
+    return regions.features().await(level, deadlineNanos);
   }
 
   @Override

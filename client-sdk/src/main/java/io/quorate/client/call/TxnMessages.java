@@ -62,7 +62,8 @@ final class TxnMessages {
             .setPut(TxnPut.newBuilder()
                 .setValue(value.toByteString())
                 .setLease(write.lease())
-                .setTtlMs(write.ttlMillis()))
+                .setTtlMs(write.ttlMillis())
+                .setKeepDeadline(write.keepDeadline()))
             .build();
   }
 

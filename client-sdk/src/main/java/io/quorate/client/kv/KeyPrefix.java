@@ -63,6 +63,7 @@ public record KeyPrefix(Bytes prefix) {
       case GET_ALL ->
         new Operation.GetAll(
             ((Operation.GetAll) operation).keys().stream().map(this::add).toList());
+      case TIME_TO_LIVE -> new Operation.TimeToLive(add(((Operation.TimeToLive) operation).key()));
       case RANGE -> {
         TxnOp.Range read = (TxnOp.Range) operation;
         yield new TxnOp.Range(add(read.range()), read.options());
@@ -84,7 +85,7 @@ public record KeyPrefix(Bytes prefix) {
       }
       case UPDATE -> {
         TxnOp.Update update = (TxnOp.Update) operation;
-        yield new TxnOp.Update(add(update.key()), update.change());
+        yield new TxnOp.Update(add(update.key()), update.change(), update.options());
       }
       case APPEND -> {
         TxnOp.Append append = (TxnOp.Append) operation;
@@ -115,7 +116,7 @@ public record KeyPrefix(Bytes prefix) {
         yield Collections.unmodifiableMap(found);
       }
       case RANGE, PAGE, PUT, APPEND, DELETE, TXN -> removeInResult((OpResult) result);
-      case REVISION, PUT_ALL, UPDATE, TRANSACT -> result;
+      case TIME_TO_LIVE, REVISION, PUT_ALL, UPDATE, TRANSACT -> result;
     };
     return (R) own;
   }

@@ -92,6 +92,7 @@ public final class OperationDispatcher {
       CompletableFuture<?> result = switch (operation.kind()) {
         case GET -> get((Operation.Get) operation);
         case GET_ALL -> published(getAll((Operation.GetAll) operation));
+        case TIME_TO_LIVE -> published(timeToLive(((Operation.TimeToLive) operation).key()));
         case RANGE -> published(range((TxnOp.Range) operation));
         case PAGE -> published(page((Operation.Page) operation));
         case REVISION -> published(revision(deadline()));
@@ -146,6 +147,19 @@ public final class OperationDispatcher {
                 .range(KeyRange.single(key), options, /* yields= */ false, deadlineNanos, memory)
                 .thenApply(found -> found.kvs().stream().findFirst()));
       });
+    }
+
+    /** The get resolves the lock of a committed transaction, which the second request would ignore. */
+    private CompletableFuture<Optional<Duration>> timeToLive(Bytes key) {
+      if (key.isEmpty()) {
+        return keyMissing();
+      }
+      long deadlineNanos = deadline();
+      return regions
+          .execute(RegionOperation.Get.of(key), deadlineNanos, /* direct= */ true)
+          .thenCompose(found -> found.filter(kv -> kv.ttlMillis() > 0).isEmpty()
+              ? CompletableFuture.completedFuture(Optional.empty())
+              : regions.execute(new TimeToLiveQuery(key), deadlineNanos, /* direct= */ true));
     }
 
     private CompletableFuture<RangeResult> range(TxnOp.Range read) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,10 @@ final class ConditionWaiter<T> {
 
     static <T> Seen<T> waitFor(Awaited awaited) {
       return new Seen<>(Optional.empty(), Optional.of(awaited));
+    }
+
+    <U> Seen<U> map(Function<T, U> convert) {
+      return new Seen<>(result.map(convert), awaited);
     }
 
     /** Read again at once, because the state changed during the read. */

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A first-in, first-out queue of work items. One worker at a time claims an item and deletes it when the work is done.
@@ -80,11 +82,25 @@ public final class WorkQueue {
   }
 
   private CancellingFuture<Item> taking(Session session) {
-    CancellingFuture<Item> taken = new CancellingFuture<>();
+    return taking(session, item -> item, Item::giveBack);
+  }
+
+  /**
+   * Waits for an item and wraps it.
+   *
+   * @param giveBack receives an item that was claimed after the wait had ended
+   */
+  <T> CancellingFuture<T> taking(Session session, Function<Item, T> wrap, Consumer<T> giveBack) {
+    CancellingFuture<T> taken = new CancellingFuture<>();
     Session.Reliance registration = session.relied(
         why -> taken.completeExceptionally(IdempotentRetry.lost(client, why, prefix)));
     var unused = taken.whenComplete((item, failure) -> registration.close());
-    new ConditionWaiter<>(client, () -> check(session, prefix, 0), taken, Item::giveBack).begin();
+    new ConditionWaiter<>(
+            client,
+            () -> check(session, prefix, 0).thenApply(seen -> seen.map(wrap)),
+            taken,
+            giveBack)
+        .begin();
     return taken;
   }
 
@@ -204,7 +220,7 @@ public final class WorkQueue {
           });
     }
 
-    private void giveBack() {
+    void giveBack() {
       var unused = claim.release();
     }
 

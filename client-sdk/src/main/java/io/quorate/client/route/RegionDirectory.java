@@ -7,6 +7,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import java.util.HashMap;
@@ -213,6 +214,21 @@ public final class RegionDirectory implements AutoCloseable {
       lookup.done.completeExceptionally(failure);
     } else {
       lookup.done.complete(null);
+    }
+  }
+
+  /** Updates the routes from the error of a request, which was sent to the peer by the route if they are known. */
+  public void learn(RegionError error, @Nullable Route route, @Nullable Peer peer) {
+    if (error instanceof RegionError.EpochMismatch mismatch) {
+      learn(mismatch.current());
+    } else if (error instanceof RegionError.KeyOutOfRange out) {
+      learn(List.of(out.current()));
+    } else if (error instanceof RegionError.NotLeader notLeader && route != null && peer != null) {
+      if (notLeader.leader().isPresent() && !notLeader.leader().get().equals(peer)) {
+        leaderIs(route.region(), notLeader.leader().get());
+      } else {
+        leaderFailed(route.region(), peer);
+      }
     }
   }
 }

@@ -42,8 +42,8 @@ public interface CommitRequests {
     return false;
   }
 
-  /** Returns a future that fails unless the cluster accepts them. */
-  default CompletableFuture<Void> requireKeyOperations(long deadlineNanos) {
+  /** Returns a future that fails unless the cluster has a feature level. */
+  default CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
     return CompletableFuture.allOf();
   }
 

@@ -97,12 +97,11 @@ final class Committer {
       long deadlineNanos) {
     List<KeyRange> reads = unwritten(readSet, writes);
     retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
-    boolean keyOperations =
-        writes.stream().anyMatch(write -> write.evaluated() != null || write.ttlMillis() != 0);
+    int level =
+        writes.stream().mapToInt(KeyWrite::featureLevel).max().orElse(Protocol.FEATURE_LEVEL);
     KeyWrite primary = primary(writes);
-    return (keyOperations
-            ? requests.requireKeyOperations(deadlineNanos)
-            : CompletableFuture.allOf())
+    return requests
+        .requireLevel(level, deadlineNanos)
         .thenCompose(supported -> new RegionPartitioner(
                 requests, limits.partBytes(), writes, reads, deadlineNanos)
             .partition())

@@ -6,6 +6,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
  * @param evaluated an update of the key, the deletion of a range that starts at it, or the append for which the key is a placeholder; the region evaluates it, and
  *     {@code value} is null
+ * @param keepDeadline whether the time to live continues; the transaction has read the key then
  *
  * @hidden
  */
@@ -31,18 +33,39 @@ public record KeyWrite(
     int sub,
     long ttlMillis,
     boolean blind,
-    @Nullable TxnOp evaluated) {
+    @Nullable TxnOp evaluated,
+    boolean keepDeadline) {
+  /** Creates a write that starts the time to live again. */
+  public KeyWrite(
+      Bytes key,
+      @Nullable Bytes value,
+      long lease,
+      int sub,
+      long ttlMillis,
+      boolean blind,
+      @Nullable TxnOp evaluated) {
+    this(key, value, lease, sub, ttlMillis, blind, evaluated, false);
+  }
+
   /** Creates a put without a time to live, or a deletion, of a key that must not have changed. */
   public KeyWrite(Bytes key, @Nullable Bytes value, long lease, int sub) {
     this(key, value, lease, sub, 0, false, null);
   }
 
-  static KeyWrite put(KeyValue kv, int sub) {
-    return new KeyWrite(kv.key(), kv.value(), kv.lease(), sub, kv.ttlMillis(), false, null);
+  static KeyWrite put(KeyValue kv, int sub, boolean keepDeadline) {
+    return new KeyWrite(
+        kv.key(),
+        kv.value(),
+        kv.lease(),
+        sub,
+        kv.ttlMillis(),
+        false,
+        null,
+        keepDeadline && kv.ttlMillis() > 0);
   }
-
-  static KeyWrite update(TxnOp.Update update, int sub) {
-    return new KeyWrite(update.key(), null, 0, sub, 0, false, update);
+  /** Returns a write whose value or deadline depends on the key's version. */
+  static KeyWrite evaluating(Bytes key, TxnOp write, int sub) {
+    return new KeyWrite(key, null, 0, sub, 0, false, write);
   }
 
   /**
@@ -70,11 +93,18 @@ public record KeyWrite(
   }
 
   KeyWrite at(int position) {
-    return new KeyWrite(key, value, lease, position, ttlMillis, blind, evaluated);
+    return new KeyWrite(key, value, lease, position, ttlMillis, blind, evaluated, keepDeadline);
   }
 
   KeyWrite asBlind() {
-    return new KeyWrite(key, value, lease, sub, ttlMillis, true, evaluated);
+    return new KeyWrite(key, value, lease, sub, ttlMillis, true, evaluated, keepDeadline);
+  }
+
+  int featureLevel() {
+    if (keepDeadline) {
+      return Protocol.KEPT_DEADLINES;
+    }
+    return evaluated != null || ttlMillis != 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
   }
 
   boolean isAppend() {

@@ -39,8 +39,8 @@ final class LiveTransaction implements Transaction {
   @GuardedBy("this")
   private final Map<Bytes, KeyWrite> changes = new LinkedHashMap<>();
 
-  /** Updates of keys whose value the transaction does not know, in their order. */
-  private final NavigableMap<Bytes, List<NumberChange>> updates = new TreeMap<>();
+  /** Updates, and puts that keep a deadline, of keys that the transaction does not know, in their order. */
+  private final NavigableMap<Bytes, List<TxnOp>> updates = new TreeMap<>();
 
   private final Set<KeyRange> readSet = new LinkedHashSet<>();
   /** Ranges whose keys are completely contained in {@link #state}. */
@@ -95,16 +95,29 @@ final class LiveTransaction implements Transaction {
 
   /** Turns the updates of a key into a put, and returns the key after them. */
   private synchronized Optional<KeyValue> evaluate(Bytes key, Optional<KeyValue> before) {
+    List<TxnOp> pending = updates.get(key);
+    if (pending == null) {
+      return before;
+    }
+    putAfter(key, pending, before, /* timeContinues= */ true);
+    return own.find(key);
+  }
+
+  /** Puts the result of updates. The time to live continues only if all writes of the key in this transaction keep it. */
+  @GuardedBy("this")
+  private void putAfter(
+      Bytes key, List<TxnOp> writes, Optional<KeyValue> before, boolean timeContinues) {
     Optional<KeyValue> after = before;
-    for (NumberChange change : updates.getOrDefault(key, List.of())) {
-      after = Optional.of(TxnRules.updated(new TxnOp.Update(key, change), after, 0));
+    for (TxnOp write : writes) {
+      after = Optional.of(
+          write instanceof TxnOp.Put put
+              ? TxnRules.successor(key, put.value(), after, put.options(), 0)
+              : TxnRules.updated((TxnOp.Update) write, after, 0));
     }
-    if (updates.containsKey(key)) {
-      KeyValue kv = after.orElseThrow();
-      put(new KeyValue(key, kv.value(), 0, 0, 0, kv.lease(), kv.ttlMillis()));
-      return own.find(key);
-    }
-    return before;
+    KeyValue kv = after.orElseThrow();
+    put(
+        new KeyValue(key, kv.value(), 0, 0, 0, kv.lease(), kv.ttlMillis()),
+        timeContinues && before.isPresent() && writes.stream().allMatch(TxnRules::keepsDeadline));
   }
 
   @Override
@@ -172,10 +185,22 @@ final class LiveTransaction implements Transaction {
         && !put.options().previous()
         && !put.options().ignoreValue()
         && !put.options().ignoreLease()) {
-      put(new KeyValue(
-          put.key(), put.value(), 0, 0, 0, put.options().lease(), put.options().ttlMillis()));
+      if (put.options().keepDeadline()) {
+        update(put.key(), put);
+      } else {
+        put(
+            new KeyValue(
+                put.key(),
+                put.value(),
+                0,
+                0,
+                0,
+                put.options().lease(),
+                put.options().ttlMillis()),
+            /* keepDeadline= */ false);
+      }
     } else if (operation instanceof TxnOp.Update update) {
-      update(update);
+      update(update.key(), update);
     } else if (operation instanceof TxnOp.Append append) {
       change(KeyWrite.append(append, start(), reads.requests().newId(), 0));
     } else {
@@ -185,10 +210,10 @@ final class LiveTransaction implements Transaction {
   }
 
   @GuardedBy("this")
-  private void put(KeyValue kv) {
+  private void put(KeyValue kv, boolean keepDeadline) {
     own.put(kv);
     updates.remove(kv.key());
-    change(KeyWrite.put(kv, 0));
+    change(KeyWrite.put(kv, 0, keepDeadline));
   }
 
   /** Moves the key to the end of the order of events. */
@@ -199,25 +224,38 @@ final class LiveTransaction implements Transaction {
   }
 
   @GuardedBy("this")
-  private void update(TxnOp.Update update) {
-    Bytes key = update.key();
+  private void update(Bytes key, TxnOp write) {
     if (own.wrote(key)) {
-      KeyValue kv = TxnRules.updated(update, own.find(key), 0);
-      put(new KeyValue(key, kv.value(), 0, 0, 0, kv.lease(), kv.ttlMillis()));
+      KeyWrite earlier = changes.get(key);
+      putAfter(key, List.of(write), own.find(key), earlier != null && earlier.keepDeadline());
       return;
     }
-    List<NumberChange> earlier = updates.computeIfAbsent(key, absent -> new ArrayList<>());
-    NumberChange change = update.change();
-    if (!earlier.isEmpty() && earlier.get(earlier.size() - 1).kind() == change.kind()) {
-      // Two changes of one kind are one change.
-      OptionalLong both = change.applyTo(earlier.get(earlier.size() - 1).operand());
-      if (both.isPresent()) {
-        earlier.remove(earlier.size() - 1);
-        change = new NumberChange(change.kind(), both.getAsLong());
+    List<TxnOp> pending = updates.computeIfAbsent(key, absent -> new ArrayList<>());
+    Optional<TxnOp> both =
+        pending.isEmpty() ? Optional.empty() : combined(pending.get(pending.size() - 1), write);
+    if (both.isPresent()) {
+      pending.remove(pending.size() - 1);
+    }
+    TxnOp last = both.orElse(write);
+    pending.add(last);
+    change(KeyWrite.evaluating(key, last, 0));
+  }
+
+  /** Two changes of one kind are one change. */
+  private static Optional<TxnOp> combined(TxnOp earlier, TxnOp later) {
+    if (earlier instanceof TxnOp.Update first
+        && later instanceof TxnOp.Update second
+        && first.change().kind() == second.change().kind()
+        && first.options().equals(second.options())) {
+      OptionalLong operand = second.change().applyTo(first.change().operand());
+      if (operand.isPresent()) {
+        return Optional.of(new TxnOp.Update(
+            first.key(),
+            new NumberChange(first.change().kind(), operand.getAsLong()),
+            first.options()));
       }
     }
-    earlier.add(change);
-    change(KeyWrite.update(new TxnOp.Update(key, change), 0));
+    return Optional.empty();
   }
 
   @Override
@@ -272,7 +310,7 @@ final class LiveTransaction implements Transaction {
   record Work(List<KeyWrite> writes, List<KeyRange> readSet) {}
 
   /**
-   * Ends the transaction function. Reads the keys with several kinds of updates. A cluster without blind writes also
+   * Ends the transaction function. Reads the keys with several kinds of updates, or with a deadline to keep. A cluster without blind writes also
    * needs the reads of deleted keys, since the deletion of a missing key is not a write.
    */
   CompletableFuture<Work> finish() {
@@ -282,7 +320,9 @@ final class LiveTransaction implements Transaction {
       checkOpen();
       over = true;
       changes.forEach((key, write) -> {
-        if (updates.getOrDefault(key, List.of()).size() > 1
+        List<TxnOp> pending = updates.getOrDefault(key, List.of());
+        if (pending.size() > 1
+            || pending.stream().anyMatch(TxnRules::keepsDeadline)
             || (!blind && write.isDeletion() && !isKnown(key))) {
           needed.add(key);
         }

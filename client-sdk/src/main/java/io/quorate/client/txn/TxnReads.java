@@ -1,6 +1,7 @@
 package io.quorate.client.txn;
 
 import io.quorate.client.Compare;
+import io.quorate.client.OperationKind;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
@@ -78,6 +79,10 @@ final class TxnReads {
   }
 
   private void collect(TxnOp op) {
+    if (TxnRules.keepsDeadline(op)) {
+      op.ranges(key -> need(key, /* values= */ false));
+      op.ranges(this::addToReadSet);
+    }
     if (op instanceof TxnOp.Put put) {
       if (put.options().previous()
           || put.options().ignoreValue()
@@ -97,6 +102,9 @@ final class TxnReads {
       writtenBefore.add(delete.range());
     } else if (op instanceof TxnOp.Range read) {
       collect(read);
+    } else if (op.kind() != OperationKind.APPEND) {
+      throw new IllegalArgumentException(
+          "a transaction over several regions cannot plan " + op.kind());
     }
     place++;
   }

@@ -1,7 +1,9 @@
 package io.quorate.client.txn;
 
+import io.quorate.client.Access;
 import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
+import io.quorate.client.OperationKind;
 import io.quorate.client.PutOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.Txn;
@@ -12,6 +14,7 @@ import io.quorate.model.NumberChange;
 import io.quorate.model.TxnValidation;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -48,10 +51,9 @@ final class TxnRules {
     if (op instanceof TxnOp.Put put) {
       return checkPut(put);
     }
-    boolean missing = (op instanceof TxnOp.Update update && update.key().isEmpty())
-        || (op instanceof TxnOp.Range read && TxnValidation.isKeyMissing(read.range()))
-        || (op instanceof TxnOp.Delete delete && TxnValidation.isKeyMissing(delete.range()));
-    return missing ? keyMissing() : Optional.empty();
+    return op.accesses().stream().map(Access::range).anyMatch(TxnValidation::isKeyMissing)
+        ? keyMissing()
+        : Optional.empty();
   }
 
   static Optional<RefusedException> checkPut(TxnOp.Put put) {
@@ -60,6 +62,10 @@ final class TxnRules {
     }
     if (put.options().ignoreValue() && !put.value().isEmpty()) {
       return refusal(RefusalCode.VALUE_PROVIDED, "etcdserver: value is provided");
+    }
+    if (put.options().keepDeadline()
+        && (put.options().ignoreLease() || put.options().lease() != 0)) {
+      return refusal(RefusalCode.INVALID_ARGUMENT, TxnValidation.DEADLINE_WITH_LEASE);
     }
     if (put.options().ttlMillis() != 0
         && (put.options().ignoreLease() || put.options().lease() != 0)) {
@@ -86,22 +92,32 @@ final class TxnRules {
         update.key(),
         NumberChange.format(number),
         before,
-        PutOptions.DEFAULT.ignoringLease(),
+        update.options().ttlMillis() == 0
+            ? PutOptions.DEFAULT.keepingDeadline()
+            : PutOptions.DEFAULT.withTtlIfNew(Duration.ofMillis(update.options().ttlMillis())),
         revision);
+  }
+
+  /** Returns whether a put or an update lets the time to live of its key continue. Such a write needs a read of the key. */
+  static boolean keepsDeadline(TxnOp operation) {
+    return operation instanceof TxnOp.Put put
+        ? put.options().keepDeadline()
+        : operation instanceof TxnOp.Update update && update.options().keepDeadline();
   }
 
   /** Returns the version that a put writes at a revision. */
   static KeyValue successor(
       Bytes key, Bytes value, Optional<KeyValue> before, PutOptions options, long revision) {
     KeyValue old = before.orElseGet(() -> new KeyValue(key, Bytes.EMPTY, revision, 0, 0, 0));
+    boolean keeps = options.ignoreLease() || (options.keepDeadline() && before.isPresent());
     return new KeyValue(
         key,
         options.ignoreValue() ? old.value() : value,
         old.createRevision(),
         revision,
         old.version() + 1,
-        options.ignoreLease() ? old.lease() : options.lease(),
-        options.ignoreLease() ? old.ttlMillis() : options.ttlMillis());
+        keeps ? old.lease() : options.lease(),
+        keeps ? old.ttlMillis() : options.ttlMillis());
   }
 
   private static Optional<RefusedException> keyMissing() {
@@ -136,12 +152,10 @@ final class TxnRules {
 
     @Override
     protected void addWrites(TxnOp operation, Consumer<Bytes> puts, Consumer<KeyRange> deletes) {
-      if (operation instanceof TxnOp.Put put) {
-        puts.accept(put.key());
-      } else if (operation instanceof TxnOp.Update update) {
-        puts.accept(update.key());
-      } else if (operation instanceof TxnOp.Delete delete) {
-        deletes.accept(delete.range());
+      if (operation.kind() == OperationKind.DELETE) {
+        operation.ranges(deletes);
+      } else if (operation.writes() && operation.kind() != OperationKind.APPEND) {
+        operation.ranges(key -> puts.accept(key.start()));
       }
     }
 

@@ -141,17 +141,21 @@ final class TxnRun {
     Optional<KeyValue> before = newest(put.key());
     KeyValue after = TxnRules.successor(put.key(), put.value(), before, put.options(), revision);
     own.put(after);
-    writes.add(KeyWrite.put(after, writes.size()));
+    writes.add(
+        KeyWrite.put(after, writes.size(), put.options().keepDeadline() && before.isPresent()));
 
     return new PutResult(revision, put.options().previous() ? before : Optional.empty());
   }
 
   private NumberResult update(TxnOp.Update update) {
     KeyValue written = updated.get(update.key());
-    KeyValue after =
-        written == null ? TxnRules.updated(update, newest(update.key()), revision) : written;
+    Optional<KeyValue> before = newest(update.key());
+    KeyValue after = written == null ? TxnRules.updated(update, before, revision) : written;
     own.put(after);
-    writes.add(KeyWrite.update(update, writes.size()));
+    writes.add(
+        update.options().keepDeadline()
+            ? KeyWrite.put(after, writes.size(), before.isPresent())
+            : KeyWrite.evaluating(update.key(), update, writes.size()));
     return new NumberResult(revision, NumberChange.parse(after.value()).orElseThrow());
   }
 

@@ -2,8 +2,10 @@ package io.quorate.client.typed;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.kv.KeyPrefix;
+import io.quorate.client.watch.WatchEvent;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.Optional;
 
 /**
  * Converts the keys and values of a view. Pure.
@@ -33,23 +35,32 @@ record Layout<K, V>(KeyRange all, Codec<K> keys, Codec<V> values) {
   }
 
   K keyOf(KeyValue kv) {
-    return decode(keys, new KeyPrefix(all.start()).remove(kv.key()), "key ", kv);
+    return keyOf(kv.key());
+  }
+
+  K keyOf(Bytes stored) {
+    return decode(keys, new KeyPrefix(all.start()).remove(stored), "key ", stored);
   }
 
   V valueOf(KeyValue kv) {
-    return decode(values, kv.value(), "the value of key ", kv);
+    return decode(values, kv.value(), "the value of key ", kv.key());
+  }
+
+  Change<K, V> change(WatchEvent event) {
+    Optional<V> value =
+        event.type() == WatchEvent.Type.PUT ? Optional.of(valueOf(event.kv())) : Optional.empty();
+    return new Change<>(keyOf(event.kv()), value, event.revision());
   }
 
   Entry<K, V> entry(KeyValue kv) {
     return new Entry<>(keyOf(kv), valueOf(kv), kv);
   }
 
-  private static <T> T decode(Codec<T> codec, Bytes bytes, String what, KeyValue kv) {
+  private static <T> T decode(Codec<T> codec, Bytes bytes, String what, Bytes key) {
     try {
       return codec.decode(bytes);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          what + kv.key() + " cannot be decoded: " + e.getMessage(), e);
+      throw new IllegalArgumentException(what + key + " cannot be decoded: " + e.getMessage(), e);
     }
   }
 }

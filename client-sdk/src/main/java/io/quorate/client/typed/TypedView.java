@@ -3,6 +3,7 @@ package io.quorate.client.typed;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
+import io.quorate.client.NumberOptions;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -10,13 +11,13 @@ import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
+import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
+import io.quorate.client.watch.WatchUpdate;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,11 +33,13 @@ public final class TypedView<K, V> {
   private final KvClient client;
   private final BlockingClient blocking;
   private final Layout<K, V> layout;
+  private final TypedOperations<K, V> operations;
 
   private TypedView(KvClient client, KeyRange all, Codec<K> keys, Codec<V> values) {
     this.client = client;
     this.blocking = client.blocking();
     this.layout = new Layout<>(all, keys, values);
+    this.operations = new TypedOperations<>(layout);
   }
 
   /** Same as {@link #strings(KvClient)}. */
@@ -73,23 +76,38 @@ public final class TypedView<K, V> {
     return new TypedView<>(client, subspace.range(), keys, values);
   }
 
-  /** Returns the stored form of a key, for operations of the client such as {@code add}. */
+  /** Returns this view with methods that return futures. */
+  public AsyncTypedView<K, V> async() {
+    return new AsyncTypedView<>(client, operations);
+  }
+
+  /** Returns the client that stores the keys. */
+  public KvClient client() {
+    return client;
+  }
+
+  /** Returns the range of the stored keys. */
+  public KeyRange keys() {
+    return layout.all();
+  }
+
+  /** Decodes a stored key of this view and its value. */
+  public Entry<K, V> entry(KeyValue stored) {
+    return layout.entry(stored);
+  }
+
+  /** Returns the stored form of a key, for operations of the client. */
   public Bytes key(K key) {
     return layout.key(key);
   }
 
   public Optional<V> get(K key) {
-    return blocking.get(key(key)).map(layout::valueOf);
+    return operations.get(key).await(blocking);
   }
 
   /** Reads keys at one revision. Returns those that exist, in the given order. */
   public Map<K, V> getAll(Collection<K> keys) {
-    Map<K, V> found = new LinkedHashMap<>();
-    blocking
-        .getAll(keys.stream().map(this::key).toList())
-        .values()
-        .forEach(kv -> found.put(layout.keyOf(kv), layout.valueOf(kv)));
-    return found;
+    return operations.getAll(keys).await(blocking);
   }
 
   /** Puts a key, and returns the revision. */
@@ -104,19 +122,66 @@ public final class TypedView<K, V> {
 
   /** Puts a key with options such as a lease, and returns the revision. */
   public long put(K key, V value, PutOptions options) {
-    return blocking.put(key(key), layout.values().encode(value), options).revision();
+    return operations.put(key, value, options).await(blocking);
   }
 
   /** Puts keys like {@link KvClient#putAll(Map)}: not atomically. Returns the greatest revision. */
   public long putAll(Map<K, V> values) {
-    Map<Bytes, Bytes> stored = new HashMap<>();
-    values.forEach((key, value) -> stored.put(key(key), layout.values().encode(value)));
-    return blocking.putAll(stored);
+    return operations.putAll(values).await(blocking);
+  }
+
+  /** Puts a key unless it exists, and returns whether it was put. */
+  public boolean putIfAbsent(K key, V value) {
+    return putIfAbsent(key, value, PutOptions.DEFAULT);
+  }
+
+  /** Same, with options such as a lease or a time to live. */
+  public boolean putIfAbsent(K key, V value, PutOptions options) {
+    return operations.putIfAbsent(key, value, options).await(blocking);
+  }
+
+  /**
+   * Replaces a value if its stored form equals that of the expected one, and returns whether it did. The key keeps its lease or
+   * deadline. Needs feature level 8.
+   */
+  public boolean compareAndSet(K key, V expected, V value) {
+    return operations.compareAndSet(key, expected, value).await(blocking);
+  }
+
+  /**
+   * Replaces a value atomically by the result of a function, and returns that. The key keeps its lease or deadline.
+   *
+   * @param function receives the current value; runs again if the key has changed meanwhile
+   */
+  public V update(K key, Function<Optional<V>, V> function) {
+    return blocking
+        .transact(transaction ->
+            operations.update(key, transaction.get(key(key)), function, transaction::write))
+        .value();
+  }
+
+  /** Adds to the number at a key like {@link KvClient#add}, and returns the sum. For values of {@link Codecs#LONG}. */
+  public long add(K key, long delta) {
+    return add(key, delta, NumberOptions.DEFAULT);
+  }
+
+  /** Same, with options for the deadline of the key. */
+  public long add(K key, long delta, NumberOptions options) {
+    return operations.add(key, delta, options).await(blocking);
+  }
+
+  /**
+   * Puts a sequential key like {@link KvClient#append}, and returns it.
+   *
+   * @throws IllegalArgumentException if the codec of the keys cannot decode the prefix with digits after it; {@link Codecs#STRING} can
+   */
+  public K append(K prefix, V value) {
+    return operations.append(prefix, value).await(blocking);
   }
 
   /** Deletes a key, and returns whether it existed. */
   public boolean delete(K key) {
-    return blocking.delete(key(key)).deleted() > 0;
+    return operations.delete(key).await(blocking);
   }
 
   /** Returns all entries in key order, at one revision. The stream reads them page by page. */
@@ -134,6 +199,11 @@ public final class TypedView<K, V> {
     return stream(layout.startingWith(key));
   }
 
+  /** Reads one page of entries, in ascending or descending order. */
+  public Page<K, V> page(Scan<K> scan) {
+    return scan.on(layout).await(blocking);
+  }
+
   private Stream<Entry<K, V>> stream(KeyRange range) {
     Iterable<KeyValue> kvs = () -> blocking.iterate(range, RangeOptions.DEFAULT);
     return StreamSupport.stream(kvs.spliterator(), /* parallel= */ false).map(layout::entry);
@@ -141,17 +211,39 @@ public final class TypedView<K, V> {
 
   /**
    * Passes the changes of all keys to a listener, in revision order, on the client's callback threads. If the watch
-   * fails, or the listener or a codec throws, {@link Watch#done} has the cause.
+   * fails, or the listener or a codec throws, it ends and {@link Watch#done} has the cause.
    */
   public Watch watch(WatchOptions options, Consumer<Change<K, V>> listener) {
-    return client.watch(layout.all(), options, update -> {
-      for (WatchEvent event : update.events()) {
-        Optional<V> value = event.type() == WatchEvent.Type.PUT
-            ? Optional.of(layout.valueOf(event.kv()))
-            : Optional.empty();
-        listener.accept(new Change<>(layout.keyOf(event.kv()), value, event.revision()));
+    return client.watch(
+        layout.all(),
+        options,
+        update -> update.events().forEach(event -> listener.accept(layout.change(event))));
+  }
+
+  /** Same, with a listener that also receives undecodable events and the end of the watch. */
+  public Watch watch(WatchOptions options, ChangeListener<K, V> listener) {
+    return client.watch(layout.all(), options, new WatchListener() {
+      @Override
+      public void onUpdate(WatchUpdate update) {
+        update.events().forEach(event -> deliver(event, listener));
+      }
+
+      @Override
+      public void onEnd(Throwable cause) {
+        listener.onEnd(cause);
       }
     });
+  }
+
+  private void deliver(WatchEvent event, ChangeListener<K, V> listener) {
+    Change<K, V> change;
+    try {
+      change = layout.change(event);
+    } catch (RuntimeException e) {
+      listener.onUndecodable(event, e);
+      return;
+    }
+    listener.onChange(change);
   }
 
   /** Runs a transaction on the keys of this view, see {@link BlockingClient#transact(Function)}. */

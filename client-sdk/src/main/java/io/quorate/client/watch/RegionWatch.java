@@ -6,7 +6,6 @@ import io.quorate.client.retry.Failure;
 import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.model.Peer;
-import io.quorate.model.RegionError;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.Wire;
 import io.quorate.proto.WatchCreate;
@@ -312,22 +311,8 @@ final class RegionWatch implements WatchStream.ResponseHandler {
   }
 
   private void learn(Failure failure) {
-    Route from = route;
-    Peer was = peer;
-    if (!(failure instanceof Failure.Answered regionFailure)) {
-      return;
-    }
-    RegionError error = regionFailure.error();
-    if (error instanceof RegionError.EpochMismatch mismatch) {
-      client.directory().learn(mismatch.current());
-    } else if (error instanceof RegionError.KeyOutOfRange out) {
-      client.directory().learn(List.of(out.current()));
-    } else if (error instanceof RegionError.NotLeader notLeader && from != null && was != null) {
-      if (notLeader.leader().isPresent() && !notLeader.leader().get().equals(was)) {
-        client.directory().leaderIs(from.region(), notLeader.leader().get());
-      } else {
-        client.directory().leaderFailed(from.region(), was);
-      }
+    if (failure instanceof Failure.Answered regionFailure) {
+      client.directory().learn(regionFailure.error(), route, peer);
     }
   }
 }

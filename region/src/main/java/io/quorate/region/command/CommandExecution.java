@@ -80,17 +80,35 @@ public final class CommandExecution {
             .withTtl(ttlMillis));
   }
 
+  /** Writes a value. A key that exists keeps its lease and its deadline; a new one receives the time to live. */
+  void putKeepingDeadline(Bytes key, Version newest, Bytes value, long ttlMillis) {
+    if (newest.isLive()) {
+      // The deadline is that of the key's entry in the index of expiries, which stays as it is.
+      addVersion(
+          key,
+          newest,
+          Version.over(newest, revision(), mutations.size(), newest.lease(), value)
+              .withTtl(newest.ttlMillis()));
+    } else {
+      put(key, newest, value, 0, ttlMillis);
+    }
+  }
+
   void delete(Bytes key, Version newest) {
     write(key, newest, Version.tombstone(applyPosition.revision(), mutations.size()));
   }
 
   private void write(Bytes key, Version newest, Version version) {
+    addVersion(key, newest, version);
+    LeaseChange.addMoves(key, newest, version, leases);
+  }
+
+  private void addVersion(Bytes key, Version newest, Version version) {
     if (newest.modRevision() > applyPosition.revision()
         || (newest.modRevision() == applyPosition.revision() && pending == null)) {
       newestSeen = Math.max(newestSeen, newest.modRevision());
     }
     mutations.add(new Mutation(key, version));
-    LeaseChange.addMoves(key, newest, version, leases);
     if (pending != null) {
       pending.add(key, version);
     }

@@ -3,6 +3,7 @@ package io.quorate.region.command;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.TxnValidation;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.Version;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.function.ObjLongConsumer;
  * @param ignoreValue keep the value; the key must exist
  * @param ignoreLease keep the lease or the time to live; the key must exist
  * @param ttlMillis time to live; 0 removes the current one
+ * @param keepDeadline a key that exists keeps its lease, or its time to live and deadline; {@code ttlMillis} is for a new key
  */
 public record Put(
     Bytes key,
@@ -27,8 +29,21 @@ public record Put(
     boolean previous,
     boolean ignoreValue,
     boolean ignoreLease,
-    long ttlMillis)
+    long ttlMillis,
+    boolean keepDeadline)
     implements Command {
+  /** Creates a put that starts the time to live again. */
+  public Put(
+      Bytes key,
+      Bytes value,
+      long lease,
+      boolean previous,
+      boolean ignoreValue,
+      boolean ignoreLease,
+      long ttlMillis) {
+    this(key, value, lease, previous, ignoreValue, ignoreLease, ttlMillis, false);
+  }
+
   /** Creates a put without a time to live. */
   public Put(
       Bytes key,
@@ -42,6 +57,9 @@ public record Put(
 
   @Override
   public int featureLevel() {
+    if (keepDeadline) {
+      return Protocol.KEPT_DEADLINES;
+    }
     return ttlMillis > 0 ? Protocol.KEY_OPERATIONS : Protocol.FEATURE_LEVEL;
   }
 
@@ -71,6 +89,9 @@ public record Put(
     }
     if (ignoreValue && !value.isEmpty()) {
       return Optional.of(Refusal.VALUE_PROVIDED);
+    }
+    if (keepDeadline && (ignoreLease || lease != 0)) {
+      return Optional.of(Refusal.invalid(TxnValidation.DEADLINE_WITH_LEASE));
     }
     return ignoreLease && lease != 0
         ? Optional.of(Refusal.LEASE_PROVIDED)
@@ -116,12 +137,17 @@ public record Put(
     Version before =
         previous || ignoreValue ? commandExecution.newest(key) : commandExecution.head(key);
     boolean live = before.isLive();
-    commandExecution.put(
-        key,
-        before,
-        ignoreValue ? before.value() : value,
-        ignoreLease ? before.lease() : lease,
-        ignoreLease ? before.ttlMillis() : ttlMillis);
+    Bytes written = ignoreValue ? before.value() : value;
+    if (keepDeadline) {
+      commandExecution.putKeepingDeadline(key, before, written, ttlMillis);
+    } else {
+      commandExecution.put(
+          key,
+          before,
+          written,
+          ignoreLease ? before.lease() : lease,
+          ignoreLease ? before.ttlMillis() : ttlMillis);
+    }
     return previous && live
         ? new Result.PutDone(Optional.of(new KeyVersion(key, before)))
         : Result.PutDone.PLAIN;

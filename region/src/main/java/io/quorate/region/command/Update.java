@@ -9,11 +9,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-/** Changes the number at a key. The key keeps its lease or time to live; the time starts again. */
-public record Update(Bytes key, NumberChange change) implements Command {
+/**
+ * Changes the number at a key. The key keeps its lease or time to live.
+ *
+ * @param keepDeadline whether the time continues; otherwise it starts again
+ * @param ttlMillis time to live of a new key, only with {@code keepDeadline}; 0 for none
+ */
+public record Update(Bytes key, NumberChange change, boolean keepDeadline, long ttlMillis)
+    implements Command {
+  /** Creates an update that starts the time to live again. */
+  public Update(Bytes key, NumberChange change) {
+    this(key, change, false, 0);
+  }
+
   @Override
   public int featureLevel() {
-    return Protocol.KEY_OPERATIONS;
+    return keepDeadline ? Protocol.KEPT_DEADLINES : Protocol.KEY_OPERATIONS;
   }
 
   @Override
@@ -33,7 +44,11 @@ public record Update(Bytes key, NumberChange change) implements Command {
 
   @Override
   public Optional<Refusal> malformed() {
-    return Validation.check(key);
+    if (ttlMillis != 0 && !keepDeadline) {
+      return Optional.of(
+          Refusal.invalid("quorate: an update sets a time to live only with keep_deadline"));
+    }
+    return Validation.check(key).or(() -> Validation.checkTtl(ttlMillis, false));
   }
 
   @Override
@@ -73,8 +88,12 @@ public record Update(Bytes key, NumberChange change) implements Command {
     // A transaction writes a key only once, so this is the version that was checked.
     Version before = commandExecution.newest(key);
     long number = change.applyTo(before.liveValue()).orElseThrow();
-    commandExecution.put(
-        key, before, NumberChange.format(number), before.lease(), before.ttlMillis());
+    Bytes value = NumberChange.format(number);
+    if (keepDeadline) {
+      commandExecution.putKeepingDeadline(key, before, value, ttlMillis);
+    } else {
+      commandExecution.put(key, before, value, before.lease(), before.ttlMillis());
+    }
     return new Result.Updated(number);
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.region.lease;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The lease records of a region, as commands see them. */
@@ -20,6 +21,11 @@ public interface LeaseView {
    * whether it is still attached.
    */
   List<Bytes> keys(long lease, KeyRange range, int limit);
+
+  /** Returns when the time to live of a key has started; empty if it has none. */
+  default Optional<KeyExpiry> expiry(Bytes key) {
+    return Optional.empty();
+  }
 
   /** Returns the term of the entry that is being applied; 0 outside of apply. */
   long term();

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public final class PendingLeases implements LeaseView {
   private final Map<Long, LeaseChange.Home> ownedLeases = new HashMap<>();
   private final Map<Long, Registration> registrations = new HashMap<>();
   private final Map<Long, TreeMap<Bytes, Boolean>> keys = new HashMap<>();
+  private final Map<Bytes, LeaseChange.Expiry> expiries = new HashMap<>();
   private long term;
 
   public PendingLeases(LeaseView stored) {
@@ -34,6 +36,8 @@ public final class PendingLeases implements LeaseView {
       ownedLeases.put(change.lease(), ownerChange);
     } else if (change instanceof LeaseChange.Registered registered) {
       registrations.put(change.lease(), registered.now());
+    } else if (change instanceof LeaseChange.Expiry expiry) {
+      expiries.put(expiry.key(), expiry);
     } else if (change instanceof LeaseChange.Key key) {
       keys.computeIfAbsent(change.lease(), lease -> new TreeMap<>()).put(key.key(), key.attached());
     }
@@ -71,6 +75,12 @@ public final class PendingLeases implements LeaseView {
       }
     });
     return all.stream().limit(limit).toList();
+  }
+
+  @Override
+  public Optional<KeyExpiry> expiry(Bytes key) {
+    LeaseChange.Expiry pending = expiries.get(key);
+    return pending == null ? stored.expiry(key) : Optional.ofNullable(pending.now());
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.quorate.region.command.EntryResult;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
@@ -98,7 +99,7 @@ final class RequestPaths {
         raft,
         reader,
         inFlight,
-        new ReadLoop.LeaderQueries(leases::answer, txns::answer),
+        new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::answer),
         services.readRounds());
     ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
     this.admission = new AdmissionController(
@@ -108,6 +109,14 @@ final class RequestPaths {
             writes, reads, reader, resolver, leases, registrar, txns.turns(), waiting),
         load,
         raft.self().replica());
+  }
+
+  private void respondToLeaseQuery(Call call) {
+    if (call.request().message().hasKeyTimeToLive()) {
+      expirer.respondWithRemainingTime(call);
+    } else {
+      leases.answer(call);
+    }
   }
 
   AdmissionController admission() {

@@ -23,6 +23,7 @@ public final class LockCodec {
   private static final int BLIND_FLAG = 4;
   private static final int UPDATE_FLAG = 8;
   private static final int RANGE_FLAG = 16;
+  private static final int KEEP_DEADLINE_FLAG = 32;
 
   /** The log contains positions in this list, so its order must never change. */
   private static final List<NumberChange.Kind> NUMBER_CHANGES =
@@ -113,7 +114,8 @@ public final class LockCodec {
             | (intent.ttlMillis() > 0 ? TTL_FLAG : 0)
             | (intent.blind() ? BLIND_FLAG : 0)
             | (write.update().isPresent() ? UPDATE_FLAG : 0)
-            | (intent.range().isPresent() ? RANGE_FLAG : 0))
+            | (intent.range().isPresent() ? RANGE_FLAG : 0)
+            | (intent.keepDeadline() ? KEEP_DEADLINE_FLAG : 0))
         .putLong(intent.lease())
         .putBytes(intent.value());
     if (intent.ttlMillis() > 0) {
@@ -135,7 +137,8 @@ public final class LockCodec {
         (flags & BLIND_FLAG) != 0,
         (flags & RANGE_FLAG) != 0
             ? Optional.of(new WriteLock.DeletedRange(in.takeBytes(), in.takeByte() != 0))
-            : Optional.empty());
+            : Optional.empty(),
+        (flags & KEEP_DEADLINE_FLAG) != 0);
     return new ReadWriteSet.Write(
         key,
         intent,

@@ -56,6 +56,9 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
 
   /** Returns the feature level from which every replica can apply these writes. */
   public int featureLevel() {
+    if (writes.stream().anyMatch(write -> write.intent().keepDeadline())) {
+      return Protocol.KEPT_DEADLINES;
+    }
     for (Write write : writes) {
       if (write.intent().range().isPresent()) {
         return Protocol.WHOLE_RANGES;

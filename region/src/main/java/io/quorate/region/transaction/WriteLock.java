@@ -27,6 +27,7 @@ public record WriteLock(
    * @param ttlMillis time to live; 0 for none
    * @param blind whether the transaction has not read the key, so that writes after its start are no conflicts
    * @param range present if all keys of a range are deleted, at consecutive positions
+   * @param keepDeadline whether the time continues if the key already has this time to live
    */
   public record Intent(
       int sub,
@@ -35,7 +36,20 @@ public record WriteLock(
       Bytes value,
       long ttlMillis,
       boolean blind,
-      Optional<DeletedRange> range) {
+      Optional<DeletedRange> range,
+      boolean keepDeadline) {
+    /** Creates a write that starts the time to live again. */
+    public Intent(
+        int sub,
+        boolean delete,
+        long lease,
+        Bytes value,
+        long ttlMillis,
+        boolean blind,
+        Optional<DeletedRange> range) {
+      this(sub, delete, lease, value, ttlMillis, blind, range, false);
+    }
+
     /** Creates the write of one key. */
     public Intent(int sub, boolean delete, long lease, Bytes value, long ttlMillis, boolean blind) {
       this(sub, delete, lease, value, ttlMillis, blind, Optional.empty());

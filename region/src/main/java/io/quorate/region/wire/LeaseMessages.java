@@ -26,7 +26,7 @@ public final class LeaseMessages {
   /** Returns whether the request is a query about leases that needs no log entry. */
   public static boolean isQuery(Request request) {
     return switch (request.getBodyCase()) {
-      case LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE, LEASE_LIST, LEASE_KEYS -> true;
+      case LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE, LEASE_LIST, LEASE_KEYS, KEY_TIME_TO_LIVE -> true;
       default -> false;
     };
   }

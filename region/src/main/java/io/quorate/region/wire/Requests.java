@@ -28,6 +28,7 @@ import io.quorate.region.command.Validation;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
+import io.quorate.region.order.Footprint;
 import io.quorate.region.transaction.TxnId;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,8 @@ public final class Requests {
           write(TxnMessages.append(
               request.getAppend(), Bytes.of(request.getAppend().getFrom())));
         case GET -> get(Bytes.of(request.getGet().getKey()));
+        case KEY_TIME_TO_LIVE ->
+          new Parsed.Leases(Footprint.of(Bytes.of(request.getKeyTimeToLive().getKey())));
         case RANGE -> range(request.getRange());
         case RESTORE -> write(restore(request.getRestore()));
         case IMPORT_KEYS ->
@@ -122,7 +125,8 @@ public final class Requests {
         request.getPrevious(),
         request.getIgnoreValue(),
         request.getIgnoreLease(),
-        request.getTtlMs());
+        request.getTtlMs(),
+        request.getKeepDeadline());
   }
 
   private static Update update(UpdateRequest request) {
@@ -130,7 +134,9 @@ public final class Requests {
         Bytes.of(request.getKey()),
         NumberChange.of(request.getUpdate())
             .orElseThrow(() -> new Refused(
-                Refusal.invalid("quorate: the kind of update is not supported by this version"))));
+                Refusal.invalid("quorate: the kind of update is not supported by this version"))),
+        request.getKeepDeadline(),
+        request.getTtlMs());
   }
 
   private static DeleteRange delete(DeleteRangeRequest request) {

@@ -174,7 +174,9 @@ public final class TxnMessages {
             put.getLease(),
             Bytes.of(put.getValue()),
             put.getTtlMs(),
-            mutation.getBlind()),
+            mutation.getBlind(),
+            Optional.empty(),
+            put.getKeepDeadline() && put.getTtlMs() > 0),
         update);
   }
 

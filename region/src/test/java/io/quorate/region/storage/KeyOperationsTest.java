@@ -119,6 +119,29 @@ final class KeyOperationsTest {
   }
 
   @Test
+  void aKeptDeadlineEndsLaterVersionsUntilTheTimeStartsAgain() {
+    apply(5, new Update(KEY, add(1).change(), true, 700));
+    apply(6, new Put(KEY, Bytes.utf8("3"), 0, false, false, false, 900, true));
+    assertThat(region.expiries(KeyRange.ALL, 100)).containsExactly(new KeyExpiry(KEY, 5, 700, 0));
+    apply(7, expire(5));
+    assertThat(region.newest(KEY).isLive()).isFalse();
+
+    // Within one entry the expiry must see the new time, which is not on disk yet.
+    apply(8, put("1", 700));
+    List<LoggedCommand> commands = List.of(
+        new LoggedCommand(9, 1, IdempotencyKey.NONE, add(1)),
+        new LoggedCommand(10, 1, IdempotencyKey.NONE, new Update(KEY, add(1).change(), true, 0)),
+        new LoggedCommand(11, 1, IdempotencyKey.NONE, expire(8)));
+    try (ApplySession session = region.begin()) {
+      session.apply(++index, 1, LogCommands.of(region.descriptor().epoch(), commands));
+      session.commit();
+    }
+    assertThat(region.newest(KEY).value()).isEqualTo(Bytes.utf8("3"));
+    apply(12, expire(9));
+    assertThat(region.newest(KEY).isLive()).isFalse();
+  }
+
+  @Test
   void aPlainPutRemovesTheTimeToLive() {
     apply(5, put("1", 700));
     apply(6, put("1", 0));

@@ -66,6 +66,7 @@ import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.storage.format.SnapshotDescription;
+import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockCodec;
 import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.ReadLock;
@@ -122,7 +123,28 @@ final class RegionSamples {
     all.keyOperations();
     all.wholeRanges();
     all.lastingRetry();
+    all.keptDeadlines();
     return all.samples;
+  }
+
+  private void keptDeadlines() {
+    command("put-keeping-deadline", new Put(KEY, VALUE, 0, true, false, false, 81, true));
+    command(
+        "update-keeping-deadline",
+        new Update(KEY, new NumberChange(NumberChange.Kind.ADD, 1), true, 82));
+    WriteLock.Intent intent =
+        new WriteLock.Intent(1, false, 0, VALUE, 83, false, Optional.empty(), true);
+    command(
+        "prewrite-keeping-deadline",
+        new Prewrite(
+            HOLDER,
+            new ReadWriteSet(List.of(new ReadWriteSet.Write(KEY, intent)), List.of()),
+            SPANS));
+    add(
+        "write-lock-keeping-deadline",
+        (Lock) new WriteLock(KEY, HOLDER, 1, intent, SPANS),
+        LockCodec::encode,
+        LockCodec::decode);
   }
 
   private void lastingRetry() {

@@ -28,6 +28,7 @@ final class RequestRules {
   Optional<String> refusal(Request request) {
     return switch (request.getBodyCase()) {
       case RANGE -> rights.read(Wire.range(request.getRange().getRange()));
+      case KEY_TIME_TO_LIVE -> rights.read(key(request.getKeyTimeToLive().getKey()));
       case GET -> rights.read(key(request.getGet().getKey()));
       case PUT -> put(request.getPut());
       case UPDATE -> update(request.getUpdate());

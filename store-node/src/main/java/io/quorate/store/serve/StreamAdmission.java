@@ -42,7 +42,16 @@ final class StreamAdmission {
    */
   static boolean takesTurns(Request request) {
     return switch (request.getBodyCase()) {
-      case GET, RANGE, PUT, UPDATE, APPEND, DELETE_RANGE, TXN, PREWRITE, LEASE_GRANT -> true;
+      case GET,
+          KEY_TIME_TO_LIVE,
+          RANGE,
+          PUT,
+          UPDATE,
+          APPEND,
+          DELETE_RANGE,
+          TXN,
+          PREWRITE,
+          LEASE_GRANT -> true;
       default -> false;
     };
   }

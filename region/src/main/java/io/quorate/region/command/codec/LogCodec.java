@@ -48,6 +48,8 @@ public final class LogCodec {
   private static final int PUT_WITH_TTL = 5;
   private static final int UPDATE = 6;
   private static final int APPEND = 7;
+  private static final int PUT_KEEPING_DEADLINE = 8;
+  private static final int UPDATE_KEEPING_DEADLINE = 9;
   private static final int BELOW_COMPACTED = 20;
   private static final int RESTORE = 21;
   private static final int COPY_CHANGES = 22;
@@ -192,7 +194,8 @@ public final class LogCodec {
   }
 
   private static void write(ByteWriter out, Put put) {
-    out.putByte(put.ttlMillis() > 0 ? PUT_WITH_TTL : PUT)
+    int restarting = put.ttlMillis() > 0 ? PUT_WITH_TTL : PUT;
+    out.putByte(put.keepDeadline() ? PUT_KEEPING_DEADLINE : restarting)
         .putByte(flags(put.previous(), put.ignoreValue(), put.ignoreLease()))
         .putBytes(put.key())
         .putBytes(put.value())
@@ -200,7 +203,11 @@ public final class LogCodec {
   }
 
   private static void write(ByteWriter out, Update update) {
-    LockCodec.write(out.putByte(UPDATE).putBytes(update.key()), update.change());
+    out.putByte(update.keepDeadline() ? UPDATE_KEEPING_DEADLINE : UPDATE).putBytes(update.key());
+    LockCodec.write(out, update.change());
+    if (update.keepDeadline()) {
+      out.putVarint(update.ttlMillis());
+    }
   }
 
   private static void write(ByteWriter out, DeleteRange delete) {
@@ -316,7 +323,7 @@ public final class LogCodec {
   private static Operation readOperation(ByteReader in) {
     int kind = in.takeByte();
     return switch (kind) {
-      case PUT, PUT_WITH_TTL -> {
+      case PUT, PUT_WITH_TTL, PUT_KEEPING_DEADLINE -> {
         int flags = in.takeByte();
         yield new Put(
             in.takeBytes(),
@@ -325,9 +332,12 @@ public final class LogCodec {
             (flags & 1) != 0,
             (flags & 2) != 0,
             (flags & 4) != 0,
-            kind == PUT ? 0 : in.takeVarint());
+            kind == PUT ? 0 : in.takeVarint(),
+            kind == PUT_KEEPING_DEADLINE);
       }
       case UPDATE -> new Update(in.takeBytes(), LockCodec.readNumberChange(in));
+      case UPDATE_KEEPING_DEADLINE ->
+        new Update(in.takeBytes(), LockCodec.readNumberChange(in), true, in.takeVarint());
       case APPEND -> Append.read(in);
       case DELETE -> {
         int flags = in.takeByte();

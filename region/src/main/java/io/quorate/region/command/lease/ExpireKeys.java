@@ -19,13 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Deletes keys whose time to live has passed. Skips a key that was written again, and one that a transaction has locked.
+ * Deletes keys whose time to live has passed. Skips a key whose time was started again, and one that a transaction has locked.
  * The result says whether there were locked ones.
  *
  * <p>The command needs no term: once the time of a version has passed, that stays true for every later leader.
  */
 public record ExpireKeys(List<Expired> keys) implements LeaseCommand {
-  /** A key with the revision of its expired version. */
+  /** A key with the revision of the write that started its time. */
   public record Expired(Bytes key, long modRevision) {}
 
   public ExpireKeys {
@@ -65,7 +65,7 @@ public record ExpireKeys(List<Expired> keys) implements LeaseCommand {
     boolean locked = false;
     for (Expired expired : keys) {
       Version newest = view.head(expired.key());
-      if (newest.modRevision() != expired.modRevision() || newest.ttlMillis() == 0) {
+      if (!hasEnded(view, expired, newest)) {
         continue;
       }
       if (!view.locks().isEmpty() && LockConflicts.isLocked(view.locks(), expired.key(), null)) {
@@ -78,6 +78,17 @@ public record ExpireKeys(List<Expired> keys) implements LeaseCommand {
     }
     Result result = new Result.Leased(0, 0, 0, List.of(), mutations.size(), locked);
     return new ApplyResult(mutations, changes, new Outcome.Done(revision, result));
+  }
+
+  /** Returns whether the time of the newest version is the one that has passed. */
+  private static boolean hasEnded(RegionView view, Expired expired, Version newest) {
+    if (newest.ttlMillis() == 0 || newest.modRevision() <= expired.modRevision()) {
+      return newest.ttlMillis() > 0 && newest.modRevision() == expired.modRevision();
+    }
+    return view.leases()
+        .expiry(expired.key())
+        .filter(expiry -> expiry.modRevision() == expired.modRevision())
+        .isPresent();
   }
 
   @Override

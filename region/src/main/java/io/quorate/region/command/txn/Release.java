@@ -88,7 +88,12 @@ final class Release {
         : Version.over(newest, revision, intent.sub(), intent.lease(), intent.value())
             .withTtl(intent.ttlMillis());
     mutations.add(new Mutation(key, version));
-    LeaseChange.addMoves(key, newest, version, leases);
+    boolean timeContinues = intent.keepDeadline()
+        && version.ttlMillis() > 0
+        && version.ttlMillis() == newest.ttlMillis();
+    if (!timeContinues) {
+      LeaseChange.addMoves(key, newest, version, leases);
+    }
   }
 
   /** Releases the transaction's locks in the ranges without writing anything. */

@@ -58,6 +58,12 @@ public final class ExpiryClock {
         : OptionalLong.of(times.assignedBy(key.startRevision(), now) + key.ttlMillis() + 2);
   }
 
+  /** Returns the milliseconds until the key may be deleted, at most its time to live. */
+  long remaining(KeyExpiry key, long now) {
+    return Math.max(
+        0, Math.min(key.ttlMillis(), deadline(key, now).orElse(now + key.ttlMillis()) - now));
+  }
+
   /** Returns a future that completes when the store has recent times of PD. */
   CompletableFuture<Void> refreshed(
       Supplier<CompletableFuture<RevisionAges>> request, LongSupplier nanos) {

@@ -3,15 +3,18 @@ package io.quorate.region.serve.expiry;
 import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.KeyTimeToLiveResponse;
 import io.quorate.proto.Response;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.serve.call.BackgroundTurns;
+import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -131,6 +134,28 @@ public final class KeyExpirer {
       propose(work);
       advance(work);
     }
+  }
+
+  /** Responds to a request for the remaining time of a key. The leadership has been confirmed for it. */
+  public void respondWithRemainingTime(Call call) {
+    Optional<KeyExpiry> expiry =
+        context.store().leases().expiry(call.footprint().keys().get(0));
+    if (expiry.isEmpty()) {
+      call.respond(
+          Response.newBuilder().setKeyTimeToLive(KeyTimeToLiveResponse.getDefaultInstance()));
+      return;
+    }
+    var unused = clock
+        .refreshed(oracle::ages, context::now)
+        .whenComplete((done, failure) -> context.post(() -> {
+          if (failure == null) {
+            call.respond(Response.newBuilder()
+                .setKeyTimeToLive(KeyTimeToLiveResponse.newBuilder()
+                    .setRemainingMs(clock.remaining(expiry.get(), now()))));
+          } else {
+            call.fail(context.errors().noOracle(String.valueOf(failure)));
+          }
+        }));
   }
 
   private long now() {

@@ -3,10 +3,12 @@ package io.quorate.region.storage.column;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
+import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.lease.Registration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The lease records of one region on disk. Thread-safe. */
@@ -25,6 +27,12 @@ public record StoredLeases(StoreDatabase database, RegionId region) implements L
   @Override
   public List<Bytes> keys(long lease, KeyRange range, int limit) {
     return LeaseColumnFamily.keys(database, lease, range, limit);
+  }
+
+  @Override
+  public Optional<KeyExpiry> expiry(Bytes key) {
+    return Optional.ofNullable(database.read(StoreDatabase.LEASE, LeaseColumnFamily.expiry(key)))
+        .map(record -> KeyExpiry.decode(key, record));
   }
 
   @Override

@@ -1,0 +1,104 @@
+package io.quorate.client.typed;
+
+import io.quorate.client.Compare;
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.KeyValue;
+import io.quorate.client.NumberOptions;
+import io.quorate.client.NumberResult;
+import io.quorate.client.Operation;
+import io.quorate.client.PutOptions;
+import io.quorate.client.PutResult;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
+import io.quorate.model.SequentialKeys;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Builds the operations that the blocking and the asynchronous form of a view share. Pure. */
+record TypedOperations<K, V>(Layout<K, V> layout) {
+  TypedOperation<?, Optional<V>> get(K key) {
+    return new TypedOperation<>(
+        new Operation.Get(layout.key(key)), found -> found.map(layout::valueOf));
+  }
+
+  TypedOperation<?, Map<K, V>> getAll(Collection<K> keys) {
+    return new TypedOperation<>(
+        new Operation.GetAll(keys.stream().map(layout::key).toList()), stored -> {
+          Map<K, V> found = new LinkedHashMap<>();
+          stored.values().forEach(kv -> found.put(layout.keyOf(kv), layout.valueOf(kv)));
+          return found;
+        });
+  }
+
+  TypedOperation<?, Long> put(K key, V value, PutOptions options) {
+    return new TypedOperation<>(write(key, value, options), PutResult::revision);
+  }
+
+  TypedOperation<?, Long> putAll(Map<K, V> values) {
+    Map<Bytes, Bytes> stored = new HashMap<>();
+    values.forEach((key, value) -> stored.put(layout.key(key), layout.values().encode(value)));
+    return new TypedOperation<>(
+        new Operation.PutAll(stored, PutOptions.DEFAULT), revision -> revision);
+  }
+
+  TypedOperation<?, Boolean> putIfAbsent(K key, V value, PutOptions options) {
+    return writeIf(Compare.absent(layout.key(key)), write(key, value, options));
+  }
+
+  TypedOperation<?, Boolean> compareAndSet(K key, V expected, V value) {
+    return writeIf(
+        Compare.value(layout.key(key), Compare.Relation.EQUAL, layout.values().encode(expected)),
+        write(key, value, PutOptions.DEFAULT.keepingDeadline()));
+  }
+
+  /** Writes the result of the function for the version that a transaction has read, and returns it. */
+  V update(
+      K key,
+      Optional<KeyValue> stored,
+      Function<Optional<V>, V> function,
+      Consumer<TxnOp> transaction) {
+    V value = function.apply(stored.map(layout::valueOf));
+    transaction.accept(write(key, value, PutOptions.DEFAULT.keepingDeadline()));
+    return value;
+  }
+
+  TypedOperation<?, Long> add(K key, long delta, NumberOptions options) {
+    return new TypedOperation<>(
+        new TxnOp.Update(layout.key(key), new NumberChange(NumberChange.Kind.ADD, delta), options),
+        NumberResult::value);
+  }
+
+  TypedOperation<?, K> append(K prefix, V value) {
+    Bytes start = layout.key(prefix);
+    // Fail before the write if the view could not read the new key.
+    var unused = layout.keyOf(SequentialKeys.of(start, 1));
+    return new TypedOperation<>(
+        new TxnOp.Append(start, layout.values().encode(value), 0),
+        appended -> layout.keyOf(appended.key()));
+  }
+
+  TypedOperation<?, Boolean> delete(K key) {
+    return new TypedOperation<>(
+        new TxnOp.Delete(KeyRange.single(layout.key(key)), DeleteOptions.DEFAULT),
+        result -> result.deleted() > 0);
+  }
+
+  private TxnOp.Put write(K key, V value, PutOptions options) {
+    return new TxnOp.Put(layout.key(key), layout.values().encode(value), options);
+  }
+
+  private static TypedOperation<?, Boolean> writeIf(Compare condition, TxnOp.Put put) {
+    Txn txn = new Txn(List.of(condition), List.of(put), List.of());
+    return new TypedOperation<>(new TxnOp.Nested(txn), TxnResult::succeeded);
+  }
+}
