@@ -18,6 +18,7 @@ import io.quorate.client.lease.Session;
 import io.quorate.client.placement.Located;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
+import io.quorate.client.typed.Tuple;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
@@ -191,6 +192,23 @@ class ConsolePageIT {
       button(page, "What changed").click();
       assertThat(page.locator(".removed")).hasText("- two");
       assertThat(page.locator(".added")).hasText("+ 2");
+    }
+  }
+
+  @Test
+  @Order(3)
+  void tuplesAndRemainingTimesAreShown() {
+    Bytes key = Tuple.of("shop", 7).pack();
+    client().blocking().put(key, Bytes.utf8("seven"), Duration.ofHours(1));
+    try (Page page = open("keys")) {
+      assertThat(page.locator("[role=treeitem]").first()).isVisible();
+      page.getByLabel("Prefix").fill("(\"shop\")");
+      page.getByLabel("Prefix").press("Enter");
+      assertThat(page.locator("[role=treeitem]")).hasText("(\"shop\", 7)");
+      page.locator("[role=treeitem]").click();
+      assertThat(page.locator(".detail")).containsText("ends in");
+    } finally {
+      client().blocking().delete(key);
     }
   }
 

@@ -43,7 +43,9 @@ public final class RoleCommand implements Runnable {
 
   /** Options that select the keys of a permission. Filled in by picocli. */
   static final class Keys {
-    @Option(names = "--prefix", description = "All keys with the prefix KEY.")
+    @Option(
+        names = "--prefix",
+        description = "All keys with the prefix KEY. With --tuple: the subspace of the tuple KEY.")
     private boolean prefix;
 
     @Option(names = "--from-key", description = "All keys greater than or equal to KEY.")
@@ -58,7 +60,7 @@ public final class RoleCommand implements Runnable {
             "--prefix, --from-key and --end cannot be used together");
       }
       if (prefix) {
-        Bytes after = key.prefixEnd();
+        Bytes after = cluster.startingWith(key).end();
         return after.isEmpty() ? OPEN : after;
       }
       return fromKey ? OPEN : end == null ? Bytes.EMPTY : cluster.bytes(end);

@@ -8,6 +8,8 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,11 @@ public final class GetCommand implements Callable<Integer> {
       description = "Print only the bytes of the value, without a line break after them.")
   private boolean noNewline;
 
+  @Option(
+      names = "--ttl",
+      description = "Print the remaining time to live in seconds instead of the value, or none.")
+  private boolean ttl;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -46,6 +53,9 @@ public final class GetCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Bytes wanted = cluster.bytes(key);
+    if (ttl && revision != 0) {
+      throw new IllegalArgumentException("--ttl and --rev cannot be used together");
+    }
     return cluster.withClient(client -> {
       RangeResult result = client
           .range(KeyRange.single(wanted), RangeOptions.DEFAULT.at(revision))
@@ -55,10 +65,14 @@ public final class GetCommand implements Callable<Integer> {
       json.put("revision", result.revision());
       json.put("found", found.isPresent());
       found.ifPresent(kv -> json.putAll(cluster.json(kv)));
+      Optional<Duration> left = ttl ? client.blocking().timeToLive(wanted) : Optional.empty();
+      left.ifPresent(time -> json.put("ttl_left_ms", time.toMillis()));
+      Bytes leftText = Bytes.utf8(
+          left.map(time -> BigDecimal.valueOf(time.toMillis(), 3).toString()).orElse("none"));
       output.print(
           json,
           out -> found.ifPresent(kv -> {
-            Output.printBytes(out, cluster.raw(kv.value()));
+            Output.printBytes(out, ttl ? leftText : cluster.raw(kv.value()));
             if (!noNewline) {
               out.println();
             }

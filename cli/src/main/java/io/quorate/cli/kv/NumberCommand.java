@@ -3,9 +3,10 @@ package io.quorate.cli.kv;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.client.BlockingClient;
 import io.quorate.client.NumberResult;
+import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
+import io.quorate.model.NumberChange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -28,18 +29,24 @@ public abstract class NumberCommand implements Callable<Integer> {
   private long operand;
 
   @Mixin
+  private DeadlineOptions deadline = new DeadlineOptions();
+
+  @Mixin
   private ClientOptions cluster = new ClientOptions();
 
   @Mixin
   private Output output = new Output();
 
-  abstract NumberResult send(BlockingClient client, Bytes key, long operand);
+  abstract NumberChange.Kind kind();
 
   @Override
   public Integer call() {
     Bytes changed = cluster.bytes(key);
     return cluster.withClient(client -> {
-      NumberResult result = send(client.blocking(), changed, operand);
+      NumberResult result = client
+          .blocking()
+          .execute(
+              new TxnOp.Update(changed, new NumberChange(kind(), operand), deadline.ofNumber()));
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("revision", result.revision());
       json.put("number", result.value());
@@ -51,8 +58,8 @@ public abstract class NumberCommand implements Callable<Integer> {
   @Command(name = "add", description = "Adds to the number at a key, and prints the sum.")
   public static final class Add extends NumberCommand {
     @Override
-    NumberResult send(BlockingClient client, Bytes key, long operand) {
-      return client.add(key, operand);
+    NumberChange.Kind kind() {
+      return NumberChange.Kind.ADD;
     }
   }
 
@@ -61,8 +68,8 @@ public abstract class NumberCommand implements Callable<Integer> {
       description = "Lowers the number at a key to at most the given one, and prints the result.")
   public static final class Min extends NumberCommand {
     @Override
-    NumberResult send(BlockingClient client, Bytes key, long operand) {
-      return client.min(key, operand);
+    NumberChange.Kind kind() {
+      return NumberChange.Kind.MIN;
     }
   }
 
@@ -71,8 +78,8 @@ public abstract class NumberCommand implements Callable<Integer> {
       description = "Raises the number at a key to at least the given one, and prints the result.")
   public static final class Max extends NumberCommand {
     @Override
-    NumberResult send(BlockingClient client, Bytes key, long operand) {
-      return client.max(key, operand);
+    NumberChange.Kind kind() {
+      return NumberChange.Kind.MAX;
     }
   }
 }

@@ -42,6 +42,9 @@ public final class PutCommand implements Callable<Integer> {
   private TtlOption ttl = new TtlOption();
 
   @Mixin
+  private DeadlineOptions deadline = new DeadlineOptions();
+
+  @Mixin
   private ClientOptions cluster = new ClientOptions();
 
   @Mixin
@@ -50,7 +53,7 @@ public final class PutCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Bytes to = value(cluster, value);
-    PutOptions plain = ttl.options().withLease(LeaseCommand.id(lease));
+    PutOptions plain = deadline.addTo(ttl.options().withLease(LeaseCommand.id(lease)));
     PutOptions options = previous ? plain.withPrevious() : plain;
     return cluster.withClient(client -> {
       PutResult result = client.put(cluster.bytes(key), to, options).join();

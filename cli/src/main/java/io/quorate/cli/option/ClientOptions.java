@@ -12,12 +12,15 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.client.json.KeyJson;
+import io.quorate.client.json.TupleText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,12 @@ public final class ClientOptions {
 
   @Option(names = "--hex", description = "Keys and values are given and printed in hexadecimal.")
   private boolean hex;
+
+  @Option(
+      names = "--tuple",
+      description =
+          "Keys and values in parentheses are tuples, such as '(\"app\", 7)'. Tuples are printed in this form.")
+  private boolean tuple;
 
   @Option(
       names = "--user",
@@ -119,7 +128,12 @@ public final class ClientOptions {
 
   /** Converts a key or value from the command line. */
   public Bytes bytes(String text) {
-    return bytes(text, hex);
+    return tuple && text.startsWith("(") ? TupleText.parse(text) : bytes(text, hex);
+  }
+
+  /** Returns the keys with a prefix. With {@code --tuple} that of a tuple is its subspace. */
+  public KeyRange startingWith(Bytes prefix) {
+    return tuple ? TupleText.startingWith(prefix) : KeyRange.prefix(prefix);
   }
 
   public static Bytes bytes(String text, boolean hex) {
@@ -136,12 +150,16 @@ public final class ClientOptions {
 
   /** Formats bytes for display: as text if they are printable. */
   public String text(Bytes bytes) {
-    return hex ? bytes.toHex() : bytes.toString();
+    return asTuple(bytes).orElseGet(() -> hex ? bytes.toHex() : bytes.toString());
+  }
+
+  private Optional<String> asTuple(Bytes bytes) {
+    return tuple ? TupleText.format(bytes) : Optional.empty();
   }
 
   /** Formats a value for {@code get}, which prints it unchanged even if it is not printable. */
   public Bytes raw(Bytes bytes) {
-    return hex ? Bytes.utf8(bytes.toHex()) : bytes;
+    return asTuple(bytes).map(Bytes::utf8).orElseGet(() -> hex ? Bytes.utf8(bytes.toHex()) : bytes);
   }
 
   public Map<String, Object> json(KeyValue kv) {
@@ -150,6 +168,7 @@ public final class ClientOptions {
 
   /** Adds bytes as text under {@code name} if they are UTF-8, otherwise in hexadecimal under {@code name_hex}. */
   public void put(Map<String, Object> object, String name, Bytes bytes) {
+    asTuple(bytes).ifPresent(text -> object.put(name + "_tuple", text));
     if (hex) {
       object.put(name, bytes.toHex());
       return;

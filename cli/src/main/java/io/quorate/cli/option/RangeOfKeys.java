@@ -52,7 +52,7 @@ public final class RangeOfKeys {
       return range;
     }
     if (prefix) {
-      return KeyRange.prefix(cluster.bytes(start));
+      return cluster.startingWith(cluster.bytes(start));
     }
     return fromKey
         ? KeyRange.of(cluster.bytes(start), KeyRange.ALL.end())

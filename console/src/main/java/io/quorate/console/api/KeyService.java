@@ -61,7 +61,7 @@ final class KeyService {
 
   private static Map<String, Object> entry(KeyTree.Entry entry) {
     if (entry.value().isPresent()) {
-      return KeyJson.ofKey(entry.value().get(), BytesWriter.TEXT);
+      return KeyJson.ofKey(entry.value().get(), BytesWriter.WITH_TUPLES);
     }
     Map<String, Object> json = new LinkedHashMap<>();
     BytesWriter.TEXT.put(json, "key", entry.key());
@@ -80,7 +80,10 @@ final class KeyService {
     json.put("revision", found.revision());
     found.kvs().stream()
         .findFirst()
-        .ifPresent(kv -> json.put("kv", KeyJson.of(kv, BytesWriter.TEXT)));
+        .ifPresent(kv -> json.put("kv", KeyJson.of(kv, BytesWriter.WITH_TUPLES)));
+    if (revision == 0 && found.kvs().stream().anyMatch(kv -> kv.ttlMillis() > 0)) {
+      client.timeToLive(key).join().ifPresent(left -> json.put("ttl_left_ms", left.toMillis()));
+    }
     return json;
   }
 

@@ -3,6 +3,7 @@ package io.quorate.console.api;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.client.json.KeyJson;
+import io.quorate.client.json.TupleText;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchOptions;
@@ -40,7 +41,7 @@ final class WatchService {
       throw new TooManyWatchesException();
     }
     try {
-      KeyRange range = prefix.isEmpty() ? KeyRange.ALL : KeyRange.prefix(prefix);
+      KeyRange range = prefix.isEmpty() ? KeyRange.ALL : TupleText.startingWith(prefix);
       EventCollector.Collected changes = collect(client, range, from);
       return Map.of(
           "events",
@@ -75,7 +76,7 @@ final class WatchService {
     json.put("type", event.type() == WatchEvent.Type.PUT ? "put" : "delete");
     json.put("revision", event.revision());
     json.put("created", event.isCreate());
-    json.put("kv", KeyJson.of(event.kv(), BytesWriter.TEXT));
+    json.put("kv", KeyJson.of(event.kv(), BytesWriter.WITH_TUPLES));
     event.previous().ifPresent(kv -> BytesWriter.TEXT.put(json, "previous_value", kv.value()));
     return json;
   }

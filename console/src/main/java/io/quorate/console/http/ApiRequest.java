@@ -1,6 +1,7 @@
 package io.quorate.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.json.TupleText;
 import io.quorate.model.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +76,10 @@ public record ApiRequest(
 
   /** Bytes as text under the name, or in hexadecimal under name_hex. */
   public Optional<Bytes> bytes(String name) {
-    return text(name).map(Bytes::utf8).or(() -> text(name + HEX).map(hex -> hex(name, hex)));
+    return text(name)
+        .map(Bytes::utf8)
+        .or(() -> text(name + HEX).map(hex -> hex(name, hex)))
+        .or(() -> text(name + "_tuple").map(TupleText::parse));
   }
 
   /** Bytes that must be given and not be empty. */

@@ -1,6 +1,7 @@
 package io.quorate.console.keys;
 
 import io.quorate.client.KeyValue;
+import io.quorate.client.json.TupleText;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ public final class KeyTree {
     this.prefix = prefix;
     this.delimiter = delimiter;
     this.limit = limit;
-    this.end = prefix.prefixEnd();
+    this.end = TupleText.startingWith(prefix).end();
     this.next = from.compareTo(prefix) > 0 ? from : prefix;
     this.done = !end.isEmpty() && next.compareTo(end) >= 0;
   }

@@ -42,17 +42,22 @@ async function call(method, path, parameters, body, signal) {
 export const get = (path, parameters, signal) => call('GET', path, parameters, undefined, signal);
 export const post = (path, body = {}) => call('POST', path, undefined, body);
 
-/** Keys and values are {text} or, if they are not UTF-8, {hex}. */
+/** Keys and values are {text} or, if they are not UTF-8, {hex}. A key that is a tuple also has {tuple}, a typed one only that. */
 export function bytes(object, name) {
-  if (object[name] !== undefined) return { text: object[name] };
-  return object[`${name}_hex`] === undefined ? undefined : { hex: object[`${name}_hex`] };
+  const tuple = object[`${name}_tuple`];
+  if (object[name] !== undefined) return { text: object[name], tuple };
+  return object[`${name}_hex`] === undefined ? undefined : { hex: object[`${name}_hex`], tuple };
 }
 
 /** The fields or parameters that carry bytes under a name. */
 export function field(name, value) {
   if (!value) return {};
+  if (value.text === undefined && value.hex === undefined) return { [`${name}_tuple`]: value.tuple };
   return value.hex === undefined ? { [name]: value.text } : { [`${name}_hex`]: value.hex };
 }
+
+/** What the user has typed as a key or a prefix: a tuple if it is in parentheses and starts with a string or a number. */
+export const typed = text => /^\(["\d-].*\)$/.test(text) ? { tuple: text } : { text };
 
 export const same = (a, b) => a?.text === b?.text && a?.hex === b?.hex;
 

@@ -1,6 +1,6 @@
 // Dialogs that write: put, delete, and transactions.
 
-import { bytes, field, post } from './api.js';
+import { bytes, field, post, typed } from './api.js';
 import { command, condition, operation, toHex } from './command.js';
 import { ask, notice } from './dialog.js';
 import { el } from './dom.js';
@@ -25,7 +25,7 @@ export function put(kv, prefix, done) {
   const value = kv ? bytes(kv, 'value') : { text: '' };
   const text = asText(value);
   const read = fields => ({
-    key: key ?? { text: fields.key },
+    key: key ?? typed(fields.key),
     value: text ? { text: fields.value } : { hex: fields.value.replace(/\s/g, '') },
   });
   return ask({
@@ -42,7 +42,8 @@ export function put(kv, prefix, done) {
       return kv
         ? command('txn', '--when', condition({ target: 'mod', key, relation: '=', operand: kv.mod_revision }),
           '--then', operation({ operation: 'put', ...now }))
-        : command('put', now.key, now.value.text === '' ? { text: '' } : now.value, fields.lease && ['--lease', fields.lease]);
+        : command('put', { text: fields.key }, now.value.text === '' ? { text: '' } : now.value, fields.lease && ['--lease', fields.lease],
+          now.key.tuple && '--tuple');
     },
     run: async fields => {
       const now = read(fields);

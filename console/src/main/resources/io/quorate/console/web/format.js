@@ -55,6 +55,7 @@ const HIDDEN = /[\u0000-\u001f\u007f-\u00a0\u00ad\u200b-\u200f\u2028-\u202f\u206
 /** Bytes as one line of text, with what cannot be seen written out. */
 export function plain(bytes) {
   if (!bytes) return '';
+  if (bytes.tuple !== undefined) return bytes.tuple;
   if (bytes.hex !== undefined) return `0x${bytes.hex}`;
   return bytes.text.replace(HIDDEN, hidden => `\\u${hidden.codePointAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -1,11 +1,11 @@
 // Keys as a tree, one key with its value and history, and the changes of a prefix as they happen.
 
 import { ago, readAges } from './age.js';
-import { bytes, field, get, poll, same } from './api.js';
+import { bytes, field, get, poll, same, typed } from './api.js';
 import { differenceView } from './difference.js';
 import { el, fill, set } from './dom.js';
 import { put, remove, transaction } from './editor.js';
-import { count, key as keyText, plain } from './format.js';
+import { count, duration, key as keyText, plain } from './format.js';
 import { valueView } from './value.js';
 
 const EVENTS = 300;
@@ -76,7 +76,7 @@ class Tree {
 
   /** What a key adds to the folder it is in. */
   name({ key, parent }) {
-    const inside = key.text !== undefined && parent.key.text !== undefined && key.text.startsWith(parent.key.text);
+    const inside = key.tuple === undefined && key.text !== undefined && parent.key.text !== undefined && key.text.startsWith(parent.key.text);
     const rest = inside ? { text: key.text.slice(parent.key.text.length) } : key;
     return keyText(rest, '(this key)');
   }
@@ -130,17 +130,17 @@ class Detail {
   async show(key, revision) {
     this.key = key;
     try {
-      const [{ kv, revision: at }, past] = await Promise.all([
+      const [{ kv, revision: at, ttl_left_ms: left }, past] = await Promise.all([
         get('/key', { ...field('key', key), revision }), get('/key/history', field('key', key)), readAges()]);
       if (!same(this.key, key)) return;
-      this.draw(key, kv, at, past, revision);
+      this.draw(kv ? bytes(kv, 'key') : key, kv, at, past, revision, left);
     } catch (failure) {
       if (failure.status === 403) fill(this.element, el('h2', {}, keyText(key)), el('p.dim', {}, 'You lack the permission to read this key.'));
       else this.failed(failure);
     }
   }
 
-  draw(key, kv, at, past, revision) {
+  draw(key, kv, at, past, revision, left) {
     const current = revision === undefined;
     this.kv = kv;
     const value = el('div', {}, kv ? valueView(bytes(kv, 'value')) : el('p.dim', {}, 'The key does not exist.'));
@@ -149,6 +149,7 @@ class Detail {
         el('button', { type: 'button', onclick: () => put(kv, undefined, () => this.changed(key)) }, 'Edit …'),
         el('button', { type: 'button', onclick: () => remove(kv, () => this.changed(key)) }, 'Delete …'))),
       kv ? el('p.dim', {}, `Version ${count(kv.version)} at revision ${count(kv.mod_revision)}, created at ${count(kv.create_revision)} · ${ago(kv.mod_revision)}`,
+        left !== undefined && ` · ends in ${duration(left)}`,
         kv.lease_hex && [' · lease ', el('a', { href: '#/leases' }, kv.lease_hex)]) : null,
       !current && el('p', {}, `As it was at revision ${count(at)}. `, el('button.quiet', { type: 'button', onclick: () => this.show(key) }, 'Show the newest')),
       value, el('h3', {}, 'History'), this.history(key, past, value));
@@ -235,7 +236,7 @@ function readable({ root, readable: ranges }, choose) {
 
 export function open(main, at, { identity, failed, recovered }) {
   const address = name => bytes(Object.fromEntries(at.parameters), name);
-  const prefix = el('input', { type: 'search', 'aria-label': 'Prefix', placeholder: 'Prefix, such as app/users/', spellcheck: 'false' });
+  const prefix = el('input', { type: 'search', 'aria-label': 'Prefix', placeholder: 'Prefix, such as app/users/ or ("app", 7)', spellcheck: 'false' });
   const separator = el('select', { 'aria-label': 'Separator of folders', title: 'Separator of folders' }, ['/', '.', ':', '-', '_'].map(sign => el('option', {}, sign)));
   let start = identity.root === false && identity.readable?.length ? bytes(identity.readable[0], 'start') : ROOT;
   const live = new Live(key => detail.show(key), keys => {
@@ -266,7 +267,7 @@ export function open(main, at, { identity, failed, recovered }) {
     if (live.reading) live.start(value);
     recovered();
   };
-  prefix.addEventListener('change', () => choose({ text: prefix.value }));
+  prefix.addEventListener('change', () => choose(typed(prefix.value)));
   separator.addEventListener('change', () => choose(start));
   main.append(
     el('div.bar', {}, el('h1', {}, 'Keys'), prefix, separator, el('div.actions', {}, toggle,
