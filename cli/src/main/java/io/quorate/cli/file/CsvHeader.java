@@ -16,11 +16,16 @@ import java.util.Optional;
 record CsvHeader(List<String> names, int key, int value, int encoding) {
   static final String HEX = "hex";
 
+  /** Every row may be a repeated header. This limit saves copying long values for the check. */
+  private static final int MAX_NAME_CHARS = 256;
+
   /** Returns the header if the row names the columns of keys and values. */
   static Optional<CsvHeader> of(List<String> row, ReadOptions options) {
     String key = name(options.keyColumn());
     String value = name(options.valueColumn());
-    List<String> names = row.stream().map(CsvHeader::name).toList();
+    List<String> names = row.stream()
+        .map(field -> field.length() > MAX_NAME_CHARS ? field : name(field))
+        .toList();
     if (!names.contains(key) || !names.contains(value)) {
       return Optional.empty();
     }
