@@ -72,7 +72,9 @@ final class CommandReference {
     List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
     List<String> common = new ArrayList<>();
     for (OptionSpec option : command.options()) {
-      if (HexOption.isListed(command, option) && !option.usageHelp() && !option.versionHelp()) {
+      if (NotationOptions.isListed(command, option)
+          && !option.usageHelp()
+          && !option.versionHelp()) {
         if (shared.stream().anyMatch(other -> row(other).equals(row(option)))) {
           common.add("`" + option.longestName() + "`");
         } else {

@@ -145,7 +145,7 @@ public final class Quorate implements Runnable {
     Commands.addTo(root, wanted);
 
     return root.setUsageHelpAutoWidth(true)
-        .setHelpFactory(HexOption::help)
+        .setHelpFactory(NotationOptions::help)
         .setAbbreviatedOptionsAllowed(false)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.AUTO))

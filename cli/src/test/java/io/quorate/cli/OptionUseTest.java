@@ -42,7 +42,7 @@ class OptionUseTest {
             && !option.hidden();
         if (applies && option.userObject() instanceof Field field) {
           checked++;
-          boolean listed = HexOption.isListed(command, option);
+          boolean listed = NotationOptions.isListed(command, option);
           if (listed
               != read.contains(field.getDeclaringClass().getName() + "." + field.getName())) {
             wrong.add(command.qualifiedName() + " " + option.longestName()
@@ -57,8 +57,12 @@ class OptionUseTest {
 
   @Test
   void onlyTheHelpOfCommandsWithKeysListsHex() {
-    assertThat(help("lease", "grant")).contains("--json").doesNotContain("--hex");
-    assertThat(help("import")).contains("--hex");
+    assertThat(help("lease", "grant")).contains("--json").doesNotContain("--hex", "--tuple");
+    assertThat(help("import")).contains("--hex").doesNotContain("--tuple");
+    StringWriter err = new StringWriter();
+    Quorate.execute(
+        new PrintWriter(err, true), new PrintWriter(err, true), "import", "--tuple", "keys.csv");
+    assertThat(err.toString()).contains("import does not read tuples");
   }
 
   private static String help(String... command) {

@@ -118,6 +118,10 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     BulkImport.Options options = new BulkImport.Options(resume, parallel);
+    if (spec.commandLine().getParseResult().hasMatchedOption("--tuple")) {
+      throw new IllegalArgumentException(
+          "import does not read tuples: give them in hexadecimal, as range --format writes them");
+    }
     ReadOptions reading =
         new ReadOptions(keyColumn, valueColumn, cluster.isHex(), Optional.ofNullable(quotes));
     if (!files.stream().map(this::formatOf).toList().contains(KeyFormat.CSV) && quotes != null) {
