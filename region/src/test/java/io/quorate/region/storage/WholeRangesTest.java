@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -21,6 +22,7 @@ import io.quorate.region.command.Restore;
 import io.quorate.region.command.Result;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
 import io.quorate.region.mvcc.KeyVersion;
@@ -36,6 +38,7 @@ import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -345,6 +348,44 @@ class WholeRangesTest {
             .changes())
         .hasSize(100)
         .allMatch(NotedChange::delete);
+  }
+
+  @Test
+  void aClosedLeaseKeepsItsKeysAndTakesNoOthers() {
+    Command attach = new LeaseKeyCommand.Attach(7, 1, KeyRange.ALL, 100);
+    apply(attach, new Put(key(1), utf8("held"), 7, false, false, false));
+
+    apply(new LeaseKeyCommand.Close(key(0), 7, 1));
+    region.changes().advanceGcSafePoint(region.appliedIndex() + 1, 1, new AdvanceGcSafePoint(99));
+
+    assertThat(code(apply(attach))).isEqualTo(RefusalCode.LEASE_NOT_FOUND);
+    assertThat(code(apply(new Put(key(2), utf8("late"), 7, false, false, false))))
+        .isEqualTo(RefusalCode.LEASE_NOT_FOUND);
+    assertThat(region.head(key(1)).lease()).isEqualTo(7);
+    apply(new LeaseKeyCommand.DeleteKeys(key(0), 7, 1));
+    assertThat(region.head(key(1)).isLive()).isFalse();
+  }
+
+  @Test
+  void aDamagedFileFailsAReadOfSeveralKeys() throws Exception {
+    apply(batch(0, 10));
+    store.database().flush();
+    store.close();
+    try (Stream<Path> files = Files.list(directory.resolve("store"))) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".sst")).toList()) {
+        byte[] bytes = Files.readAllBytes(file);
+        if (new String(bytes, StandardCharsets.ISO_8859_1).contains("name" + StoreDatabase.HEADS)) {
+          bytes[0] ^= 1;
+          Files.write(file, bytes);
+        }
+      }
+    }
+    store = new TestStore(directory.resolve("store"), SharedStoreConfig.defaults());
+    region = store.store().open(ID);
+    apply(Put.of(utf8("other"), utf8("in memory")));
+
+    assertThatThrownBy(() -> region.load(List.of(utf8("other"), key(1), key(2))))
+        .hasMessageContaining("checksum mismatch");
   }
 
   @Test
