@@ -9,6 +9,7 @@ import io.quorate.datamove.model.Request.Put;
 import io.quorate.datamove.model.Request.Read;
 import io.quorate.datamove.model.Request.Response;
 import io.quorate.datamove.model.Request.Step;
+import io.quorate.datamove.model.Request.Update;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
@@ -74,6 +75,12 @@ final class Keyspace {
     if (step instanceof Put put) {
       changes.put(put.key(), successor(put, before, revision));
       return get(put.key(), before).map(KeyValue::modRevision).orElse(0L);
+    }
+    if (step instanceof Update update) {
+      Put put = get(update.key(), before)
+          .map(old -> new Put(update.key(), update.value(), old.lease(), old.ttlMillis()))
+          .orElse(new Put(update.key(), update.value(), 0, update.ttlMillis()));
+      return evaluate(put, before, revision, changes);
     }
     if (step instanceof Add add) {
       long sum = add.delta()

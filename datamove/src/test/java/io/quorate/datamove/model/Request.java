@@ -22,6 +22,9 @@ record Request(Optional<Condition> condition, List<Step> success, List<Step> fai
 
   record Put(Bytes key, Bytes value, long lease, long ttlMillis) implements Step {}
 
+  /** A put that keeps the lease or deadline of a live key, and gives a new one a time to live. */
+  record Update(Bytes key, Bytes value, long ttlMillis) implements Step {}
+
   record Add(Bytes key, long delta) implements Step {}
 
   record Append(Bytes prefix, Bytes value) implements Step {}

@@ -7,6 +7,7 @@ import io.quorate.datamove.model.Request.Delete;
 import io.quorate.datamove.model.Request.Put;
 import io.quorate.datamove.model.Request.Read;
 import io.quorate.datamove.model.Request.Step;
+import io.quorate.datamove.model.Request.Update;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
@@ -97,6 +98,9 @@ final class Requests {
     if (has(Feature.DELETIONS, 6)) {
       return new Delete(
           keys == 1 ? KeyRange.single(key(from)) : KeyRange.of(key(from), key(from + keys)));
+    }
+    if (has(Feature.TIMES_TO_LIVE, 10)) {
+      return new Update(key(from), value(), 1 + random.nextInt(800));
     }
     return has(Feature.TIMES_TO_LIVE, 6)
         ? new Put(key(from), value(), 0, 1 + random.nextInt(800))

@@ -26,6 +26,7 @@ import io.quorate.datamove.model.Request.Put;
 import io.quorate.datamove.model.Request.Read;
 import io.quorate.datamove.model.Request.Response;
 import io.quorate.datamove.model.Request.Step;
+import io.quorate.datamove.model.Request.Update;
 import java.time.Duration;
 import java.util.List;
 
@@ -62,6 +63,9 @@ record SdkDriver(BlockingClient client) implements Driver {
     if (step instanceof Put put) {
       return client.put(put.key(), put.value(), options(put).withTimeout(timeout));
     }
+    if (step instanceof Update update) {
+      return client.put(update.key(), update.value(), options(update).withTimeout(timeout));
+    }
     if (step instanceof Add add) {
       return client.add(add.key(), add.delta());
     }
@@ -83,6 +87,10 @@ record SdkDriver(BlockingClient client) implements Driver {
         : options.withLease(put.lease());
   }
 
+  private static PutOptions options(Update update) {
+    return PutOptions.DEFAULT.withPrevious().withTtlIfNew(Duration.ofMillis(update.ttlMillis()));
+  }
+
   private static TxnOp[] operations(List<Step> steps) {
     return steps.stream().map(SdkDriver::operation).toArray(TxnOp[]::new);
   }
@@ -90,6 +98,9 @@ record SdkDriver(BlockingClient client) implements Driver {
   private static TxnOp operation(Step step) {
     if (step instanceof Put put) {
       return TxnOp.put(put.key(), put.value(), options(put));
+    }
+    if (step instanceof Update update) {
+      return TxnOp.put(update.key(), update.value(), options(update));
     }
     if (step instanceof Add add) {
       return TxnOp.add(add.key(), add.delta());
