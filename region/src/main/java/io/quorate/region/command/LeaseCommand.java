@@ -6,10 +6,9 @@ import io.quorate.region.mvcc.ByteWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 
 /** A command on a lease, in its owner region or in a region with its keys. Never part of a transaction. */
-public non-sealed interface LeaseCommand extends Command {
+public non-sealed interface LeaseCommand extends Command, OperationProperties.OfLease {
   /** An empty range. */
   KeyRange NO_KEYS = new KeyRange(Bytes.wrap(new byte[] {0}), Bytes.wrap(new byte[] {0}));
 
@@ -26,19 +25,6 @@ public non-sealed interface LeaseCommand extends Command {
   default int weight() {
     return 64;
   }
-
-  @Override
-  default OperationType type() {
-    return OperationType.LEASE;
-  }
-
-  @Override
-  default Optional<Refusal> malformed() {
-    return Optional.empty();
-  }
-
-  @Override
-  default void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   default boolean within(KeyRange range) {

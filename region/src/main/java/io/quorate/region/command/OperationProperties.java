@@ -25,4 +25,41 @@ public interface OperationProperties {
 
   /** Passes each key that the operation may attach to a lease, with the id of the lease, in all branches. */
   void addLeased(ObjLongConsumer<Bytes> to);
+
+  /** Properties of a command that writes no value and attaches no key to a lease. */
+  interface WithoutData extends OperationProperties {
+    @Override
+    default boolean addsData() {
+      return false;
+    }
+
+    @Override
+    default void addLeased(ObjLongConsumer<Bytes> to) {}
+  }
+
+  /** Properties of every {@link LeaseCommand}. Its request is validated when it is parsed. */
+  interface OfLease extends OperationProperties {
+    @Override
+    default OperationType type() {
+      return OperationType.LEASE;
+    }
+
+    @Override
+    default Optional<Refusal> malformed() {
+      return Optional.empty();
+    }
+  }
+
+  /** Properties of every {@link TransactionCommand}. Its request is validated when it is parsed. */
+  interface OfTransaction extends OperationProperties {
+    @Override
+    default OperationType type() {
+      return OperationType.TRANSACTION;
+    }
+
+    @Override
+    default Optional<Refusal> malformed() {
+      return Optional.empty();
+    }
+  }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A command of a transaction over several regions. Never part of another command. */
-public non-sealed interface TransactionCommand extends Command {
+public non-sealed interface TransactionCommand extends Command, OperationProperties.OfTransaction {
   /** Returns keys that must be in the region. */
   List<Bytes> routes();
 
@@ -31,16 +31,6 @@ public non-sealed interface TransactionCommand extends Command {
 
   @Override
   int weight();
-
-  @Override
-  default OperationType type() {
-    return OperationType.TRANSACTION;
-  }
-
-  @Override
-  default Optional<Refusal> malformed() {
-    return Optional.empty();
-  }
 
   @Override
   default void addTouched(Consumer<KeyRange> to) {

@@ -8,6 +8,7 @@ import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.LockConflicts;
 import io.quorate.region.command.Mutation;
+import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Result;
@@ -24,7 +25,8 @@ import java.util.List;
  *
  * <p>The command needs no term: once the time of a version has passed, that stays true for every later leader.
  */
-public record ExpireKeys(List<Expired> keys) implements LeaseCommand {
+public record ExpireKeys(List<Expired> keys)
+    implements LeaseCommand, OperationProperties.WithoutData {
   /** A key with the revision of the write that started its time. */
   public record Expired(Bytes key, long modRevision) {}
 
@@ -35,11 +37,6 @@ public record ExpireKeys(List<Expired> keys) implements LeaseCommand {
   @Override
   public int featureLevel() {
     return Protocol.KEY_OPERATIONS;
-  }
-
-  @Override
-  public boolean addsData() {
-    return false;
   }
 
   @Override

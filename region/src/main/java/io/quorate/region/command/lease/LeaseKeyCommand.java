@@ -8,6 +8,7 @@ import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.LockConflicts;
 import io.quorate.region.command.Mutation;
+import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.RegionView;
@@ -22,12 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A command on a lease in a region that contains its keys. */
-public sealed interface LeaseKeyCommand extends LeaseCommand {
-  @Override
-  default boolean addsData() {
-    return false;
-  }
-
+public sealed interface LeaseKeyCommand extends LeaseCommand, OperationProperties.WithoutData {
   /**
    * Registers a lease, so that keys of the range can be put under it. The owner region has recorded the range before.
    *

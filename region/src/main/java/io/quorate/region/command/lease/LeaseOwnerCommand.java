@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
+import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.RegionView;
@@ -17,15 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A command on a lease in its owner region. Does not change user keys. */
-public sealed interface LeaseOwnerCommand extends LeaseCommand {
+public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationProperties.WithoutData {
   @Override
   default KeyRange written() {
     return NO_KEYS;
-  }
-
-  @Override
-  default boolean addsData() {
-    return false;
   }
 
   /**

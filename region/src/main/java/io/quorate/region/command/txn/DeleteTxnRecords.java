@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
+import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Result;
@@ -14,10 +15,10 @@ import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.TxnRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 
 /** Deletes the records of committed transactions that have no locks left in any region. Keeps rollback records. */
-public record DeleteTxnRecords(List<Decided> txns) implements TransactionCommand {
+public record DeleteTxnRecords(List<Decided> txns)
+    implements TransactionCommand, OperationProperties.WithoutData {
   /** Maximum number of transactions in one command. */
   public static final int MAX = 256;
 
@@ -59,14 +60,6 @@ public record DeleteTxnRecords(List<Decided> txns) implements TransactionCommand
     }
     return ApplyResult.ofLocks(changes, new Outcome.Done(0, Result.Forgotten.DONE));
   }
-
-  @Override
-  public boolean addsData() {
-    return false;
-  }
-
-  @Override
-  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public int weight() {

@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
+import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.RegionView;
@@ -17,23 +18,15 @@ import io.quorate.region.transaction.TxnRecord;
 import io.quorate.region.transaction.WriteLock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A command that decides a transaction at its primary key. Only the first decision counts. */
-public sealed interface PrimaryTxnCommand extends TransactionCommand {
+public sealed interface PrimaryTxnCommand
+    extends TransactionCommand, OperationProperties.WithoutData {
   TxnId txn();
 
   /** Returns the primary key. */
   Bytes key();
-
-  @Override
-  default boolean addsData() {
-    return false;
-  }
-
-  @Override
-  default void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   default boolean within(KeyRange range) {

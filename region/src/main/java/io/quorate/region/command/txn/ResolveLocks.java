@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
+import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Result;
@@ -13,13 +14,13 @@ import io.quorate.region.transaction.Ranges;
 import io.quorate.region.transaction.TxnId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 
 /**
  * Applies decisions of transactions to their other locks in this region. Ignores keys without locks, and does not
  * release locks on primary keys.
  */
-public record ResolveLocks(List<Resolution> resolutions) implements TransactionCommand {
+public record ResolveLocks(List<Resolution> resolutions)
+    implements TransactionCommand, OperationProperties.WithoutData {
   /** Maximum number of transactions in one command. */
   public static final int MAX_TXNS = 256;
 
@@ -94,14 +95,6 @@ public record ResolveLocks(List<Resolution> resolutions) implements TransactionC
         release.changes(),
         new Outcome.Done(newest, new Result.Released(release.count(), release.hasMore())));
   }
-
-  @Override
-  public boolean addsData() {
-    return false;
-  }
-
-  @Override
-  public void addLeased(ObjLongConsumer<Bytes> to) {}
 
   @Override
   public int weight() {
