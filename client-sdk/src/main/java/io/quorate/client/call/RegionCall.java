@@ -117,8 +117,8 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   /** Returns whether a retry after the failure adds to the load of a store that cannot keep up. */
   boolean needsRetryBudget(Failure failure) {
-    return failure instanceof Failure.Answered answered
-        && answered.error() instanceof RegionError.ServerBusy
+    return failure instanceof Failure.Answered regionFailure
+        && regionFailure.error() instanceof RegionError.ServerBusy
         && !isUrgent();
   }
 
