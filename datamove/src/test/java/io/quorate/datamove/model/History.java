@@ -1,6 +1,7 @@
 package io.quorate.datamove.model;
 
 import io.quorate.datamove.model.Request.Response;
+import io.quorate.datamove.model.Request.Step;
 import io.quorate.model.Bytes;
 import java.util.Map;
 import java.util.Queue;
@@ -9,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** What the clients of one run have sent and received. Thread-safe. */
 final class History {
@@ -35,10 +37,30 @@ final class History {
   final Queue<String> notes = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong floor = new AtomicLong(1);
+  private final Map<Bytes, Long> keyFloors = new ConcurrentHashMap<>();
 
   /** Returns the greatest acknowledged revision. */
   long floor() {
     return floor.get();
+  }
+
+  /** Returns the revision of the last acknowledged write of a key. A write of another region may have an earlier one and still be in progress. */
+  long floor(Bytes key) {
+    return keyFloors.getOrDefault(key, 0L);
+  }
+
+  void add(Done request) {
+    done.add(request);
+    long revision = request.response().revision();
+    for (Step step : request.response().succeeded()
+        ? request.request().success()
+        : request.request().failure()) {
+      IntStream.range(0, Requests.KEYS)
+          .mapToObj(Requests::key)
+          .filter(key -> Request.writes(step, key))
+          .forEach(key -> keyFloors.merge(key, revision, Math::max));
+    }
+    acknowledged(revision);
   }
 
   void acknowledged(long revision) {

@@ -48,6 +48,12 @@ record Request(Optional<Condition> condition, List<Step> success, List<Step> fai
     return new Request(Optional.empty(), List.of(step), List.of());
   }
 
+  static boolean writes(Step step, Bytes key) {
+    return (step instanceof Put put && put.key().equals(key))
+        || (step instanceof Update update && update.key().equals(key))
+        || (step instanceof Delete delete && delete.range().contains(key));
+  }
+
   /** Returns the step of a request that needs no transaction. */
   Optional<Step> single() {
     return condition.isEmpty() && success.size() == 1

@@ -44,7 +44,7 @@ final class Scenario {
   private Scenario(Run run, Random random, ChangeLog log, Copies copies) {
     this.run = run;
     this.random = random;
-    this.workload = new Workload(run);
+    this.workload = new Workload(run, log::revision);
     this.client = run.cluster().client().blocking();
     this.log = log;
     this.copies = copies;
@@ -185,6 +185,7 @@ final class Scenario {
   }
 
   private void observeViews(long end) {
+    log.upTo(end);
     workload.gets(IntStream.range(0, Requests.KEYS).mapToObj(Requests::key).toList());
     workload.readPast(Requests.ALL, end);
     workload.readPast(Requests.ALL, compacted);
@@ -215,7 +216,6 @@ final class Scenario {
   }
 
   private void collectGarbage(long end) {
-    log.upTo(end);
     compact(end);
     for (int store = 1; store <= ModelCluster.STORES; store++) {
       GcLoop gc = run.cluster().store(store).engine().history();

@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The clients of one run. Each method is one action of a client, and records it in the history. Thread-safe. */
@@ -34,11 +36,14 @@ final class Workload {
 
   private final Run run;
   private final History history;
+  private final LongSupplier watched;
   private final BlockingClient client;
   private final AtomicLongArray leases = new AtomicLongArray(3);
   private final AtomicInteger imports = new AtomicInteger();
 
-  Workload(Run run) {
+  /** @param watched returns the revision up to which a watch has received all changes */
+  Workload(Run run, LongSupplier watched) {
+    this.watched = watched;
     this.run = run;
     this.history = run.history();
     this.client = run.cluster().client().blocking();
@@ -96,9 +101,8 @@ final class Workload {
     long floor = history.floor();
     try {
       Response response = driver.send(request, timeout);
-      history.done.add(
-          new History.Done(driver.getClass().getSimpleName(), request, floor, response));
-      history.acknowledged(response.revision());
+      history.add(new History.Done(driver.getClass().getSimpleName(), request, floor, response));
+
       return true;
     } catch (RuntimeException e) {
       if (!driver.isCertain(e)) {
@@ -113,13 +117,19 @@ final class Workload {
     }
   }
 
+  /** Returns the revision whose state of the key a read without a snapshot must at least see. */
+  private long floor(Bytes key) {
+    return Math.max(run.firstRevision(), Math.max(watched.getAsLong(), history.floor(key)));
+  }
+
   /** Sends gets at the same time, so that a store reads them together. */
   void gets(List<Bytes> keys) {
-    long floor = history.floor();
+    List<Long> floors = keys.stream().map(this::floor).toList();
     List<CompletableFuture<Optional<KeyValue>>> results =
         keys.stream().map(run.cluster().client()::get).toList();
     for (int i = 0; i < keys.size(); i++) {
       Bytes key = keys.get(i);
+      long floor = floors.get(i);
       results
           .get(i)
           .thenAccept(found -> history.observe(
@@ -180,14 +190,17 @@ final class Workload {
     if (lease == 0) {
       return;
     }
-    long floor = history.floor();
+    List<Long> floors = IntStream.range(0, Requests.KEYS)
+        .mapToObj(Requests::key)
+        .map(this::floor)
+        .toList();
     LeaseStatus status = client.leases().timeToLive(lease, true);
-    history.observe("keys of lease " + lease + " after revision " + floor, model -> {
+    history.observe("keys of lease " + lease, model -> {
       assertThat(status.exists() || history.endingLeases.contains(lease)).isTrue();
       for (int number = 0; status.exists() && number < Requests.KEYS; number++) {
         Bytes key = Requests.key(number);
         assertThat(model
-                .since(key, floor)
+                .since(key, floors.get(number))
                 .map(kv -> kv.map(KeyValue::lease).equals(Optional.of(lease))))
             .as("whether %s has the lease", key)
             .contains(status.keys().contains(key));
