@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.recipe.Election;
+import io.quorate.client.typed.PrefixClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.junit.WithQuorate;
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -127,6 +130,28 @@ class QuorateAutoConfigurationIT {
       second.unlock();
       assertThat(one.getBean(LockRegistry.class).obtain("report")).isSameAs(first);
     }));
+  }
+
+  @Configuration
+  static class Tenant {
+    @Bean
+    KvClient quorateKvClient(QuorateClient client) {
+      return PrefixClient.of(client, Bytes.utf8("tenant/"));
+    }
+  }
+
+  @Test
+  void locksUseTheApplicationsView() {
+    application.withUserConfiguration(Tenant.class).run(context -> {
+      QuorateLock lock = context.getBean(QuorateLockRegistry.class).obtain("report");
+      assertThat(lock.tryLock(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(context
+              .getBean(QuorateClient.class)
+              .blocking()
+              .count(KeyRange.prefix(Bytes.utf8("tenant/spring/locks/report/"))))
+          .isEqualTo(1);
+      lock.unlock();
+    });
   }
 
   @Test
