@@ -6,6 +6,8 @@ import io.quorate.client.placement.AdminClient;
 import io.quorate.client.placement.Located;
 import io.quorate.datamove.Background;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.failure.DiskFailedException;
+import io.quorate.file.Directories;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
@@ -65,7 +67,8 @@ final class Disturbances {
     all.put(Feature.ABSENCES, () -> stop(anyStore(), Coverage.Path.STORE_ABSENCE));
     all.put(Feature.CRASHES, () -> stop(anyStore(), Coverage.Path.STORE_CRASH));
     all.put(Feature.PD_RESTARTS, this::restartPd);
-    all.put(Feature.DAMAGED_FILES, () -> damageFiles(anyStore()));
+    all.put(Feature.CORRUPT_FILES, () -> corruptFiles(anyStore()));
+    all.put(Feature.FAILING_WRITES, () -> failWrites(anyStore()));
     all.keySet().retainAll(run.features());
     return List.copyOf(all.values());
   }
@@ -142,11 +145,31 @@ final class Disturbances {
     run.coverage().reached(Coverage.Path.PD_RESTART);
   }
 
+  /** Takes the directory of a running store's database away, so that it can neither create nor open a file. */
+  private void failWrites(int store) throws IOException {
+    run.cluster().assertHealthy(store);
+    run.history().note("failing writes on store " + store);
+    Path database = run.cluster().database(store);
+    Path away = Files.move(database, run.directory().resolve("away"));
+    try {
+      awaitRequests();
+      run.cluster().store(store).engine().database().flush();
+    } catch (DiskFailedException e) {
+      run.coverage().reached(Coverage.Path.STOP_BY_FAILED_WRITE);
+    } finally {
+      processes.killStore(store);
+      // Snapshots and spooled responses create their directories again.
+      Directories.delete(database);
+      Files.move(away, database);
+      processes.startStore(store);
+    }
+  }
+
   /** Starts a store with a changed byte in the first block of each data file of one family. Afterwards the files are mended. */
-  private void damageFiles(int store) throws IOException {
+  private void corruptFiles(int store) throws IOException {
     run.cluster().assertHealthy(store);
     String family = List.of("heads", "heads", "data", "changes", "lease").get(random.nextInt(5));
-    run.history().note("damaged files of " + family + " on store " + store);
+    run.history().note("corrupt files of " + family + " on store " + store);
     run.cluster().store(store).engine().database().flush();
     processes.killStore(store);
     List<Path> files = filesOf(store, family);
@@ -156,7 +179,7 @@ final class Disturbances {
       workload.gets(IntStream.range(0, Requests.KEYS).mapToObj(Requests::key).toList());
       awaitRequests();
       if (run.cluster().store(store).failure().isDone()) {
-        run.coverage().reached(Coverage.Path.STOP_BY_DAMAGED_FILE);
+        run.coverage().reached(Coverage.Path.STOP_BY_CORRUPT_FILE);
       }
     } catch (IllegalStateException | StoreStartException refused) {
       assertThat(refused).hasMessageContaining(".sst");

@@ -27,7 +27,8 @@ enum Feature {
   ABSENCES,
   CRASHES,
   PD_RESTARTS,
-  DAMAGED_FILES;
+  CORRUPT_FILES,
+  FAILING_WRITES;
 
   static Set<Feature> draw(Random random) {
     Set<Feature> on = EnumSet.allOf(Feature.class);

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 
 /** What the clients of one run have sent and received. Thread-safe. */
 final class History {
-  /** @param floor greatest revision that was acknowledged before the request began */
-  record Done(String client, Request request, long floor, Response response) {}
+  /** @param minRevision greatest revision that was acknowledged before the request began */
+  record Done(String client, Request request, long minRevision, Response response) {}
 
   /** Compares something that a client saw with the complete model. */
   record Observation(String what, Consumer<Keyspace> check) {}
@@ -36,17 +36,17 @@ final class History {
   /** Disturbances and other notable steps, for the report of a failure. */
   final Queue<String> notes = new ConcurrentLinkedQueue<>();
 
-  private final AtomicLong floor = new AtomicLong(1);
-  private final Map<Bytes, Long> keyFloors = new ConcurrentHashMap<>();
+  private final AtomicLong minRevision = new AtomicLong(1);
+  private final Map<Bytes, Long> lastWrites = new ConcurrentHashMap<>();
 
   /** Returns the greatest acknowledged revision. */
-  long floor() {
-    return floor.get();
+  long minRevision() {
+    return minRevision.get();
   }
 
   /** Returns the revision of the last acknowledged write of a key. A write of another region may have an earlier one and still be in progress. */
-  long floor(Bytes key) {
-    return keyFloors.getOrDefault(key, 0L);
+  long minRevision(Bytes key) {
+    return lastWrites.getOrDefault(key, 0L);
   }
 
   void add(Done request) {
@@ -58,13 +58,13 @@ final class History {
       IntStream.range(0, Requests.KEYS)
           .mapToObj(Requests::key)
           .filter(key -> Request.writes(step, key))
-          .forEach(key -> keyFloors.merge(key, revision, Math::max));
+          .forEach(key -> lastWrites.merge(key, revision, Math::max));
     }
     acknowledged(revision);
   }
 
   void acknowledged(long revision) {
-    floor.accumulateAndGet(revision, Math::max);
+    minRevision.accumulateAndGet(revision, Math::max);
   }
 
   void observe(String what, Consumer<Keyspace> check) {
@@ -72,6 +72,6 @@ final class History {
   }
 
   void note(String what) {
-    notes.add("revision " + floor() + ": " + what);
+    notes.add("revision " + minRevision() + ": " + what);
   }
 }

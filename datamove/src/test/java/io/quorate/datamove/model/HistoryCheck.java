@@ -57,9 +57,9 @@ final class HistoryCheck {
 
   private void checkResponse(History.Done done) {
     long revision = done.response().revision();
-    assertThat(revision).as("revision of %s", done).isGreaterThanOrEqualTo(done.floor());
+    assertThat(revision).as("revision of %s", done).isGreaterThanOrEqualTo(done.minRevision());
     Effect write = model.evaluate(done.request(), revision - 1, revision);
-    if (revision > done.floor()
+    if (revision > done.minRevision()
         && write.response().equals(done.response())
         && unexplained.remove(revision, write.changes())) {
       return;

@@ -71,7 +71,7 @@ final class Workload {
     } else if (choice < 15) {
       readPast(
           requests.anyRange(),
-          Math.max(run.firstRevision(), history.floor() - random.nextInt(300)));
+          Math.max(run.firstRevision(), history.minRevision() - random.nextInt(300)));
     } else if (choice < 18) {
       readReplica(
           run.cluster().clientNear(1 + random.nextInt(ModelCluster.STORES)), requests.anyRange());
@@ -98,10 +98,11 @@ final class Workload {
 
   /** Returns whether the request has succeeded. */
   boolean send(Driver driver, Request request, Duration timeout) {
-    long floor = history.floor();
+    long minRevision = history.minRevision();
     try {
       Response response = driver.send(request, timeout);
-      history.add(new History.Done(driver.getClass().getSimpleName(), request, floor, response));
+      history.add(
+          new History.Done(driver.getClass().getSimpleName(), request, minRevision, response));
 
       return true;
     } catch (RuntimeException e) {
@@ -118,23 +119,23 @@ final class Workload {
   }
 
   /** Returns the revision whose state of the key a read without a snapshot must at least see. */
-  private long floor(Bytes key) {
-    return Math.max(run.firstRevision(), Math.max(watched.getAsLong(), history.floor(key)));
+  private long minRevision(Bytes key) {
+    return Math.max(run.firstRevision(), Math.max(watched.getAsLong(), history.minRevision(key)));
   }
 
   /** Sends gets at the same time, so that a store reads them together. */
   void gets(List<Bytes> keys) {
-    List<Long> floors = keys.stream().map(this::floor).toList();
+    List<Long> minRevisions = keys.stream().map(this::minRevision).toList();
     List<CompletableFuture<Optional<KeyValue>>> results =
         keys.stream().map(run.cluster().client()::get).toList();
     for (int i = 0; i < keys.size(); i++) {
       Bytes key = keys.get(i);
-      long floor = floors.get(i);
+      long minRevision = minRevisions.get(i);
       results
           .get(i)
           .thenAccept(found -> history.observe(
-              "get of " + key + " after revision " + floor,
-              model -> assertThat(model.since(key, floor)).contains(found)))
+              "get of " + key + " after revision " + minRevision,
+              model -> assertThat(model.since(key, minRevision)).contains(found)))
           .exceptionally(failure -> null)
           .join();
     }
@@ -190,9 +191,9 @@ final class Workload {
     if (lease == 0) {
       return;
     }
-    List<Long> floors = IntStream.range(0, Requests.KEYS)
+    List<Long> minRevisions = IntStream.range(0, Requests.KEYS)
         .mapToObj(Requests::key)
-        .map(this::floor)
+        .map(this::minRevision)
         .toList();
     LeaseStatus status = client.leases().timeToLive(lease, true);
     history.observe("keys of lease " + lease, model -> {
@@ -200,7 +201,7 @@ final class Workload {
       for (int number = 0; status.exists() && number < Requests.KEYS; number++) {
         Bytes key = Requests.key(number);
         assertThat(model
-                .since(key, floors.get(number))
+                .since(key, minRevisions.get(number))
                 .map(kv -> kv.map(KeyValue::lease).equals(Optional.of(lease))))
             .as("whether %s has the lease", key)
             .contains(status.keys().contains(key));

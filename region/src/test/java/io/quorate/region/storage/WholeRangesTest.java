@@ -367,7 +367,7 @@ class WholeRangesTest {
   }
 
   @Test
-  void aDamagedFileFailsAReadOfSeveralKeys() throws Exception {
+  void aCorruptFileFailsAReadOfSeveralKeys() throws Exception {
     apply(batch(0, 10));
     store.database().flush();
     store.close();
