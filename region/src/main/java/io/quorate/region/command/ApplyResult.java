@@ -1,6 +1,7 @@
 package io.quorate.region.command;
 
 import io.quorate.region.lease.LeaseChange;
+import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.transaction.LockChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +13,25 @@ import java.util.List;
  * @param leases changes of lease records and of the index from leases to keys
  * @param locks changes of transaction locks and records
  * @param outcome outcome that the caller receives
+ * @param deletions tombstones that are not among the mutations, in order; see {@link RegionView#deletionBudget}
  */
 public record ApplyResult(
-    List<Mutation> mutations, List<LeaseChange> leases, List<LockChange> locks, Outcome outcome) {
+    List<Mutation> mutations,
+    List<LeaseChange> leases,
+    List<LockChange> locks,
+    Outcome outcome,
+    List<BulkDeletion> deletions) {
   public ApplyResult {
     mutations = List.copyOf(mutations);
     leases = List.copyOf(leases);
     locks = List.copyOf(locks);
+    deletions = List.copyOf(deletions);
+  }
+
+  /** Creates a result that lists all its versions. */
+  public ApplyResult(
+      List<Mutation> mutations, List<LeaseChange> leases, List<LockChange> locks, Outcome outcome) {
+    this(mutations, leases, locks, outcome, List.of());
   }
 
   /** Creates the result of a command that concerns no transaction. */
@@ -31,6 +44,11 @@ public record ApplyResult(
     this(mutations, List.of(), outcome);
   }
 
+  /** Returns whether the command writes a version. */
+  public boolean writes() {
+    return !mutations.isEmpty() || !deletions.isEmpty();
+  }
+
   /** Returns the same result with the write's idempotency key on every mutation. */
   ApplyResult named(IdempotencyKey idempotencyKey) {
     if (mutations.isEmpty()) {
@@ -40,7 +58,7 @@ public record ApplyResult(
     for (Mutation mutation : mutations) {
       named.add(new Mutation(mutation.key(), mutation.version(), idempotencyKey));
     }
-    return new ApplyResult(named, leases, locks, outcome);
+    return new ApplyResult(named, leases, locks, outcome, deletions);
   }
 
   /** Creates the result of a command that writes no version. */

@@ -3,6 +3,7 @@ package io.quorate.region.command;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.lease.LeaseChange;
+import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.MvccReader;
@@ -32,6 +33,14 @@ public final class CommandExecution {
   private final VersionSource state;
   private final List<Mutation> mutations;
   private final List<LeaseChange> leases = new ArrayList<>(0);
+  private final List<BulkDeletion> deletions = new ArrayList<>(0);
+
+  /** Number of versions so far, including those of bulk deletions. */
+  private int written;
+
+  /** Weight of the tombstones among the mutations. */
+  private long deletedWeight;
+
   private long responseBytes;
   private long newestSeen;
   private @Nullable Refusal refusal;
@@ -76,8 +85,7 @@ public final class CommandExecution {
     write(
         key,
         newest,
-        Version.over(newest, applyPosition.revision(), mutations.size(), lease, value)
-            .withTtl(ttlMillis));
+        Version.over(newest, applyPosition.revision(), written, lease, value).withTtl(ttlMillis));
   }
 
   /** Writes a value. A key that exists keeps its lease and its deadline; a new one receives the time to live. */
@@ -87,15 +95,11 @@ public final class CommandExecution {
       addVersion(
           key,
           newest,
-          Version.over(newest, revision(), mutations.size(), newest.lease(), value)
+          Version.over(newest, revision(), written, newest.lease(), value)
               .withTtl(newest.ttlMillis()));
     } else {
       put(key, newest, value, 0, ttlMillis);
     }
-  }
-
-  void delete(Bytes key, Version newest) {
-    write(key, newest, Version.tombstone(applyPosition.revision(), mutations.size()));
   }
 
   private void write(Bytes key, Version newest, Version version) {
@@ -104,36 +108,77 @@ public final class CommandExecution {
   }
 
   private void addVersion(Bytes key, Version newest, Version version) {
-    if (newest.modRevision() > applyPosition.revision()
-        || (newest.modRevision() == applyPosition.revision() && pending == null)) {
-      newestSeen = Math.max(newestSeen, newest.modRevision());
-    }
+    checkRevision(newest);
     mutations.add(new Mutation(key, version));
+    written++;
     if (pending != null) {
       pending.add(key, version);
     }
   }
 
-  /** Returns the live keys of a range for their deletion. */
-  List<KeyVersion> collect(KeyRange range, boolean values) {
-    List<KeyVersion> found = new ArrayList<>();
+  private void checkRevision(Version replaced) {
+    if (replaced.modRevision() > applyPosition.revision()
+        || (replaced.modRevision() == applyPosition.revision() && pending == null)) {
+      newestSeen = Math.max(newestSeen, replaced.modRevision());
+    }
+  }
+
+  /** Deletes the live keys of a range. */
+  Result.Deleted delete(KeyRange range, boolean previous) {
     if (range.isSingle()) {
-      Version newest = values ? state.newest(range.start()) : state.head(range.start());
-      if (newest.isLive()) {
-        found.add(new KeyVersion(range.start(), newest));
+      Version newest = previous ? state.newest(range.start()) : state.head(range.start());
+      return delete(
+          newest.isLive() ? List.of(new KeyVersion(range.start(), newest)) : List.of(), previous);
+    }
+    LiveKeys found = find(range, previous);
+    return found
+        .all()
+        .map(all -> delete(all, previous))
+        .orElseGet(() -> deleteInBulk(found, previous));
+  }
+
+  private Result.Deleted delete(List<KeyVersion> found, boolean previous) {
+    for (KeyVersion kv : found) {
+      write(kv.key(), kv.version(), Version.tombstone(applyPosition.revision(), written));
+      deletedWeight += Mutation.weight(kv.key());
+    }
+    return new Result.Deleted(found.size(), previous ? found : List.of());
+  }
+
+  private Result.Deleted deleteInBulk(LiveKeys found, boolean previous) {
+    BulkDeletion deletion = found.asDeletion(applyPosition.revision(), written);
+    List<KeyVersion> versions = List.of();
+    if (previous && refusal == null) {
+      try (KeyWalk walk = state.walk(deletion.range(), VersionSource.NEWEST, /* values= */ true)) {
+        versions = new PackedVersions(walk);
       }
-    } else if (!range.isEmpty()) {
-      try (KeyWalk walk = state.walk(range, VersionSource.NEWEST, values)) {
-        while (refusal == null && walk.next()) {
-          if (walk.isLive()) {
-            found.add(new KeyVersion(walk.key(), walk.version()));
-            if (values) {
-              count(found.get(found.size() - 1).weight());
-            }
-            if (mutations.size() + found.size() > MAX_DELETED) {
-              refusal = Refusal.tooLarge(
-                  "quorate: one request may delete at most " + MAX_DELETED + " keys");
-            }
+    }
+    deletions.add(deletion);
+    written += deletion.keys();
+    if (pending != null) {
+      pending.add(deletion);
+    }
+    return new Result.Deleted(deletion.keys(), versions);
+  }
+
+  /** Finds the keys to delete. Stops at a key that exceeds a limit. */
+  private LiveKeys find(KeyRange range, boolean values) {
+    LiveKeys found = new LiveKeys(before.deletionBudget() - deletedWeight);
+    if (range.isEmpty()) {
+      return found;
+    }
+    try (KeyWalk walk = state.walk(range, VersionSource.NEWEST, values)) {
+      while (refusal == null && walk.next()) {
+        if (walk.isLive()) {
+          KeyVersion kv = new KeyVersion(walk.key(), walk.version());
+          found.add(kv);
+          checkRevision(kv.version());
+          if (values) {
+            count(kv.weight());
+          }
+          if (written + found.count() > MAX_DELETED) {
+            refusal = Refusal.tooLarge(
+                "quorate: one request may delete at most " + MAX_DELETED + " keys");
           }
         }
       }
@@ -174,6 +219,11 @@ public final class CommandExecution {
     if (refusal != null) {
       return ApplyResult.refused(refusal);
     }
-    return new ApplyResult(mutations, leases, new Outcome.Done(applyPosition.revision(), result));
+    return new ApplyResult(
+        mutations,
+        leases,
+        List.of(),
+        new Outcome.Done(applyPosition.revision(), result),
+        deletions);
   }
 }

@@ -2,8 +2,6 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.region.mvcc.KeyVersion;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -60,10 +58,6 @@ public record DeleteRange(KeyRange range, boolean previous) implements Command {
 
   @Override
   public Result run(CommandExecution commandExecution) {
-    List<KeyVersion> toDelete = commandExecution.collect(range, previous);
-    for (KeyVersion kv : toDelete) {
-      commandExecution.delete(kv.key(), kv.version());
-    }
-    return new Result.Deleted(toDelete.size(), previous ? toDelete : List.of());
+    return commandExecution.delete(range, previous);
   }
 }

@@ -53,6 +53,11 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   }
 
   @Override
+  public long deletionBudget() {
+    return now.deletionBudget();
+  }
+
+  @Override
   public LeaseView leases() {
     return ADMITTING;
   }

@@ -71,8 +71,7 @@ public record LoggedCommand(
     }
     ApplyResult before = command.apply(
         new HistoricalRegionView(view, past.revision()), new ApplyPosition(index, past.revision()));
-    boolean same =
-        before.outcome() instanceof Outcome.Done && before.mutations().isEmpty() != past.changed();
+    boolean same = before.outcome() instanceof Outcome.Done && before.writes() == past.changed();
     // The outcome may differ: a read in the command may name a revision that was compacted since.
     return new ApplyResult(
         List.of(), same ? before.outcome() : new Outcome.Forgotten(view.lastRevision()));
@@ -83,9 +82,7 @@ public record LoggedCommand(
    * attempt may still arrive. A missing lease or a lock is not final, since both can change. A moved append continues in the next region.
    */
   public boolean needsDedupeRecord(ApplyResult applyResult) {
-    if (!idempotencyKey.isPresent()
-        || !idempotencyKey.repeated()
-        || !applyResult.mutations().isEmpty()) {
+    if (!idempotencyKey.isPresent() || !idempotencyKey.repeated() || applyResult.writes()) {
       return false;
     }
     return applyResult.outcome() instanceof Outcome.Done

@@ -15,4 +15,9 @@ public record Mutation(Bytes key, Version version, IdempotencyKey name) {
   public Mutation(Bytes key, Version version) {
     this(key, version, IdempotencyKey.NONE);
   }
+
+  /** Estimates the size in bytes of all records of a mutation of the key, without its value. */
+  public static long weight(Bytes key) {
+    return 200 + 3L * key.length();
+  }
 }

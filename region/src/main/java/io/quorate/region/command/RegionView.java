@@ -37,6 +37,14 @@ public interface RegionView extends VersionSource {
   @Deprecated
   long lastStamp();
 
+  /**
+   * Returns the total {@link Mutation#weight} up to which a command may list the tombstones of ranges. It returns further
+   * ones as {@link ApplyResult#deletions}. Has no influence on the outcome or on what is stored.
+   */
+  default long deletionBudget() {
+    return Long.MAX_VALUE;
+  }
+
   /** Returns the access to earlier attempts of writes. */
   default DedupeView past() {
     return DedupeView.NONE;

@@ -26,7 +26,7 @@ public sealed interface Result {
    */
   record Deleted(long deleted, List<KeyVersion> previous) implements Result {
     public Deleted {
-      previous = List.copyOf(previous);
+      previous = previous instanceof PackedVersions ? previous : List.copyOf(previous);
     }
   }
 

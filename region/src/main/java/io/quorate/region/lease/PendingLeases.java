@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Shows lease changes that are not written yet on top of the stored records. Not thread-safe. */
 public final class PendingLeases implements LeaseView {
   private final LeaseView stored;
+  private final BiPredicate<Long, Bytes> detached;
   private final List<LeaseChange> changes = new ArrayList<>();
   private final Map<Long, LeaseChange.Home> ownedLeases = new HashMap<>();
   private final Map<Long, Registration> registrations = new HashMap<>();
@@ -22,6 +24,12 @@ public final class PendingLeases implements LeaseView {
   private long term;
 
   public PendingLeases(LeaseView stored) {
+    this(stored, (lease, key) -> false);
+  }
+
+  /** @param detached returns whether a key has left a lease without a change that was added here */
+  public PendingLeases(LeaseView stored, BiPredicate<Long, Bytes> detached) {
+    this.detached = detached;
     this.stored = stored;
   }
 
@@ -62,6 +70,22 @@ public final class PendingLeases implements LeaseView {
 
   @Override
   public List<Bytes> keys(long lease, KeyRange range, int limit) {
+    List<Bytes> found = new ArrayList<>();
+    KeyRange rest = range;
+    while (true) {
+      List<Bytes> page = indexed(lease, rest, limit);
+      page.stream()
+          .filter(key -> !detached.test(lease, key))
+          .limit(limit - found.size())
+          .forEach(found::add);
+      if (found.size() == limit || page.size() < limit) {
+        return found;
+      }
+      rest = KeyRange.of(page.get(limit - 1).next(), range.end());
+    }
+  }
+
+  private List<Bytes> indexed(long lease, KeyRange range, int limit) {
     TreeMap<Bytes, Boolean> pending = keys.get(lease);
     if (pending == null) {
       return stored.keys(lease, range, limit);

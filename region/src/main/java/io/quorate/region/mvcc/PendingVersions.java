@@ -2,11 +2,16 @@ package io.quorate.region.mvcc;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +27,52 @@ public final class PendingVersions implements VersionSource {
    */
   private @Nullable TreeMap<Bytes, Pending> inOrder;
 
+  /** Numbered by their position. Their tombstones are shown with the first sub-revision of the deletion. */
+  private final List<BulkDeletion> deletions = new ArrayList<>(0);
+
   public PendingVersions(VersionSource base) {
     this.base = base;
   }
 
   /** Adds a version. It must be newer than all other versions of its key. */
   public void add(Bytes key, Version version) {
-    Pending added = new Pending(version, byKey.get(key));
+    Pending added = new Pending(version, deletions.size(), byKey.get(key));
     byKey.put(key, added);
     if (inOrder != null) {
       inOrder.put(key, added);
     }
+  }
+
+  /** Deletes the keys of a range that are live now. Its revision must not be below any of theirs. */
+  public void add(BulkDeletion deletion) {
+    deletions.add(deletion);
+  }
+
+  /** Returns the bulk deletions in the order in which they were added. Their position is their number. */
+  public List<BulkDeletion> deletions() {
+    return Collections.unmodifiableList(deletions);
+  }
+
+  /** Scans the range of a bulk deletion in the state that it found, without values. */
+  public KeyWalk walkBefore(int deletion) {
+    return walk(deletions.get(deletion).range(), NEWEST, /* values= */ false, deletion);
+  }
+
+  /** Returns the newest version of the key if one was added after a bulk deletion. */
+  public Optional<Version> writtenAfter(int deletion, Bytes key) {
+    Pending pending = byKey.get(key);
+    return pending != null && pending.deletionsBefore > deletion
+        ? Optional.of(newest(key))
+        : Optional.empty();
+  }
+
+  /** Returns the live versions of the key that bulk deletions have replaced. */
+  public List<Version> deletedInBulk(Bytes key) {
+    return IntStream.range(0, deletions.size())
+        .filter(number -> deletions.get(number).range().contains(key))
+        .mapToObj(number -> at(key, NEWEST, number))
+        .filter(Version::isLive)
+        .toList();
   }
 
   /** Returns whether the version is the last one that was added for its key. */
@@ -40,29 +80,82 @@ public final class PendingVersions implements VersionSource {
     Pending pending = byKey.get(key);
     return pending != null
         && pending.version.modRevision() == version.modRevision()
-        && pending.version.sub() == version.sub();
+        && pending.version.sub() == version.sub()
+        && newest(key).isLive() == version.isLive();
   }
 
   @Override
   public Version newest(Bytes key) {
     Pending pending = byKey.isEmpty() ? null : byKey.get(key);
-    return pending == null ? base.newest(key) : pending.version;
+    Version version = pending == null ? base.newest(key) : pending.version;
+    return unlessDeleted(key, version, pending, NEWEST, deletions.size());
   }
 
   @Override
   public Version head(Bytes key) {
     Pending pending = byKey.isEmpty() ? null : byKey.get(key);
-    return pending == null ? base.head(key) : pending.version;
+    Version version = pending == null ? base.head(key) : pending.version;
+    return unlessDeleted(key, version, pending, NEWEST, deletions.size());
   }
 
   @Override
   public Version at(Bytes key, long revision) {
-    Version version = visible(byKey.get(key), revision);
-    return version == null ? base.at(key, revision) : version;
+    return at(key, revision, deletions.size());
+  }
+
+  /** @param upTo number of the bulk deletion before which the state is shown; the same in the methods below */
+  private Version at(Bytes key, long revision, int upTo) {
+    Pending pending = visible(byKey.get(key), revision, upTo);
+    Version version = pending == null ? base.at(key, revision) : pending.version;
+    return unlessDeleted(key, version, pending, revision, upTo);
+  }
+
+  /** @param pending the entry of the version; null if it comes from the base */
+  private Version unlessDeleted(
+      Bytes key, Version version, @Nullable Pending pending, long revision, int upTo) {
+    if (upTo == 0 || !version.isLive()) {
+      return version;
+    }
+    Version tombstone = tombstone(key, pending, overlapping(KeyRange.single(key), revision, upTo));
+    return tombstone == null ? version : tombstone;
+  }
+
+  /** Returns the numbers of the bulk deletions that a read of the range at the revision can see. */
+  private int[] overlapping(KeyRange range, long revision, int upTo) {
+    return IntStream.range(0, upTo)
+        .filter(number -> deletions.get(number).revision() <= revision
+            && deletions.get(number).range().overlaps(range))
+        .toArray();
+  }
+
+  /** Returns the tombstone of the first of these deletions that follows a live version; null if none does. */
+  private @Nullable Version tombstone(Bytes key, @Nullable Pending pending, int[] numbers) {
+    for (int number : numbers) {
+      BulkDeletion deletion = deletions.get(number);
+      if ((pending == null || pending.deletionsBefore <= number)
+          && deletion.range().contains(key)) {
+        return Version.tombstone(deletion.revision(), deletion.firstSub());
+      }
+    }
+    return null;
   }
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
+    return walk(range, revision, values, deletions.size());
+  }
+
+  private KeyWalk walk(KeyRange range, long revision, boolean values, int upTo) {
+    KeyWalk merged = merge(range, revision, values, upTo);
+    if (upTo == 0) {
+      return merged;
+    }
+    int[] numbers = overlapping(range, revision, upTo);
+    return new DeletingWalk(
+        merged, key -> tombstone(key, visible(byKey.get(key), revision, upTo), numbers));
+  }
+
+  private KeyWalk merge(KeyRange range, long revision, boolean values, int upTo) {
     if (range.isEmpty()) {
       return base.walk(range, revision, values);
     }
@@ -78,19 +171,22 @@ public final class PendingVersions implements VersionSource {
     NavigableMap<Bytes, Pending> inside = range.isUnbounded()
         ? sorted.tailMap(range.start(), true)
         : sorted.subMap(range.start(), true, range.end(), false);
-    return inside.isEmpty() ? below : new Merge(inside.entrySet().iterator(), below, revision);
+    return inside.isEmpty()
+        ? below
+        : new Merge(inside.entrySet().iterator(), below, revision, upTo);
   }
 
-  private static @Nullable Version visible(@Nullable Pending newest, long revision) {
+  private static @Nullable Pending visible(@Nullable Pending newest, long revision, int upTo) {
     for (Pending at = newest; at != null; at = at.older) {
-      if (at.version.modRevision() <= revision) {
-        return at.version;
+      if (at.version.modRevision() <= revision && at.deletionsBefore <= upTo) {
+        return at;
       }
     }
     return null;
   }
 
-  private record Pending(Version version, @Nullable Pending older) {}
+  private record Pending(
+      Version version, int deletionsBefore, @Nullable Pending older) {}
 
   /**
    * Merges the pending versions with a scan of the base. A pending version hides the base's version of the same key.
@@ -99,16 +195,18 @@ public final class PendingVersions implements VersionSource {
     private final Iterator<Map.Entry<Bytes, Pending>> pending;
     private final KeyWalk base;
     private final long revision;
+    private final int upTo;
     private @Nullable Bytes pendingKey;
     private Version pendingVersion = Version.NONE;
     private boolean baseReady;
     private boolean onBase;
     private boolean fresh = true;
 
-    Merge(Iterator<Map.Entry<Bytes, Pending>> pending, KeyWalk base, long revision) {
+    Merge(Iterator<Map.Entry<Bytes, Pending>> pending, KeyWalk base, long revision, int upTo) {
       this.pending = pending;
       this.base = base;
       this.revision = revision;
+      this.upTo = upTo;
       stepPending();
       baseReady = base.next();
     }
@@ -117,10 +215,10 @@ public final class PendingVersions implements VersionSource {
       pendingKey = null;
       while (pendingKey == null && pending.hasNext()) {
         Map.Entry<Bytes, Pending> entry = pending.next();
-        Version version = visible(entry.getValue(), revision);
-        if (version != null) {
+        Pending shown = visible(entry.getValue(), revision, upTo);
+        if (shown != null) {
           pendingKey = entry.getKey();
-          pendingVersion = version;
+          pendingVersion = shown.version;
         }
       }
     }

@@ -23,6 +23,7 @@ import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.consistency.ConsistencyChecker;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.merge.MergeListener;
+import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.split.SplitListener;
 import io.quorate.region.storage.ApplySession;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * storage, followed by its watch events. Runs on the log's apply thread; the counters are thread-safe.
  */
 public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
+  /** Weight of the tombstones that a batch lists on the heap: about 28,000 keys of 32 bytes. */
+  private static final long DELETION_BUDGET = 8 << 20;
+
   private final RegionStore store;
   private final ApplyHook hook;
   private final SplitListener splitListener;
@@ -213,7 +217,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     if (entries.isEmpty()) {
       return;
     }
-    try (ApplySession session = store.begin()) {
+    try (ApplySession session = begin()) {
       results.addAll(evaluate(session, entries));
       session.commit(() -> publish(session, entries));
       notifyHost(session);
@@ -231,14 +235,22 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       }
     }
     consistencyChecker.check();
-    try (ApplySession session = store.begin()) {
+    try (ApplySession session = begin()) {
       List<EntryResult> results = evaluate(session, entries);
+      if (!session.bulkDeletions().isEmpty()) {
+        return Optional.empty();
+      }
       return Optional.of(new Prepared<>(session.prepareCommit(), () -> {
         session.finishCommit(() -> publish(session, entries));
         notifyHost(session);
         return results;
       }));
     }
+  }
+
+  private ApplySession begin() {
+    // A hook receives a list of all mutations.
+    return hook.equals(ApplyHook.NONE) ? store.begin(DELETION_BUDGET) : store.begin();
   }
 
   private static List<EntryResult> evaluate(ApplySession session, List<LogEntry> entries) {
@@ -399,11 +411,16 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       }
       bytes += mutation.key().length() + mutation.version().value().length();
     }
+    for (BulkDeletion deletion : session.bulkDeletions()) {
+      createdKeys -= deletion.keys();
+      bytes += deletion.keyBytes();
+      writtenKeys.add(deletion.keys());
+    }
     size.changed(createdKeys);
     writtenKeys.add(mutations.size());
     writtenBytes.add(bytes);
     session.restores().forEach(watchers::restored);
-    watchers.applied(index, store.lastRevision(), events);
+    watchers.applied(index, store.lastRevision(), events, session.bulkDeletions());
     hook.applied(store.descriptor(), index, events);
   }
 

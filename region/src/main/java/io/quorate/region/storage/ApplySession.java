@@ -19,11 +19,10 @@ import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.codec.LogCodec;
-import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseChange;
-import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.lease.PendingLeases;
+import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
@@ -75,6 +74,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   private final boolean recordsReplaced;
   private final List<AppliedRestore> restores = new ArrayList<>(0);
+  private final BulkDeletions deletions;
   private final PendingLeases leases;
   private final PendingDedupeEntries dedupeEntries;
   private final PendingLocks locks;
@@ -83,20 +83,28 @@ public final class ApplySession implements RegionView, AutoCloseable {
   private long term;
   private long lastRevision;
   private long bytes;
+  private long deletionBudget;
   private boolean committed;
 
   /** Whether all mutations so far come from imports and restores. */
   private boolean bulkLoad = true;
 
-  ApplySession(SharedStore store, RegionStore region, RocksView stored, RegionStore.State before) {
+  ApplySession(
+      SharedStore store,
+      RegionStore region,
+      RocksView stored,
+      RegionStore.State before,
+      long deletionBudget) {
+    this.deletionBudget = deletionBudget;
     this.store = store;
     this.region = region;
     this.stored = new StoredVersions(store.cache(), stored);
     this.recordsReplaced = store.database().heads() != null;
     this.before = before;
     this.pending = new PendingVersions(this.stored);
-    this.leases =
-        new PendingLeases(new StoredLeases(store.database(), before.descriptor().id()));
+    this.deletions = new BulkDeletions(store, before.descriptor().id(), pending);
+    this.leases = new PendingLeases(
+        new StoredLeases(store.database(), before.descriptor().id()), deletions::isDetached);
     DedupeCache recent = region.dedupeCache();
     recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
     this.dedupeEntries = new PendingDedupeEntries(
@@ -133,19 +141,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
     List<Outcome> outcomes = new ArrayList<>(commands.commands().size());
     for (LoggedCommand loggedCommand : commands.commands()) {
       ApplyResult applyResult = loggedCommand.apply(this, entryIndex);
-      for (Mutation mutation : applyResult.mutations()) {
-        replaced.add(
-            recordsReplaced && mutation.version().isLive()
-                ? pending.head(mutation.key())
-                : Version.NONE);
-        pending.add(mutation.key(), mutation.version());
-        mutations.add(mutation);
-        if (!(loggedCommand.command() instanceof Restore)) {
-          events.add(mutation);
-        }
-        bytes += 200 + 3 * mutation.key().length() + mutation.version().value().length();
-      }
-      bulkLoad &= applyResult.mutations().isEmpty()
+      addVersions(loggedCommand, applyResult);
+      bulkLoad &= !applyResult.writes()
           || loggedCommand.command() instanceof Import
           || loggedCommand.command() instanceof Restore;
       if (loggedCommand.command() instanceof Restore restore
@@ -171,6 +168,33 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return outcomes;
   }
 
+  /** Adds the mutations and bulk deletions of a command in the order of their sub-revisions. */
+  private void addVersions(LoggedCommand command, ApplyResult result) {
+    List<Mutation> listed = result.mutations();
+    int next = 0;
+    for (BulkDeletion deletion : result.deletions()) {
+      while (next < listed.size() && listed.get(next).version().sub() < deletion.firstSub()) {
+        add(command, listed.get(next++));
+      }
+      deletions.add(deletion, command.idempotencyKey());
+    }
+    while (next < listed.size()) {
+      add(command, listed.get(next++));
+    }
+  }
+
+  private void add(LoggedCommand command, Mutation mutation) {
+    boolean live = mutation.version().isLive();
+    replaced.add(recordsReplaced && live ? pending.head(mutation.key()) : Version.NONE);
+    pending.add(mutation.key(), mutation.version());
+    mutations.add(mutation);
+    if (!(command.command() instanceof Restore)) {
+      events.add(mutation);
+    }
+    bytes += Mutation.weight(mutation.key()) + mutation.version().value().length();
+    deletionBudget -= live ? 0 : Mutation.weight(mutation.key());
+  }
+
   /**
    * Applies an entry that raises the region's epoch, in one write. The session must be new, and cannot be used
    * afterwards.
@@ -184,6 +208,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
   /** Returns all mutations of the session so far, in order. */
   public List<Mutation> mutations() {
     return Collections.unmodifiableList(mutations);
+  }
+
+  /** Returns the deletions whose keys are in no list of this session, see {@link RegionStore#begin(long)}. */
+  public List<BulkDeletion> bulkDeletions() {
+    return pending.deletions();
   }
 
   /** Returns the mutations that are watch events. */
@@ -239,20 +268,23 @@ public final class ApplySession implements RegionView, AutoCloseable {
     Ingestion ingestion = store.ingestion();
     List<Mutation> file = ingestion == null ? List.of() : sortedForIngestion();
     if (ingestion == null || file.isEmpty()) {
-      seal(/* ingested= */ false).writeAlone(store.database(), () -> {});
+      seal(/* ingested= */ false).writeAlone(store.database(), deletions::write);
     } else {
       seal(/* ingested= */ true)
           .writeAlone(
-              store.database(), () -> ingestion.ingest(before.descriptor().id(), file));
+              store.database(), batch -> ingestion.ingest(before.descriptor().id(), file));
     }
     finishCommit(shown);
   }
 
   /**
    * Returns the write that {@link #commit()} would make. If the caller makes it, it must call {@link #finishCommit}. The
-   * session may be closed before both.
+   * session may be closed before both. It must have no {@link #bulkDeletions}.
    */
   public SharedWrite prepareCommit() {
+    if (!deletions.isEmpty()) {
+      throw new IllegalStateException("a bulk deletion cannot share a write");
+    }
     return seal(/* ingested= */ false);
   }
 
@@ -319,15 +351,15 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   private void updateMemory(RegionMeta.Position position) {
-    if (events.size() == mutations.size()) {
+    if (events.size() == mutations.size() && deletions.isEmpty()) {
       region.counts().applied(mutations, lastRevision);
     } else {
-      // Restored keys appear in the past.
+      // Restored keys appear in the past, and the keys of a bulk deletion are not listed.
       region.counts().reset(lastRevision);
     }
     for (int i = 0; i < mutations.size(); i++) {
       Mutation mutation = mutations.get(i);
-      if (bulkLoad) {
+      if (bulkLoad || !deletions.isEmpty()) {
         store.cache().remove(mutation.key());
       } else {
         store.cache().written(mutation.key(), mutation.version(), marked.get(i));
@@ -364,7 +396,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
               : ChangeRecord.encode(mutation));
     }
     for (LeaseChange change : leases.changes()) {
-      write(batch, change);
+      LeaseColumnFamily.write(store.database(), batch, id, change);
     }
     if (ingested) {
       batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
@@ -380,35 +412,9 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return batch;
   }
 
-  private void write(WriteBatchEncoder batch, LeaseChange change) {
-    long lease = change.lease();
-    if (change instanceof LeaseChange.Registered registered) {
-      batch.put(
-          store.database().leaseId(),
-          LeaseColumnFamily.registration(before.descriptor().id(), lease),
-          registered.now().encode());
-    } else if (change instanceof LeaseChange.Home ownerChange) {
-      LeaseRecord now = ownerChange.now();
-      if (now == null) {
-        batch.delete(store.database().leaseId(), LeaseColumnFamily.ownedLease(lease));
-      } else {
-        batch.put(store.database().leaseId(), LeaseColumnFamily.ownedLease(lease), now.encode());
-      }
-    } else if (change instanceof LeaseChange.Expiry expiry) {
-      KeyExpiry now = expiry.now();
-      if (now == null) {
-        batch.delete(store.database().leaseId(), LeaseColumnFamily.expiry(expiry.key()));
-      } else {
-        batch.put(store.database().leaseId(), LeaseColumnFamily.expiry(expiry.key()), now.encode());
-      }
-    } else if (change instanceof LeaseChange.Key key) {
-      byte[] place = LeaseColumnFamily.key(lease, key.key());
-      if (key.attached()) {
-        batch.put(store.database().leaseId(), place, new byte[0]);
-      } else {
-        batch.delete(store.database().leaseId(), place);
-      }
-    }
+  @Override
+  public long deletionBudget() {
+    return deletionBudget;
   }
 
   @Override

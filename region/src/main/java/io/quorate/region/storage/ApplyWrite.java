@@ -31,15 +31,15 @@ final class ApplyWrite implements SharedWrite {
   /**
    * Makes a write of its own, unless the replica was merged or destroyed.
    *
-   * @param first runs before it, under the same lock
+   * @param first runs before it, under the same lock; may add records
    */
-  void writeAlone(StoreDatabase database, Runnable first) {
+  void writeAlone(StoreDatabase database, Consumer<WriteBatch> first) {
     if (!begin(region.ownership().acquire())) {
       return;
     }
     boolean written = false;
     try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-      first.run();
+      first.accept(batch);
       database.writeReplayable(batch);
       written = true;
     } finally {

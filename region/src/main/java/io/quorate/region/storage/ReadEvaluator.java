@@ -99,7 +99,7 @@ final class ReadEvaluator {
     }
     ApplyResult applyResult =
         command.apply(now, new ApplyPosition(now.state().position().index(), now.revision() + 1));
-    if (!applyResult.mutations().isEmpty()) {
+    if (applyResult.writes()) {
       return Optional.empty();
     }
     if (applyResult.outcome() instanceof Outcome.Done done) {

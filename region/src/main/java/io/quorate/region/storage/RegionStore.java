@@ -179,7 +179,12 @@ public final class RegionStore {
 
   /** Starts to apply a batch of entries, which are written in one write. */
   public ApplySession begin() {
-    return new ApplySession(store, this, versions, state);
+    return begin(Long.MAX_VALUE);
+  }
+
+  /** Like {@link #begin()}. Ranges beyond the {@link ApplySession#deletionBudget} become bulk deletions. */
+  public ApplySession begin(long deletionBudget) {
+    return new ApplySession(store, this, versions, state, deletionBudget);
   }
 
   /** Returns the newest applied version of the key. A cache hit needs no native call. */

@@ -35,6 +35,12 @@ record RevisionView(
     return gcSafePoint();
   }
 
+  /** Nothing is written through this view, so it needs no list of tombstones. */
+  @Override
+  public long deletionBudget() {
+    return 0;
+  }
+
   @Override
   public LockView locks() {
     return state.locks();

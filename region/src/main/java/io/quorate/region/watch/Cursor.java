@@ -146,6 +146,16 @@ final class Cursor {
     dropQueue();
   }
 
+  /**
+   * Like {@link #lag}, for a live watcher that has sent or queued all its events up to the revision. An idle watcher must
+   * not continue at its last event, which may be compacted.
+   */
+  void lagAfter(long revision) {
+    Event next = queue.peek();
+    markDelivered(next == null ? revision : Math.min(revision, next.revision() - 1));
+    lag();
+  }
+
   private void dropQueue() {
     queue.clear();
     memoryQuota.release(queuedBytes);
@@ -167,6 +177,26 @@ final class Cursor {
     queuedBytes -= sum;
     memoryQuota.release(sum);
     return taken;
+  }
+
+  /**
+   * Tells in a response how far the events are complete after those that were just taken.
+   *
+   * @param bound last revision that locks allow
+   */
+  void describeProgress(
+      WatchResponse.Builder out, List<Event> taken, long bound, long lastRevision) {
+    if (!hasReady(bound)) {
+      // All events that may be sent now were sent. Without events, a resolved revision is sent only
+      // on request.
+      if (!taken.isEmpty() || hasProgress()) {
+        out.setResolved(markDelivered(Math.min(bound, Math.max(lastRevision, takeProgress()))));
+      }
+    } else if (isInsideRevision()) {
+      out.setFragment(true);
+    } else {
+      out.setResolved(sentUpTo.revision());
+    }
   }
 
   /** Returns whether the queue has an event up to the revision. */

@@ -39,6 +39,13 @@ final class Tail {
     bytes = 0;
   }
 
+  /** Drops all batches up to the index, since events of its batch are missing. */
+  void skip(long index) {
+    batches.clear();
+    bytes = 0;
+    from = index;
+  }
+
   void add(long index, List<Event> events) {
     long weight = 0;
     for (Event event : events) {

@@ -7,6 +7,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.command.Mutation;
+import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.order.ResolvedRevision;
 import io.quorate.region.storage.AppliedRestore;
 import io.quorate.region.storage.ChangeRevision;
@@ -97,7 +98,20 @@ public final class WatchHub {
    * @param lastAppliedRevision greatest applied revision
    */
   public void applied(long newIndex, long lastAppliedRevision, List<Mutation> mutations) {
+    applied(newIndex, lastAppliedRevision, mutations, List.of());
+  }
+
+  /** Same, for a batch with bulk deletions. Their watchers continue from disk. */
+  public void applied(
+      long newIndex,
+      long lastAppliedRevision,
+      List<Mutation> mutations,
+      List<BulkDeletion> deletions) {
     synchronized (lock) {
+      for (BulkDeletion deletion : deletions) {
+        watchers.lag(deletion.range(), cursor -> Math.min(lastRevision, bound(cursor)));
+        tail.skip(newIndex);
+      }
       epochState = store.epochState();
       appliedIndex = newIndex;
       lastRevision = lastAppliedRevision;
@@ -301,7 +315,7 @@ public final class WatchHub {
         job = null;
         long bound = bound(cursor);
         taken = cursor.take(limits.sliceBytes(), bound);
-        head(cursor, out, taken, bound);
+        cursor.describeProgress(out, taken, bound, lastRevision);
       } else {
         job = job(cursor);
       }
@@ -361,21 +375,6 @@ public final class WatchHub {
     long upTo =
         scope == CatchUp.Job.Scope.UP_TO_LOCK ? Math.min(lastRevision, bound) : lastRevision;
     return new CatchUp.Job(cursor.sentUpTo(), upTo, appliedIndex, scope);
-  }
-
-  private void head(Cursor cursor, WatchResponse.Builder out, List<Event> taken, long bound) {
-    if (!cursor.hasReady(bound)) {
-      // All events that may be sent now were sent. Without events, a resolved revision is sent only
-      // on request.
-      if (!taken.isEmpty() || cursor.hasProgress()) {
-        out.setResolved(
-            cursor.markDelivered(Math.min(bound, Math.max(lastRevision, cursor.takeProgress()))));
-      }
-    } else if (cursor.isInsideRevision()) {
-      out.setFragment(true);
-    } else {
-      out.setResolved(cursor.sentUpTo().revision());
-    }
   }
 
   private boolean read(Cursor cursor, CatchUp.Job job, WatchResponse.Builder out, WatchSink sink) {

@@ -1,6 +1,7 @@
 package io.quorate.region.watch;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * The watchers of one replica. Indexes them by key range, and tracks which ones wait for a resolved revision and how
@@ -70,6 +72,21 @@ final class WatcherSet {
     meters.behind(change);
     if (behind == 0) {
       tail.forget();
+    }
+  }
+
+  /**
+   * Makes the live watchers of a range continue from disk.
+   *
+   * @param complete returns the revision up to which a watcher has sent or queued all its events
+   */
+  void lag(KeyRange range, ToLongFunction<Cursor> complete) {
+    for (Cursor cursor : cursors) {
+      if (cursor.isLive() && cursor.last() == null && cursor.spec().range().overlaps(range)) {
+        cursor.lagAfter(complete.applyAsLong(cursor));
+        countBehind(1);
+        cursor.connection().schedule(cursor);
+      }
     }
   }
 

@@ -71,6 +71,7 @@ class WatchHubTest {
   private long compacted;
   private Runnable whileReading = () -> {};
   private long revision = 10;
+  private long deletionBudget = Long.MAX_VALUE;
   private int wants;
 
   @BeforeEach
@@ -121,7 +122,7 @@ class WatchHubTest {
 
   private long apply(Command command) {
     revision += 2;
-    try (ApplySession session = store.begin()) {
+    try (ApplySession session = store.begin(deletionBudget)) {
       var unused = session.apply(
           store.appliedIndex() + 1,
           1,
@@ -133,7 +134,8 @@ class WatchHubTest {
                   IdempotencyKey.NONE,
                   command))));
       List<Mutation> written = session.mutations();
-      session.commit(() -> hub.applied(store.appliedIndex(), store.lastRevision(), written));
+      session.commit(() -> hub.applied(
+          store.appliedIndex(), store.lastRevision(), written, session.bulkDeletions()));
       if (session.changesLocks()) {
         hub.unlocked();
       }
@@ -647,6 +649,33 @@ class WatchHubTest {
     turn();
     assertThat(reported(3)).as("from a sub-revision").isEqualTo(expected.subList(3, 5));
     assertThat(last().getResolved()).isEqualTo(deleted);
+  }
+
+  @Test
+  void idleWatcherReadsABulkDeletionFromDiskAfterACompaction() {
+    deletionBudget = 0;
+    put("a", "1");
+    put("b", "2");
+    watch(1, KeyRange.single(Bytes.utf8("b")), revision + 1);
+    put("x", "1");
+    compacted = put("x", "2");
+    long deleted = apply(new DeleteRange(KeyRange.ALL, false));
+    turn();
+    long again = put("b", "3");
+    turn();
+    assertThat(reported(1)).containsExactly("del " + deleted + " b=<2", "put " + again + " b=3<");
+  }
+
+  @Test
+  void bulkDeletionDuringCatchUpIsDelivered() {
+    deletionBudget = 0;
+    long first = put("a", "1");
+    whileReading = () -> {
+      whileReading = () -> {};
+      apply(new DeleteRange(KeyRange.ALL, false));
+    };
+    watch(1, KeyRange.ALL, 1);
+    assertThat(reported(1)).containsExactly("put " + first + " a=1<", "del " + revision + " a=<1");
   }
 
   @Test

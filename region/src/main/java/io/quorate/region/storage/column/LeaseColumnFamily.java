@@ -3,7 +3,9 @@ package io.quorate.region.storage.column;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
+import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.lease.KeyExpiry;
+import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.Registration;
 import io.quorate.region.mvcc.ByteWriter;
@@ -205,6 +207,37 @@ public final class LeaseColumnFamily {
         to.put(entry.key(), entry.value());
       }
       entry.status();
+    }
+  }
+
+  /** Adds the record of a change to a write. */
+  public static void write(
+      StoreDatabase database, WriteBatchEncoder batch, RegionId region, LeaseChange change) {
+    long lease = change.lease();
+    if (change instanceof LeaseChange.Registered registered) {
+      batch.put(
+          database.leaseId(), registration(region, lease), registered.now().encode());
+    } else if (change instanceof LeaseChange.Home ownerChange) {
+      LeaseRecord now = ownerChange.now();
+      if (now == null) {
+        batch.delete(database.leaseId(), ownedLease(lease));
+      } else {
+        batch.put(database.leaseId(), ownedLease(lease), now.encode());
+      }
+    } else if (change instanceof LeaseChange.Expiry expiry) {
+      KeyExpiry now = expiry.now();
+      if (now == null) {
+        batch.delete(database.leaseId(), expiry(expiry.key()));
+      } else {
+        batch.put(database.leaseId(), expiry(expiry.key()), now.encode());
+      }
+    } else if (change instanceof LeaseChange.Key key) {
+      byte[] place = key(lease, key.key());
+      if (key.attached()) {
+        batch.put(database.leaseId(), place, new byte[0]);
+      } else {
+        batch.delete(database.leaseId(), place);
+      }
     }
   }
 

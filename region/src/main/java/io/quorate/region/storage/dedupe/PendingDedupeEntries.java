@@ -120,7 +120,7 @@ public final class PendingDedupeEntries implements DedupeView {
     if (!idempotencyKey.isPresent()) {
       return;
     }
-    if (!applyResult.mutations().isEmpty()) {
+    if (applyResult.writes()) {
       recent.add(
           idempotencyKey, new DedupeResult(loggedCommand.revision(), true, Optional.empty()));
     } else if (loggedCommand.needsDedupeRecord(applyResult)) {
