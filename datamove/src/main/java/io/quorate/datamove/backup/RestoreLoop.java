@@ -182,7 +182,7 @@ public final class RestoreLoop {
           + here + ": another client writes to it");
     }
     // Compact last, since GC could otherwise remove restored versions.
-    retries.run(() -> RestoredHistory.close(client));
+    retries.run(() -> RestoredHistory.close(client, first));
     // From now on the owners of the leases must keep them alive.
     retries.run(() -> LeaseGrants.forEach(
         manifest.leases(),

@@ -11,17 +11,21 @@ import java.util.List;
 final class RestoredHistory {
   private RestoredHistory() {}
 
-  /** Ends all watches of restored regions, and refuses reads and watches of earlier revisions. May be repeated. */
-  static void close(QuorateClient client) {
+  /**
+   * Ends all watches of restored regions, and refuses reads and watches of earlier revisions. May be repeated.
+   *
+   * @param first first revision after the backup
+   */
+  static void close(QuorateClient client, long first) {
     // A watch may have resumed on a replica that was created after the last batch. Restoring a key
     // again writes nothing, but ends the watches of its region.
     for (Located located : client.placement().listRegions().join()) {
-      List<KeyValue> first = client
+      List<KeyValue> oneKey = client
           .range(located.region().range(), RangeOptions.DEFAULT.withLimit(1).withoutCount())
           .join()
           .kvs();
-      client.restore(first).join();
+      client.restore(oneKey).join();
     }
-    Compaction.upTo(client, client.snapshot().join().revision());
+    Compaction.upTo(client, first);
   }
 }

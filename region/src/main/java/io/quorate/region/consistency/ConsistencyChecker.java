@@ -122,7 +122,7 @@ public final class ConsistencyChecker {
             : "the index of newest versions is wrong for "
                 + (unindexed.size() == 1 ? "key " : "keys ")
                 + unindexed.stream().map(Bytes::toString).collect(Collectors.joining(", "))
-                + "; write each key again or put and delete it, then repeat the check";
+                + "; put each key again, delete it if it should not exist, and repeat the check";
       }
       result.complete(computed);
     } catch (RuntimeException e) {

@@ -15,10 +15,10 @@ public record AppliedRestore(Restore command, long revision) {
   }
 
   /**
-   * Returns the least revision at which a watch can start from now on. A migration follows all changes, and its watches continue
+   * Returns the least revision at which a watch can resume from now on. A migration follows all changes, and its watches continue
    * at revisions of the source.
    */
-  public long firstWatchable() {
+  public long firstResumable() {
     return command.newestWins() ? 0 : revision + 1;
   }
 }

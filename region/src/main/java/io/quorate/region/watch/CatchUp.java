@@ -27,8 +27,8 @@ final class CatchUp {
   private final WatchMeters meters;
   private final ScanCache scans;
 
-  /** Least revision after all restored keys. The restore ends with a compaction, which outlasts this replica. */
-  private volatile long firstWatchable;
+  /** A watcher that resumes below this revision has missed restored keys. */
+  private volatile long firstResumable;
 
   CatchUp(RegionStore store, WatchLimits limits, WatchMeters meters, ScanCache scans) {
     this.store = store;
@@ -88,14 +88,14 @@ final class CatchUp {
     }
   }
 
-  /** Refuses reads of the history that a restore has changed. Apply thread only. */
+  /** Refuses to resume watches in the history that a restore has changed. Apply thread only. */
   void restored(AppliedRestore restore) {
-    firstWatchable = Math.max(firstWatchable, restore.firstWatchable());
+    firstResumable = Math.max(firstResumable, restore.firstResumable());
   }
 
-  /** Returns the least revision that is still available. */
-  long least(long compacted) {
-    return Math.max(Math.max(compacted, firstWatchable), store.gcSafePoint());
+  /** Returns the least revision that is still available to a watcher. */
+  long least(WatchSpec spec, long compacted) {
+    return Math.max(Math.max(compacted, spec.resumed() ? firstResumable : 0), store.gcSafePoint());
   }
 
   /**
@@ -104,7 +104,7 @@ final class CatchUp {
    * @param compacted reads below this revision are refused
    */
   Slice read(WatchSpec spec, Job job, long compacted) {
-    if (job.next() < least(compacted)) {
+    if (job.next() < least(spec, compacted)) {
       return Slice.failed(Result.COMPACTED, job);
     }
     long mark = store.readMark();

@@ -454,7 +454,7 @@ public final class WatchHub {
 
   /** Returns the least revision that is still available. */
   private long least(Cursor cursor) {
-    return catchUp.least(compacted(cursor));
+    return catchUp.least(cursor.spec(), compacted(cursor));
   }
 
   private static long compacted(Cursor cursor) {

@@ -138,8 +138,17 @@ public final class KeyExpirer {
 
   /** Responds to a request for the remaining time of a key. The leadership has been confirmed for it. */
   public void respondWithRemainingTime(Call call) {
+    long readMark = context.store().readMark();
     Optional<KeyExpiry> expiry =
         context.store().leases().expiry(call.footprint().keys().get(0));
+    if (!context.ownsKeys(call)) {
+      call.fail(context.errors().epochMismatch());
+      return;
+    }
+    if (!context.store().isWholeSince(readMark)) {
+      call.fail(context.errors().unavailable("replica data changed during the read; retry"));
+      return;
+    }
     if (expiry.isEmpty()) {
       call.respond(
           Response.newBuilder().setKeyTimeToLive(KeyTimeToLiveResponse.getDefaultInstance()));
