@@ -102,7 +102,9 @@ class RegionHostSimulation {
   }
 
   private static void allReplicasShowTheSame(SimRegion region, SimClients clients) {
-    region.scheduler.runFor(SECOND);
+    // A write between the reads would make equal replicas differ.
+    clients.stop();
+    region.scheduler.runFor(2 * SECOND);
     List<Attempt> shown = new ArrayList<>();
     for (int store : region.runningStores()) {
       Request.Builder all = Request.newBuilder()
