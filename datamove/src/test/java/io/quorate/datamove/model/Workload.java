@@ -215,7 +215,7 @@ final class Workload {
         KeyRange.prefix(Requests.IMPORTED.concat(Bytes.utf8(imports.incrementAndGet() + "/")));
     boolean large = random.nextInt(3) == 0;
     Map<Bytes, Bytes> entries = new TreeMap<>();
-    for (int i = large ? 3_500 : 1 + random.nextInt(50); i > 0; i--) {
+    for (int i = large ? 3_700 : 1 + random.nextInt(50); i > 0; i--) {
       entries.put(
           range.start().concat(Bytes.utf8("%0700d".formatted(i))), Bytes.utf8(i + ".".repeat(60)));
     }
