@@ -60,10 +60,11 @@ public final class GcLoop implements AutoCloseable {
    *
    * @param removed number of versions removed since the last compaction
    * @param visited this number at the last check whether a compaction is worthwhile
+   * @param bytes lower bound of their size
    */
-  private record Garbage(long removed, long visited) {
+  private record Garbage(long removed, long visited, long bytes) {
     Garbage and(Garbage more) {
-      return new Garbage(removed + more.removed, visited + more.visited);
+      return new Garbage(removed + more.removed, visited + more.visited, bytes + more.bytes);
     }
   }
 
@@ -222,13 +223,15 @@ public final class GcLoop implements AutoCloseable {
     }
     long visited = pass.looked();
     long gone = pass.removed();
+    long goneBytes = pass.removedBytes();
     long began = System.nanoTime();
     boolean over = pass.step(limits.recordsPerStep());
     pauseAfterStep(began);
     // A step without results still costs a seek.
     records -= Math.max(1, pass.looked() - visited);
     removed += pass.removed() - gone;
-    Garbage since = garbage.merge(id, new Garbage(pass.removed() - gone, 0), Garbage::and);
+    Garbage since = garbage.merge(
+        id, new Garbage(pass.removed() - gone, 0, pass.removedBytes() - goneBytes), Garbage::and);
     if (over) {
       passes.remove(id);
       weigh(region, since, pass);
@@ -248,9 +251,13 @@ public final class GcLoop implements AutoCloseable {
       return;
     }
     RegionId id = region.descriptor().id();
-    garbage.put(id, new Garbage(since.removed(), since.removed()));
+    garbage.put(id, new Garbage(since.removed(), since.removed(), since.bytes()));
     long there = Math.min(since.removed(), pass.removedInFiles());
-    if (limits.isWorthRewriting(there, region.approximateVersions(), region.approximateBytes())) {
+    // Small tombstones can outnumber the large values that they have deleted.
+    boolean halfTheBytes = there > 0 && 2 * since.bytes() >= region.approximateBytes();
+    if (halfTheBytes
+        || limits.isWorthRewriting(
+            there, region.approximateVersions(), region.approximateBytes())) {
       toRewrite.add(id);
     }
   }

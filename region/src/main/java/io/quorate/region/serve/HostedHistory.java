@@ -40,13 +40,9 @@ record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
   @Override
   public long approximateVersions() {
     KeySizeHistogram seen = store.measure(SAMPLE);
-    if (seen.whole() || seen.storedBytes() == 0) {
-      return seen.versions();
-    }
-    // The estimate is far too high if the removed versions were larger than the remaining ones.
-    long estimate =
-        (long) ((double) seen.versions() * store.approximateBytes() / seen.storedBytes());
-    return Math.min(estimate, store.maxVersions());
+    return seen.whole() || seen.storedBytes() == 0
+        ? seen.versions()
+        : (long) ((double) seen.versions() * store.approximateBytes() / seen.storedBytes());
   }
 
   @Override

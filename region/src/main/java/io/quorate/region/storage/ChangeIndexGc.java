@@ -42,6 +42,7 @@ final class ChangeIndexGc implements GcPass.Work {
   private byte[] next;
 
   private long removed;
+  private long removedBytes;
   private long visited;
 
   /** A change with the storage key of its version. */
@@ -99,6 +100,7 @@ final class ChangeIndexGc implements GcPass.Work {
       }
       removeReplaced(spans.values(), atSafePoint, removals);
       removed += removals.written();
+      removedBytes += removals.measuredBytes();
       if (!StoreDatabase.isValid(entry)) {
         return OptionalLong.empty();
       }
@@ -141,7 +143,7 @@ final class ChangeIndexGc implements GcPass.Work {
           versions.next()) {
         // The versions of a key are stored from the newest to the oldest.
         if (Arrays.compareUnsigned(versions.key(), version) > 0) {
-          removals.add(versions.key());
+          removals.add(versions);
         }
       }
     } else if (!replaced.get().equals(ChangeRecord.NOTHING) && replaced.get().revision() <= goal) {
@@ -157,6 +159,11 @@ final class ChangeIndexGc implements GcPass.Work {
   @Override
   public long removed() {
     return removed;
+  }
+
+  @Override
+  public long removedBytes() {
+    return removedBytes;
   }
 
   @Override

@@ -34,6 +34,7 @@ final class FullScanGc implements GcPass.Work {
   private byte @Nullable [] tombstone;
 
   private long removed;
+  private long removedBytes;
   private long visited;
 
   FullScanGc(
@@ -63,7 +64,7 @@ final class FullScanGc implements GcPass.Work {
       seek(version);
       int seen = 0;
       while (version.isValid() && seen < records) {
-        scan(version.key(), removals);
+        scan(version, removals);
         seen++;
         version.next();
       }
@@ -74,6 +75,7 @@ final class FullScanGc implements GcPass.Work {
       }
       removals.write();
       removed += removals.written();
+      removedBytes += removals.measuredBytes();
       visited += seen;
       return done ? OptionalLong.empty() : OptionalLong.of(0);
     }
@@ -91,7 +93,8 @@ final class FullScanGc implements GcPass.Work {
     }
   }
 
-  private void scan(byte[] place, Removals removals) {
+  private void scan(RocksIterator version, Removals removals) {
+    byte[] place = version.key();
     byte[] last = at;
     if (last == null || !VersionKey.sameKey(last, place)) {
       removeTombstone(removals);
@@ -104,7 +107,7 @@ final class FullScanGc implements GcPass.Work {
       return;
     }
     if (shown) {
-      removals.add(place);
+      removals.add(version);
     } else {
       shown = true;
       tombstone = VersionKey.isTombstone(place) ? place : null;
@@ -122,6 +125,11 @@ final class FullScanGc implements GcPass.Work {
   @Override
   public long removed() {
     return removed;
+  }
+
+  @Override
+  public long removedBytes() {
+    return removedBytes;
   }
 
   @Override

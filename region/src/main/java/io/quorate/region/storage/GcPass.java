@@ -63,6 +63,9 @@ public final class GcPass {
     /** Returns the number of versions removed so far. */
     long removed();
 
+    /** Returns a lower bound of the size of their values. */
+    long removedBytes();
+
     /** Returns the number of records visited so far. */
     long visited();
   }
@@ -193,6 +196,11 @@ public final class GcPass {
   /** Returns the number of versions removed so far. */
   public long removed() {
     return work.removed();
+  }
+
+  /** Returns a lower bound of the size of their values. It covers deleted keys. */
+  public long removedBytes() {
+    return work.removedBytes();
   }
 
   /** Returns the number of records visited so far. */

@@ -157,11 +157,6 @@ public final class RegionStore {
     return store.database().approximateBytes(descriptor().range());
   }
 
-  /** Returns an upper bound of the number of versions, including removed ones that still take space. */
-  public long maxVersions() {
-    return store.database().maxVersions(descriptor().range());
-  }
-
   /**
    * Returns the greatest applied revision whose locks are in {@link #locks}. Apply changes the table after the data, so a read
    * that waits for no applied index must not be at a later revision.

@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import java.util.ArrayList;
 import java.util.List;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /** The deletions of one step of garbage collection, written in batches and in their order. Not thread-safe. */
@@ -16,6 +17,7 @@ final class Removals {
   private final List<byte[]> versions = new ArrayList<>();
   private final List<byte[]> tombstones = new ArrayList<>();
   private long written;
+  private long measuredBytes;
 
   Removals(SharedStore store, ReplicaIndex heads, RegionStore.Mark mark) {
     this.store = store;
@@ -27,6 +29,18 @@ final class Removals {
   void add(byte[] version) {
     versions.add(version);
     writeIfFull();
+  }
+
+  /** Removes the version that the iterator is on, and counts its size. */
+  void add(RocksIterator versions) {
+    // Returns the whole length, and copies only what fits.
+    measuredBytes += versions.value(new byte[1]);
+    add(versions.key());
+  }
+
+  /** Returns the size of the removed values that were read. */
+  long measuredBytes() {
+    return measuredBytes;
   }
 
   /** Removes a tombstone that may be the newest version of its key. All versions under it must have been added. */

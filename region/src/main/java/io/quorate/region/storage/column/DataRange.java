@@ -6,7 +6,6 @@ import io.quorate.model.Keyspace;
 import io.quorate.region.mvcc.VersionKey;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ToLongFunction;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Range;
@@ -53,38 +52,22 @@ public final class DataRange {
    * in the memtables of all ranges.
    */
   static long removals(RocksDB db, ColumnFamilyHandle data, KeyRange range) {
-    return sum(db, data, range, "deletes", LiveFileMetaData::numDeletions);
-  }
-
-  /** Counts the versions in the memtables and in the files that overlap the range, removed ones included. Reads only metadata. */
-  static long maxVersions(RocksDB db, ColumnFamilyHandle data, KeyRange range) {
-    return sum(db, data, range, "entries", LiveFileMetaData::numEntries)
-        - removals(db, data, range);
-  }
-
-  /** @param counted what the properties of the memtables count */
-  private static long sum(
-      RocksDB db,
-      ColumnFamilyHandle data,
-      KeyRange range,
-      String counted,
-      ToLongFunction<LiveFileMetaData> ofFile) {
     byte[] from = lower(range);
     byte[] to = upper(range.end());
     try {
-      long sum = db.getLongProperty(data, "rocksdb.num-" + counted + "-active-mem-table")
-          + db.getLongProperty(data, "rocksdb.num-" + counted + "-imm-mem-tables");
+      long removals = db.getLongProperty(data, "rocksdb.num-deletes-active-mem-table")
+          + db.getLongProperty(data, "rocksdb.num-deletes-imm-mem-tables");
       byte[] family = data.getName();
       for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
         if (Arrays.equals(file.columnFamilyName(), family)
             && Arrays.compareUnsigned(file.smallestKey(), to) < 0
             && Arrays.compareUnsigned(file.largestKey(), from) >= 0) {
-          sum += ofFile.applyAsLong(file);
+          removals += file.numDeletions();
         }
       }
-      return sum;
+      return removals;
     } catch (RocksDBException e) {
-      throw StoreDatabase.failed("counting " + counted + " in " + range, e);
+      throw StoreDatabase.failed("counting deletions in " + range, e);
     }
   }
 }

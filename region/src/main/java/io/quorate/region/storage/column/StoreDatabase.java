@@ -233,11 +233,6 @@ public final class StoreDatabase implements AutoCloseable {
     return DataRange.bytes(db, data, range);
   }
 
-  /** Returns an upper bound of the number of the range's versions, see {@link DataRange#maxVersions}. */
-  public long maxVersions(KeyRange range) {
-    return DataRange.maxVersions(db, data, range);
-  }
-
   /** Counts deletions that are not compacted yet, see {@link DataRange#removals}. */
   public long removals(KeyRange range) {
     return DataRange.removals(db, data, range);
