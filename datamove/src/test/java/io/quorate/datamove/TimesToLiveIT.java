@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.placement.BarrierKeeper;
+import io.quorate.client.placement.HistoryClient;
 import io.quorate.datamove.backup.BackupLoop;
 import io.quorate.datamove.backup.RestoreLoop;
 import io.quorate.datamove.mirror.ClusterTarget;
@@ -45,9 +46,16 @@ class TimesToLiveIT {
             .isPresent());
       }
 
+      // A restore is refused while the mirror holds its barrier.
+      HistoryClient history = source.client().placement().history();
+      history
+          .show()
+          .join()
+          .getBarriersList()
+          .forEach(held -> history.release(held.getName()).join());
       long revision = from.snapshot().revision();
-      BarrierKeeper restore = BarrierKeeper.hold(
-          source.client().placement().history(), Protocol.RESTORE_BARRIER, "test", revision, HOUR);
+      BarrierKeeper restore =
+          BarrierKeeper.hold(history, Protocol.RESTORE_BARRIER, "test", revision, HOUR);
       source
           .client()
           .restore(

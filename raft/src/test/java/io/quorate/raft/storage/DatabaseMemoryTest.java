@@ -53,8 +53,11 @@ class DatabaseMemoryTest {
           database.write(batch);
         }
         long buffers = (long) database.property("rocksdb.cur-size-all-mem-tables");
-        assertThat(database.property("rocksdb.block-cache-usage"))
-            .isGreaterThanOrEqualTo(buffers * 0.9 - MB);
+        double cached = database.property("rocksdb.block-cache-usage");
+        // A flush may free a buffer between the reads.
+        assertThat(cached)
+            .isGreaterThanOrEqualTo(
+                database.property("rocksdb.cur-size-all-mem-tables") * 0.9 - MB);
         greatest = Math.max(greatest, buffers);
       }
       assertThat(greatest).isBetween(config.writeBufferBytes() / 8, config.writeBufferBytes());
