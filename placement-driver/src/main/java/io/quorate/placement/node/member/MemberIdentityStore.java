@@ -10,11 +10,13 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberIdentityStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberIdentityStore.class);
+  private static final Duration VOTER_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration VOTER_RETRY_PAUSE = Duration.ofMillis(500);
   private static final String IDENTITY_FILE = "IDENTITY";
 
   private final DataDirectory directory;
@@ -63,6 +67,20 @@ public final class MemberIdentityStore implements AutoCloseable {
     }
   }
 
+  /** Requests the states of the other members, repeatedly if a voter is needed: it may be starting or busy. */
+  private static Map<Long, MembersResponse> awaitVoter(
+      PlacementConfig config, Supplier<Map<Long, MembersResponse>> others) {
+    long deadlineNanos = System.nanoTime() + VOTER_TIMEOUT.toNanos();
+    Map<Long, MembersResponse> states = others.get();
+    while (NewIdentity.lacksVoter(config, states)
+        && System.nanoTime() - deadlineNanos < 0
+        && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(VOTER_RETRY_PAUSE.toNanos());
+      states = others.get();
+    }
+    return states;
+  }
+
   private static Identity readOrCreate(
       DataDirectory directory,
       PlacementConfig config,
@@ -71,7 +89,7 @@ public final class MemberIdentityStore implements AutoCloseable {
       throws IOException {
     Optional<byte[]> stored = directory.readIdentity();
     if (stored.isEmpty()) {
-      Identity created = NewIdentity.of(config, others.get(), draw);
+      Identity created = NewIdentity.of(config, awaitVoter(config, others), draw);
       write(directory, created);
       if (!created.rebuild().isEmpty()) {
         LOG.warn(

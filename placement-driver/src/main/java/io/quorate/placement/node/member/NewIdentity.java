@@ -29,7 +29,7 @@ final class NewIdentity {
    * @throws PlacementStartException if the member must join a group and none of its voters has responded
    */
   static Identity of(PlacementConfig config, Map<Long, MembersResponse> others, LongSupplier draw) {
-    if (config.rejoin() && others.values().stream().noneMatch(NewIdentity::isVoter)) {
+    if (lacksVoter(config, others)) {
       throw new PlacementStartException(
           "PD member " + config.memberId()
               + " must join an existing group, but none of its voters responds: check --peers, and start them first");
@@ -68,6 +68,11 @@ final class NewIdentity {
         /* joining= */ configured.size() > 1,
         knownVoters,
         addresses);
+  }
+
+  /** Returns whether the member must join a group, and none of its voters has responded. */
+  static boolean lacksVoter(PlacementConfig config, Map<Long, MembersResponse> others) {
+    return config.rejoin() && others.values().stream().noneMatch(NewIdentity::isVoter);
   }
 
   /** Older versions report no state. */
