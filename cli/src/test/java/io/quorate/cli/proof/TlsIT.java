@@ -404,10 +404,10 @@ class TlsIT {
       client.txn().then(TxnOp.get(Bytes.utf8("a/1"))).commit().join();
       assertThatThrownBy(
               () -> client.txn().then(TxnOp.get(Bytes.utf8("b"))).commit().join())
-          .hasRootCauseMessage(DENIED);
+          .hasRootCauseMessage(DENIED + ": user alice has no read permission for key b");
       assertThatThrownBy(
               () -> client.watch(Bytes.utf8("b"), update -> {}).done().join())
-          .hasRootCauseMessage(DENIED);
+          .hasRootCauseMessage(DENIED + ": user alice has no read permission for key b");
     }
   }
 
