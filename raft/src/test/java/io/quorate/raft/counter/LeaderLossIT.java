@@ -51,9 +51,12 @@ class LeaderLossIT {
       cluster.stop(3);
       GROUPS.forEach(group -> cluster.add(group, "n", 1));
       cluster.partition().isolate(3);
-      CounterStore restarted = cluster.restart(3, GROUPS);
-      assertThat(restarted.host().pendingStartup()).contains("20 of 20 replicas");
+      assertThat(cluster.restart(3, GROUPS).host().pendingStartup()).contains("20 of 20 replicas");
+      // A stream that outlived the partition could have lost only its first frames, which TCP never
+      // does.
+      cluster.stop(3);
       cluster.partition().heal();
+      CounterStore restarted = cluster.restart(3, GROUPS);
       await().atMost(ELECTION).until(() -> restarted.host().pendingStartup().isEmpty());
       GROUPS.forEach(group -> assertThat(restarted.counters(group).value("n")).isEqualTo(2));
     }
