@@ -140,16 +140,21 @@ class ChangeSinksIT {
       Command third = changes(options);
       mark("3");
       readUntil(consumer, records, "3", third);
+      Map<Bytes, KeyValue> expected = new TreeMap<>();
+      client
+          .range(KeyRange.ALL)
+          .join()
+          .kvs()
+          .forEach(kv -> expected.put(
+              kv.key(), new KeyValue(kv.key(), kv.value(), 0, kv.modRevision(), kv.version(), 0)));
+      // The marks are in at most two of the three partitions.
+      long deadline = System.nanoTime() + TIMEOUT.toNanos();
+      while (!apply(records).equals(expected) && System.nanoTime() - deadline < 0) {
+        consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+      }
       third.exitCode.cancel(true);
+      assertThat(apply(records)).isEqualTo(expected);
     }
-    Map<Bytes, KeyValue> expected = new TreeMap<>();
-    client
-        .range(KeyRange.ALL)
-        .join()
-        .kvs()
-        .forEach(kv -> expected.put(
-            kv.key(), new KeyValue(kv.key(), kv.value(), 0, kv.modRevision(), kv.version(), 0)));
-    assertThat(apply(records)).isEqualTo(expected);
   }
 
   /** Writes the last change of a round to each region. */
