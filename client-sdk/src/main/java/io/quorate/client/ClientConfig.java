@@ -15,11 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Settings of a client. Start from {@link #of} and change what is needed.
+ * Settings of a client. Start from {@link #builder}, or from {@link #of} for the defaults.
  *
  * @param placement addresses of some or all members of the PD group
  * @param clusterId id that the cluster must have; 0 accepts any cluster
@@ -72,7 +71,8 @@ public record ClientConfig(
     if (placement.isEmpty()) {
       throw new IllegalArgumentException("at least one placement driver address is needed");
     }
-    if (requestTimeout.isNegative() || requestTimeout.isZero() || attemptTimeout.isZero()) {
+    if (requestTimeout.compareTo(Duration.ZERO) <= 0
+        || attemptTimeout.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException("timeouts must be above zero");
     }
     if (scanParallelism < 1 || pageKeys < 1 || callbackThreads < 1 || maxRequestBytes < 1) {
@@ -124,28 +124,24 @@ public record ClientConfig(
         RequestTracer.NONE);
   }
 
-  /** Returns the defaults: 10 s per request, 1.5 s per attempt, etcd's request size limit, no metrics. */
+  /** Returns a builder with the defaults: 10 s per request, 1.5 s per attempt, no metrics. */
+  public static Builder builder(List<Endpoint> placement) {
+    return new Builder(placement);
+  }
+
+  /** Same as {@link #builder(List)}, for addresses in the form {@code host:port,host:port}. */
+  public static Builder builder(String placementAddresses) {
+    return builder(Endpoint.parseList(placementAddresses));
+  }
+
+  /** Returns a builder with these settings. */
+  public Builder toBuilder() {
+    return new Builder(this);
+  }
+
+  /** Returns the defaults of {@link #builder(List)}. */
   public static ClientConfig of(List<Endpoint> placement) {
-    return new ClientConfig(
-        placement,
-        0,
-        Optional.empty(),
-        Duration.ofSeconds(10),
-        Duration.ofMillis(1500),
-        Protocol.MAX_REQUEST_BYTES,
-        StoreLimits.defaults(),
-        16,
-        1000,
-        RetryPolicy.defaults(),
-        TransportConfig.defaults(),
-        Math.max(2, Runtime.getRuntime().availableProcessors()),
-        Optional.empty(),
-        Optional.empty(),
-        WatchLimits.defaults(),
-        true,
-        TransactionLimits.defaults(),
-        0,
-        step -> true);
+    return builder(placement).build();
   }
 
   /** Same as {@link #of(List)}, for addresses in the form {@code host:port,host:port}. */
@@ -154,12 +150,12 @@ public record ClientConfig(
   }
 
   public ClientConfig withClusterId(long id) {
-    return with(builder -> builder.clusterId = id);
+    return toBuilder().clusterId(id).build();
   }
 
   /** Sets the identity of the client and its proof. */
   public ClientConfig withCredentials(Credentials proof) {
-    return with(builder -> builder.credentials = Optional.of(proof));
+    return toBuilder().credentials(proof).build();
   }
 
   /** Returns the user name for messages. Permissions depend on the token, not on this name. */
@@ -171,53 +167,50 @@ public record ClientConfig(
   }
 
   public ClientConfig withTimeouts(Duration request, Duration attempt) {
-    return with(builder -> {
-      builder.requestTimeout = request;
-      builder.attemptTimeout = attempt;
-    });
+    return toBuilder().requestTimeout(request).attemptTimeout(attempt).build();
   }
 
   public ClientConfig withMaxRequestBytes(int bytes) {
-    return with(builder -> builder.maxRequestBytes = bytes);
+    return toBuilder().maxRequestBytes(bytes).build();
   }
 
   public ClientConfig withLimits(StoreLimits ofStores) {
-    return with(builder -> builder.limits = ofStores);
+    return toBuilder().limits(ofStores).build();
   }
 
   public ClientConfig withPageKeys(int keys) {
-    return with(builder -> builder.pageKeys = keys);
+    return toBuilder().pageKeys(keys).build();
   }
 
   /** Sets the policy after a failed attempt. */
   public ClientConfig withRetry(RetryPolicy policy) {
-    return with(builder -> builder.retry = policy);
+    return toBuilder().retry(policy).build();
   }
 
   /** Sets the maximum number of regions that one range request reads at the same time. */
   public ClientConfig withScanParallelism(int regions) {
-    return with(builder -> builder.scanParallelism = regions);
+    return toBuilder().scanParallelism(regions).build();
   }
 
   /** Sets the number of threads that complete futures, unless an executor is given. */
   public ClientConfig withCallbackThreads(int threads) {
-    return with(builder -> builder.callbackThreads = threads);
+    return toBuilder().callbackThreads(threads).build();
   }
 
   public ClientConfig withTransport(TransportConfig config) {
-    return with(builder -> builder.transport = config);
+    return toBuilder().transport(config).build();
   }
 
   public ClientConfig withCallbackExecutor(Executor executor) {
-    return with(builder -> builder.callbackExecutor = Optional.of(executor));
+    return toBuilder().callbackExecutor(executor).build();
   }
 
   public ClientConfig withMetrics(MeterRegistry registry) {
-    return with(builder -> builder.metrics = Optional.of(registry));
+    return toBuilder().metrics(registry).build();
   }
 
   public ClientConfig withWatch(WatchLimits ofWatches) {
-    return with(builder -> builder.watch = ofWatches);
+    return toBuilder().watch(ofWatches).build();
   }
 
   /**
@@ -237,56 +230,183 @@ public record ClientConfig(
   }
 
   public ClientConfig withRetriedWrites(boolean repeats) {
-    return with(builder -> builder.retriesWrites = repeats);
+    return toBuilder().retriesWrites(repeats).build();
   }
 
   public ClientConfig withTransactions(TransactionLimits ofTransactions) {
-    return with(builder -> builder.transactions = ofTransactions);
+    return toBuilder().transactions(ofTransactions).build();
   }
 
   public ClientConfig withNearStore(long id) {
-    return with(builder -> builder.nearStore = id);
+    return toBuilder().nearStore(id).build();
   }
 
   /** Traces requests, for example by {@link io.quorate.client.trace.OpenTelemetryTracer}. */
   public ClientConfig withTracer(RequestTracer spans) {
-    return with(builder -> builder.tracer = spans);
+    return toBuilder().tracer(spans).build();
   }
 
   /** Sets the hook for tests of interrupted commits, see {@link #commitSteps}. */
   public ClientConfig withCommitSteps(Predicate<CommitStep> stepFilter) {
-    return with(builder -> builder.commitSteps = stepFilter);
+    return toBuilder().commitSteps(stepFilter).build();
   }
 
-  private ClientConfig with(Consumer<Builder> change) {
-    Builder builder = new Builder();
-    change.accept(builder);
-    return builder.finish();
-  }
+  /** Collects the settings of a client. {@link ClientConfig} describes each of them. Not thread-safe. */
+  public static final class Builder {
+    private List<Endpoint> placement;
+    private long clusterId;
+    private Optional<Credentials> credentials = Optional.empty();
+    private Duration requestTimeout = Duration.ofSeconds(10);
+    private Duration attemptTimeout = Duration.ofMillis(1500);
+    private int maxRequestBytes = Protocol.MAX_REQUEST_BYTES;
+    private StoreLimits limits = StoreLimits.defaults();
+    private int scanParallelism = 16;
+    private int pageKeys = 1000;
+    private RetryPolicy retry = RetryPolicy.defaults();
+    private TransportConfig transport = TransportConfig.defaults();
+    private int callbackThreads = Math.max(2, Runtime.getRuntime().availableProcessors());
+    private Optional<Executor> callbackExecutor = Optional.empty();
+    private Optional<MeterRegistry> metrics = Optional.empty();
+    private WatchLimits watch = WatchLimits.defaults();
+    private boolean retriesWrites = true;
+    private TransactionLimits transactions = TransactionLimits.defaults();
+    private long nearStore;
+    private Predicate<CommitStep> commitSteps = step -> true;
+    private RequestTracer tracer = RequestTracer.NONE;
 
-  /** Mutable copy of the settings. Not thread-safe; used within one call. */
-  private final class Builder {
-    private long clusterId = ClientConfig.this.clusterId;
-    private Optional<Credentials> credentials = ClientConfig.this.credentials;
-    private Duration requestTimeout = ClientConfig.this.requestTimeout;
-    private Duration attemptTimeout = ClientConfig.this.attemptTimeout;
-    private int maxRequestBytes = ClientConfig.this.maxRequestBytes;
-    private StoreLimits limits = ClientConfig.this.limits;
-    private RetryPolicy retry = ClientConfig.this.retry;
-    private int scanParallelism = ClientConfig.this.scanParallelism;
-    private int callbackThreads = ClientConfig.this.callbackThreads;
-    private int pageKeys = ClientConfig.this.pageKeys;
-    private TransportConfig transport = ClientConfig.this.transport;
-    private Optional<Executor> callbackExecutor = ClientConfig.this.callbackExecutor;
-    private Optional<MeterRegistry> metrics = ClientConfig.this.metrics;
-    private WatchLimits watch = ClientConfig.this.watch;
-    private boolean retriesWrites = ClientConfig.this.retriesWrites;
-    private TransactionLimits transactions = ClientConfig.this.transactions;
-    private long nearStore = ClientConfig.this.nearStore;
-    private Predicate<CommitStep> commitSteps = ClientConfig.this.commitSteps;
-    private RequestTracer tracer = ClientConfig.this.tracer;
+    private Builder(List<Endpoint> placement) {
+      this.placement = placement;
+    }
 
-    ClientConfig finish() {
+    private Builder(ClientConfig from) {
+      placement = from.placement;
+      clusterId = from.clusterId;
+      credentials = from.credentials;
+      requestTimeout = from.requestTimeout;
+      attemptTimeout = from.attemptTimeout;
+      maxRequestBytes = from.maxRequestBytes;
+      limits = from.limits;
+      scanParallelism = from.scanParallelism;
+      pageKeys = from.pageKeys;
+      retry = from.retry;
+      transport = from.transport;
+      callbackThreads = from.callbackThreads;
+      callbackExecutor = from.callbackExecutor;
+      metrics = from.metrics;
+      watch = from.watch;
+      retriesWrites = from.retriesWrites;
+      transactions = from.transactions;
+      nearStore = from.nearStore;
+      commitSteps = from.commitSteps;
+      tracer = from.tracer;
+    }
+
+    public Builder placement(List<Endpoint> placement) {
+      this.placement = placement;
+      return this;
+    }
+
+    public Builder clusterId(long clusterId) {
+      this.clusterId = clusterId;
+      return this;
+    }
+
+    public Builder credentials(Credentials credentials) {
+      this.credentials = Optional.of(credentials);
+      return this;
+    }
+
+    public Builder requestTimeout(Duration requestTimeout) {
+      this.requestTimeout = requestTimeout;
+      return this;
+    }
+
+    public Builder attemptTimeout(Duration attemptTimeout) {
+      this.attemptTimeout = attemptTimeout;
+      return this;
+    }
+
+    public Builder maxRequestBytes(int maxRequestBytes) {
+      this.maxRequestBytes = maxRequestBytes;
+      return this;
+    }
+
+    public Builder limits(StoreLimits limits) {
+      this.limits = limits;
+      return this;
+    }
+
+    public Builder scanParallelism(int scanParallelism) {
+      this.scanParallelism = scanParallelism;
+      return this;
+    }
+
+    public Builder pageKeys(int pageKeys) {
+      this.pageKeys = pageKeys;
+      return this;
+    }
+
+    public Builder retry(RetryPolicy retry) {
+      this.retry = retry;
+      return this;
+    }
+
+    public Builder transport(TransportConfig transport) {
+      this.transport = transport;
+      return this;
+    }
+
+    public Builder callbackThreads(int callbackThreads) {
+      this.callbackThreads = callbackThreads;
+      return this;
+    }
+
+    public Builder callbackExecutor(Executor callbackExecutor) {
+      this.callbackExecutor = Optional.of(callbackExecutor);
+      return this;
+    }
+
+    public Builder metrics(MeterRegistry metrics) {
+      this.metrics = Optional.of(metrics);
+      return this;
+    }
+
+    public Builder watch(WatchLimits watch) {
+      this.watch = watch;
+      return this;
+    }
+
+    public Builder retriesWrites(boolean retriesWrites) {
+      this.retriesWrites = retriesWrites;
+      return this;
+    }
+
+    public Builder transactions(TransactionLimits transactions) {
+      this.transactions = transactions;
+      return this;
+    }
+
+    public Builder nearStore(long nearStore) {
+      this.nearStore = nearStore;
+      return this;
+    }
+
+    public Builder commitSteps(Predicate<CommitStep> commitSteps) {
+      this.commitSteps = commitSteps;
+      return this;
+    }
+
+    public Builder tracer(RequestTracer tracer) {
+      this.tracer = tracer;
+      return this;
+    }
+
+    /**
+     * Returns the settings.
+     *
+     * @throws IllegalArgumentException if there is no address, or a timeout or limit is not positive
+     */
+    public ClientConfig build() {
       return new ClientConfig(
           placement,
           clusterId,
