@@ -3,7 +3,6 @@ package io.quorate.cli.server;
 import io.grpc.ChannelCredentials;
 import io.grpc.ServerCredentials;
 import io.quorate.auth.ClusterKey;
-import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.memory.MemoryBudget;
@@ -12,7 +11,6 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
 import io.quorate.placement.node.member.FoundingGuard;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,14 +78,6 @@ public final class PdRunCommand implements Callable<Integer> {
   private int bootstrapStores;
 
   @Option(
-      names = "--auth-token-ttl",
-      paramLabel = "TIME",
-      defaultValue = "5m",
-      description =
-          "Validity of a user's token after its last use. Default: ${DEFAULT-VALUE}, as in etcd.")
-  private Duration authTokenTtl = Duration.ZERO;
-
-  @Option(
       names = "--rebuild",
       paramLabel = "NAME",
       defaultValue = "",
@@ -111,10 +101,7 @@ public final class PdRunCommand implements Callable<Integer> {
   private boolean rejoin;
 
   @Mixin
-  private RetentionOptions retention = new RetentionOptions();
-
-  @Mixin
-  private ShapeOptions shape = new ShapeOptions();
+  private PlacementOptions placement = new PlacementOptions();
 
   @Mixin
   private MemoryOptions memory = new MemoryOptions();
@@ -144,7 +131,7 @@ public final class PdRunCommand implements Callable<Integer> {
                         parsed,
                         PlacementParts.of(listening, connecting, registry, shared)
                             .withCertificates(certificates)
-                            .withTokenTtl(authTokenTtl),
+                            .withTokenTtl(placement.tokenTtl()),
                         FoundingGuard.DELAY),
                     PlacementNode::failure,
                     PlacementNode::trouble,
@@ -168,22 +155,16 @@ public final class PdRunCommand implements Callable<Integer> {
         throw new IllegalArgumentException("--peers contains '" + peer + "': use N@HOST:PORT", e);
       }
     }
-    PlacementConfig defaults = PlacementConfig.defaults(raft.dataDir());
-    return defaults
-        .withSchedules(ScheduleOptions.limits(spec))
-        .withHistory(retention.limits())
+    return placement
+        .applyTo(PlacementConfig.defaults(raft.dataDir()), spec, raft, bootstrapStores)
         .withKeepAlive(server.keepAlive())
-        .withRaftSilence(raft.silence())
         .withSpace(space.space())
-        .withTracer(ConfiguredTracer.get())
         .withMember(
             id,
             HostPort.parse("--listen", listen).toString(),
             advertise.isEmpty() ? "" : HostPort.parse("--advertise", advertise).toString(),
             members)
         .withRebuild(rebuild)
-        .withRejoin(join || rejoin)
-        .withTimings(raft.electionTimeout(), defaults.tick())
-        .withBootstrap(bootstrapStores, shape.shape().keys(), shape.shape().replicas());
+        .withRejoin(join || rejoin);
   }
 }

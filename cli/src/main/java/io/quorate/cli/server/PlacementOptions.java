@@ -1,0 +1,44 @@
+package io.quorate.cli.server;
+
+import io.quorate.client.trace.ConfiguredTracer;
+import io.quorate.placement.node.PlacementConfig;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** Options of a placement driver that do not depend on the form of its process. Filled in by picocli. */
+final class PlacementOptions {
+  @Option(
+      names = "--auth-token-ttl",
+      paramLabel = "TIME",
+      defaultValue = "5m",
+      description =
+          "Validity of a user's token after its last use. Default: ${DEFAULT-VALUE}, as in etcd.")
+  private Duration authTokenTtl = Duration.ZERO;
+
+  @Mixin
+  private RetentionOptions retention = new RetentionOptions();
+
+  @Mixin
+  private ShapeOptions shape = new ShapeOptions();
+
+  Duration tokenTtl() {
+    return authTokenTtl;
+  }
+
+  /**
+   * @param command has the options of {@link ScheduleOptions}
+   * @param bootstrapStores stores that a new cluster waits for
+   */
+  PlacementConfig applyTo(
+      PlacementConfig config, CommandSpec command, RaftProcessOptions raft, int bootstrapStores) {
+    return config
+        .withSchedules(ScheduleOptions.limits(command))
+        .withHistory(retention.limits())
+        .withRaftSilence(raft.silence())
+        .withTracer(ConfiguredTracer.get())
+        .withTimings(raft.electionTimeout(), config.tick())
+        .withBootstrap(bootstrapStores, shape.shape().keys(), shape.shape().replicas());
+  }
+}
