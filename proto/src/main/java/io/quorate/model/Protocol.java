@@ -23,7 +23,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
    * it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 8;
+  public static final int FEATURE_LEVEL_MAX = 9;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
@@ -51,6 +51,9 @@ public final class Protocol {
 
   /** Feature level from which a revocation closes its lease in all regions before it deletes a key. */
   public static final int CLOSED_LEASES = 8;
+
+  /** Feature level from which a deleted range gets its tombstones in short steps, which may begin at any of its keys. */
+  public static final int SHORT_DELETION_STEPS = 9;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
