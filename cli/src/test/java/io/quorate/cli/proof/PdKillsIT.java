@@ -54,6 +54,9 @@ class PdKillsIT {
     awaitDone("add", "2");
     awaitList("3 +waiting +up");
 
+    startStep("add", "3", "copies the log");
+    kill(3);
+    start(3);
     awaitDone("add", "3");
     awaitList("(\\d +(leader|voter) +up.*){3}");
 

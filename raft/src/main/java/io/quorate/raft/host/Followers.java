@@ -17,6 +17,7 @@ import io.quorate.raft.jraft.JraftFields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class Followers {
   /** Set when jraft's node has started. */
   private volatile @Nullable ReplicatorGroup replicators;
 
-  private volatile boolean changing;
+  private final AtomicBoolean changing = new AtomicBoolean();
 
   Followers(Group group, HostParts host) {
     this.group = group;
@@ -56,15 +57,19 @@ final class Followers {
   }
 
   /**
-   * Sets whether this replica is changing the membership. The log is not truncated meanwhile, since a learner that is
-   * being promoted needs it.
+   * Records that this replica changes the membership, and returns false if it already does. The log is not truncated meanwhile,
+   * since a learner that is being promoted needs it.
    */
-  void changing(boolean now) {
-    changing = now;
+  boolean beginChange() {
+    return changing.compareAndSet(false, true);
+  }
+
+  void endChange() {
+    changing.set(false);
   }
 
   boolean isChanging() {
-    return changing;
+    return changing.get();
   }
 
   /**
@@ -72,7 +77,7 @@ final class Followers {
    * leader.
    */
   Optional<Long> replicated() {
-    if (changing || led().isEmpty()) {
+    if (isChanging() || led().isEmpty()) {
       return Optional.empty();
     }
     long lowest = group.appliedIndex();

@@ -38,7 +38,12 @@ final class GroupChanges {
   CompletableFuture<Membership> begin(MembershipChange change) {
     CompletableFuture<Status> ended = new CompletableFuture<>();
     PeerId peer = group.peers().toPeer(change.replica());
-    group.followers().changing(true);
+    // jraft refuses a second change too, but only after a promotion has stopped the replicator that
+    // the first one waits for.
+    if (!group.followers().beginChange()) {
+      return CompletableFuture.failedFuture(
+          new LogException(Kind.BUSY, "another membership change is in progress"));
+    }
     group.sleep().wake();
     waiting.execute(() -> {
       try {
@@ -57,7 +62,7 @@ final class GroupChanges {
     });
     return ended
         .thenCompose(this::applied)
-        .whenComplete((members, e) -> group.followers().changing(false));
+        .whenComplete((members, e) -> group.followers().endChange());
   }
 
   /** Completes the change after it is applied on this replica, so that callers can rely on it. */

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,35 @@ class MembershipIT {
       // stopped.
       cluster.stop(2);
       assertThat(cluster.add(1, "n", 1)).isEqualTo(52);
+    }
+  }
+
+  @Test
+  void aRepeatedPromotionDoesNotDisturbTheOneInProgress() {
+    try (CounterCluster cluster = new CounterCluster(directory, 2, UnaryOperator.identity())) {
+      cluster.create(1, List.of(1L));
+      ReplicaId learner = CounterCluster.replica(2, 1);
+      cluster.store(2).start(new GroupId(1), learner);
+      change(cluster, Kind.ADD_LEARNER, learner);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cluster.store(2).log(1).membership().learners().contains(learner));
+      cluster.stop(2);
+
+      MembershipChange promotion = new MembershipChange(Kind.PROMOTE, learner);
+      CompletableFuture<Membership> first = cluster.leader(1).log(1).change(promotion);
+      // jraft does not report the stop of a replicator that lags by more than ten entries.
+      for (int i = 0; i < 20; i++) {
+        cluster.add(1, "n", 1);
+      }
+      assertThat(cluster.leader(1).log(1).change(promotion)).failsWithin(TIMEOUT);
+      await().atMost(TIMEOUT).until(first::isDone);
+
+      cluster.restart(2, List.of(1L));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> refusal(() -> change(cluster, Kind.PROMOTE, learner)).isEmpty());
+      assertThat(cluster.add(1, "n", 1)).isEqualTo(21);
     }
   }
 
