@@ -133,6 +133,8 @@ class StoreConnectionTest {
       CompletableFuture<String> delayed = submit(connection, 0);
       store.breakStreams();
       assertThat(delayed).succeedsWithin(TIMEOUT).asString().contains("sent=false");
+      // The loop fails the sent requests after the waiting ones.
+      assertThat(loop.submit(() -> {})).succeedsWithin(TIMEOUT);
       assertThat(load.inFlight(RequestKind.GET)).hasValue(AT_OTHER_STORE);
     }
   }
