@@ -64,11 +64,18 @@ final class Disturbances {
         Feature.MERGES,
         () -> operate(Coverage.Path.MERGE, admin.merge(anyRegion().id())));
     all.put(Feature.MOVES, this::move);
+    all.put(Feature.PAUSES, this::pause);
     all.put(Feature.ABSENCES, () -> stop(anyStore(), Coverage.Path.STORE_ABSENCE));
     all.put(Feature.CRASHES, () -> stop(anyStore(), Coverage.Path.STORE_CRASH));
     all.put(Feature.PD_RESTARTS, this::restartPd);
     all.put(Feature.CORRUPT_FILES, () -> corruptFiles(anyStore()));
-    all.put(Feature.FAILING_WRITES, () -> failWrites(anyStore()));
+    all.put(Feature.FAILING_WRITES, () -> {
+      if (random.nextBoolean() && ImmutableFiles.areSupportedIn(run.directory())) {
+        failWrites(anyStore());
+      } else {
+        removeDirectory(anyStore());
+      }
+    });
     all.keySet().retainAll(run.features());
     return List.copyOf(all.values());
   }
@@ -121,6 +128,16 @@ final class Disturbances {
     }
   }
 
+  /** Pauses the clients until regions sleep. */
+  private void pause() throws Exception {
+    run.history().note("pause of the clients");
+    workload.pause(() -> {
+      if (awaitOrGiveUp(run.cluster()::hasSleepingReplicas)) {
+        run.coverage().reached(Coverage.Path.SLEEP);
+      }
+    });
+  }
+
   private void stop(int store, Coverage.Path how) {
     run.cluster().assertHealthy(store);
     run.history().note(how + " of store " + store);
@@ -140,22 +157,47 @@ final class Disturbances {
 
   private void restartPd() {
     run.history().note("restart of PD");
-    processes.stopPd(1);
-    processes.startPd(1);
+    run.cluster().restartPd();
     run.coverage().reached(Coverage.Path.PD_RESTART);
   }
 
-  /** Takes the directory of a running store's database away, so that it can neither create nor open a file. */
-  private void failWrites(int store) throws IOException {
+  /** Makes writes to some files of a running store fail, also to those that it has open. */
+  private void failWrites(int store) throws Exception {
     run.cluster().assertHealthy(store);
-    run.history().note("failing writes on store " + store);
+    double share = random.nextDouble(0.3, 1.3);
+    List<Path> files = ImmutableFiles.list(run.cluster().database(store)).stream()
+        .filter(file -> random.nextDouble() < share)
+        .toList();
+    run.history()
+        .note("failing writes on store " + store + " to "
+            + files.stream().map(Path::getFileName).toList());
+    try {
+      ImmutableFiles.set(files);
+      awaitRequests();
+      run.cluster().store(store).engine().database().flush();
+    } catch (DiskFailedException e) {
+      run.coverage().reached(Coverage.Path.STOP_BY_FAILED_WRITE);
+    } finally {
+      try {
+        processes.killStore(store);
+      } finally {
+        ImmutableFiles.clear(run.cluster().database(store));
+      }
+      processes.startStore(store);
+    }
+  }
+
+  /** Takes the directory of a running store's database away, so that it can neither create nor open a file. */
+  private void removeDirectory(int store) throws IOException {
+    run.cluster().assertHealthy(store);
+    run.history().note("missing directory on store " + store);
     Path database = run.cluster().database(store);
     Path away = Files.move(database, run.directory().resolve("away"));
     try {
       awaitRequests();
       run.cluster().store(store).engine().database().flush();
     } catch (DiskFailedException e) {
-      run.coverage().reached(Coverage.Path.STOP_BY_FAILED_WRITE);
+      run.coverage().reached(Coverage.Path.STOP_BY_MISSING_DIRECTORY);
     } finally {
       processes.killStore(store);
       // Snapshots and spooled responses create their directories again.

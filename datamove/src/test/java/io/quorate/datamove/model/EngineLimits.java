@@ -24,7 +24,10 @@ final class EngineLimits {
             usual.regionThreads(),
             usual.readerThreads(),
             usual.maxQueuedReads(),
-            usual.store().withCountedBlockKeys(oneOf(random, 2, 16, 256)),
+            usual
+                .store()
+                .withCountedBlockKeys(oneOf(random, 2, 16, 256))
+                .withIngestBytes(oneOf(random, 1, 512 << 10)),
             usual.tick(),
             usual.moves(),
             new CleaningLimits(

@@ -5,16 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.placement.history.HistoryLimits;
+import io.quorate.placement.history.Retention;
 import io.quorate.region.split.SplitLimits;
+import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The cluster of one run, with limits that the seed draws from tiny to default. Thread-safe. */
 final class ModelCluster implements AutoCloseable {
@@ -25,9 +33,15 @@ final class ModelCluster implements AutoCloseable {
   private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Map<Integer, QuorateClient> nearClients = new ConcurrentHashMap<>();
   private final QuorateClient client;
+  private final Queue<MeterRegistry> meters = new ConcurrentLinkedQueue<>();
+  private volatile HistoryLimits history;
 
-  ModelCluster(Path directory, Random random) {
+  ModelCluster(Path directory, Set<Feature> features, Random random) {
     this.directory = directory;
+    this.history =
+        features.contains(Feature.RETENTION) ? shortRetention(random) : HistoryLimits.defaults();
+    // An idle region sleeps after two election timeouts.
+    Duration election = Duration.ofMillis(oneOf(random, 600, 1_000));
     long cacheBytes = oneOf(random, 0, 8 << 10, 64 << 20);
     long requestBytes = oneOf(random, 16 << 20, 64 << 20);
     long splitKeys = oneOf(random, 2_000, 1_000_000);
@@ -42,7 +56,10 @@ final class ModelCluster implements AutoCloseable {
             .sorted()
             .mapToObj(Requests::key)
             .toList())
+        .storeMeters(this::newMeters)
+        .configurePds(config -> config.withHistory(history))
         .configureStores(config -> config
+            .withRaft(new StoreConfig.RaftTimings(election, election.dividedBy(5)))
             .withBounds(cacheBytes, config.limits().withMemory(requestBytes, Duration.ofSeconds(1)))
             .withHeartbeats(Duration.ofMillis(200), Duration.ofSeconds(1))
             .withSplit(config
@@ -54,6 +71,19 @@ final class ModelCluster implements AutoCloseable {
                 .withWriteBufferBytes(bufferBytes, bufferBytes / 4)));
     this.processes = EngineLimits.draw(builder, random).start();
     this.client = processes.client();
+  }
+
+  private static HistoryLimits shortRetention(Random random) {
+    Retention retention = random.nextBoolean()
+        ? new Retention(Retention.Mode.PERIODIC, oneOf(random, 500, 3_000))
+        : new Retention(Retention.Mode.REVISION, oneOf(random, 20, 300));
+    return new HistoryLimits(retention, 100, 200, 200);
+  }
+
+  private MeterRegistry newMeters() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    meters.add(registry);
+    return registry;
   }
 
   static int oneOf(Random random, int... values) {
@@ -82,6 +112,25 @@ final class ModelCluster implements AutoCloseable {
         id -> Grpc.newChannelBuilder(
                 processes.storeAddress(id), InsecureChannelCredentials.create())
             .build());
+  }
+
+  void restartPd() {
+    processes.stopPd(1);
+    processes.startPd(1);
+  }
+
+  /** Restarts PD with a retention that is longer than the run, and returns the compacted revision. */
+  long endShortRetention() {
+    history = HistoryLimits.defaults();
+    restartPd();
+    processes.awaitReady(Run.TIMEOUT);
+    return client.placement().history().show().join().getCompacted();
+  }
+
+  boolean hasSleepingReplicas() {
+    return meters.stream()
+        .flatMap(registry -> registry.find("quorate.raft.sleeping").gauges().stream())
+        .anyMatch(gauge -> gauge.value() > 0);
   }
 
   StoreNode store(int store) {

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class Scenario {
   private static final int CLIENTS = 4;
   private static final int ROUNDS = 7;
+  private static final String WATCH_BARRIER = "model-watch";
 
   private final Run run;
   private final Random random;
@@ -57,21 +58,23 @@ final class Scenario {
     Set<Feature> features = Feature.draw(random);
     Origin origin = List.of(Origin.values()).get(random.nextInt(Origin.values().length));
     History history = new History();
-    try (ModelCluster cluster = new ModelCluster(directory.resolve("cluster"), random)) {
+    try (ModelCluster cluster = new ModelCluster(directory.resolve("cluster"), features, random)) {
       QuorateClient client = cluster.client();
       if (random.nextBoolean()) {
         // Garbage collection then meets the whole history in one pass.
-        client
-            .placement()
-            .history()
-            .hold("model", "model", 0, Duration.ofHours(1))
-            .join();
+        hold(client, "model", 0);
+      }
+      WatchOptions watch = WatchOptions.DEFAULT;
+      if (features.contains(Feature.RETENTION)) {
+        // The watch that gives the model its order must not miss a change.
+        hold(client, WATCH_BARRIER, 0);
+        watch = watch.withBelowCompacted();
       }
       List<KeyValue> initial = origin.fill(client, directory, random, coverage);
       long first = client.blocking().put(Bytes.utf8("z"), Bytes.EMPTY).revision();
       history.acknowledged(first);
       Run run = new Run(features, cluster, history, coverage, directory, first);
-      try (ChangeLog log = new ChangeLog(client, WatchOptions.DEFAULT.from(first + 1));
+      try (ChangeLog log = new ChangeLog(client, watch.from(first + 1));
           Copies copies = new Copies(run)) {
         long last = new Scenario(run, random, log, copies).play();
         new HistoryCheck(history, initial, log.upTo(last), coverage).run();
@@ -86,9 +89,24 @@ final class Scenario {
     }
   }
 
+  private static void hold(QuorateClient client, String name, long revision) {
+    client
+        .placement()
+        .history()
+        .hold(name, "model", revision, Duration.ofHours(1))
+        .join();
+  }
+
   /** Returns a revision after all changes. */
   private long play() throws Exception {
     disturbUnderLoad();
+    if (run.has(Feature.RETENTION)) {
+      long automatic = run.cluster().endShortRetention();
+      if (automatic > compacted) {
+        compacted = automatic;
+        run.coverage().reached(Coverage.Path.AUTOMATIC_COMPACTION);
+      }
+    }
     recover();
     long end = awaitExpiries();
     observeViews(end);
@@ -122,6 +140,9 @@ final class Scenario {
         disturbances.awaitRequests();
         if (run.has(Feature.COMPACTIONS)) {
           attempt(() -> compact(log.revision() - random.nextInt(2) * 100L));
+        }
+        if (run.has(Feature.RETENTION) && log.revision() > 0) {
+          attempt(() -> hold(run.cluster().client(), WATCH_BARRIER, log.revision()));
         }
         if (!actions.isEmpty()) {
           attempt(actions.get(random.nextInt(actions.size())));

@@ -11,6 +11,7 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
 import io.quorate.client.lease.LeaseStatus;
+import io.quorate.datamove.Background;
 import io.quorate.datamove.model.Request.Delete;
 import io.quorate.datamove.model.Request.Response;
 import io.quorate.model.Bytes;
@@ -25,6 +26,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -41,6 +44,9 @@ final class Workload {
   private final AtomicLongArray leases = new AtomicLongArray(3);
   private final AtomicInteger imports = new AtomicInteger();
 
+  /** Each action of a client holds the read lock. */
+  private final ReadWriteLock acting = new ReentrantReadWriteLock(true);
+
   /** @param watched returns the revision up to which a watch has received all changes */
   Workload(Run run, LongSupplier watched) {
     this.watched = watched;
@@ -54,13 +60,26 @@ final class Workload {
     Requests requests =
         new Requests(random, run.features(), () -> leases.get(random.nextInt(leases.length())));
     while (running.getAsBoolean()) {
+      acting.readLock().lock();
       try {
         act(random, requests);
       } catch (QuorateException e) {
         if (e instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
           run.coverage().reached(Coverage.Path.COMPACTED_READ);
         }
+      } finally {
+        acting.readLock().unlock();
       }
+    }
+  }
+
+  /** Runs a task while no client acts. */
+  void pause(Background.Task task) throws Exception {
+    acting.writeLock().lock();
+    try {
+      task.run();
+    } finally {
+      acting.writeLock().unlock();
     }
   }
 

@@ -230,7 +230,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       byte[] data = entry.data().unsafeArray();
       // A bulk load waits for the disk, so it must not share the write of other regions.
       if (ControlCodec.isControl(data)
-          || (data.length >= ApplySession.INGEST_BYTES && LogCodec.beginsWithBulkLoad(data))) {
+          || (data.length >= store.ingestBytes() && LogCodec.beginsWithBulkLoad(data))) {
         return Optional.empty();
       }
     }

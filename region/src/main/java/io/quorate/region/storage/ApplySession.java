@@ -54,9 +54,6 @@ public final class ApplySession implements RegionView, AutoCloseable {
   /** Maximum size in bytes that is reserved for a write in advance. */
   private static final int MAX_GUESS = 64 << 20;
 
-  /** Size from which the versions of a bulk load are ingested as a file. */
-  public static final int INGEST_BYTES = 512 << 10;
-
   private final SharedStore store;
   private final RegionStore region;
   private final RegionStore.State before;
@@ -313,7 +310,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
         || mutations.stream()
                 .mapToLong(one -> one.key().length() + one.version().value().length())
                 .sum()
-            < INGEST_BYTES) {
+            < store.ingestBytes()) {
       return List.of();
     }
     List<Mutation> sorted =

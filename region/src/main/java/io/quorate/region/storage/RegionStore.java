@@ -125,6 +125,11 @@ public final class RegionStore {
     return state.position().index();
   }
 
+  /** Returns the size from which the versions of a bulk load are ingested as a file. */
+  public int ingestBytes() {
+    return store.ingestBytes();
+  }
+
   /** Returns the term of this entry. */
   public long appliedTerm() {
     return state.position().term();

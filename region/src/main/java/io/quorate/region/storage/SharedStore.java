@@ -40,6 +40,7 @@ public final class SharedStore implements AutoCloseable {
   private final NewestCache cache;
   private final IdempotencyKeySearch idempotencyKeys;
   private final int countedBlockKeys;
+  private final int ingestBytes;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
   private final Object creationLock = new Object();
   private volatile @Nullable Ingestion ingestion;
@@ -64,6 +65,7 @@ public final class SharedStore implements AutoCloseable {
     this.idempotencyKeys = new IdempotencyKeySearch(database);
     this.cache = new NewestCache(config.cacheBytes());
     this.countedBlockKeys = config.countedBlockKeys();
+    this.ingestBytes = config.ingestBytes();
   }
 
   public static SharedStore on(RaftDatabase database, SharedStoreConfig config) {
@@ -92,6 +94,10 @@ public final class SharedStore implements AutoCloseable {
   /** Lets garbage collection remove what was replaced at the GC safe point. Replicas of older builds still read it. */
   public void collectAtSafePoint() {
     collectsAtSafePoint = true;
+  }
+
+  int ingestBytes() {
+    return ingestBytes;
   }
 
   boolean collectsAtSafePoint() {

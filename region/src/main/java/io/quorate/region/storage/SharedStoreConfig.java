@@ -8,10 +8,12 @@ import io.quorate.raft.storage.RaftDatabaseConfig;
  * @param cacheBytes size of the cache for newest versions, keys and values together; 0 disables it; 64 MiB by default
  * @param database sizes of the database
  * @param countedBlockKeys keys in a block whose number of live keys is kept in memory, so that a count need not read them; 256 by default
+ * @param ingestBytes size from which the versions of a bulk load are ingested as a file; 512 KiB by default
  */
 public record SharedStoreConfig(
-    long cacheBytes, RaftDatabaseConfig database, int countedBlockKeys) {
+    long cacheBytes, RaftDatabaseConfig database, int countedBlockKeys, int ingestBytes) {
   private static final int COUNTED_BLOCK_KEYS = 256;
+  private static final int INGEST_BYTES = 512 << 10;
 
   public SharedStoreConfig {
     if (countedBlockKeys < 1) {
@@ -20,6 +22,11 @@ public record SharedStoreConfig(
     if (cacheBytes < 0) {
       throw new IllegalArgumentException("cacheBytes must not be negative: " + cacheBytes);
     }
+  }
+
+  /** Creates a configuration with the default threshold of ingestion. */
+  public SharedStoreConfig(long cacheBytes, RaftDatabaseConfig database, int countedBlockKeys) {
+    this(cacheBytes, database, countedBlockKeys, INGEST_BYTES);
   }
 
   /** Creates a configuration with default block sizes. */
@@ -37,14 +44,18 @@ public record SharedStoreConfig(
   }
 
   public SharedStoreConfig withCacheBytes(long bytes) {
-    return new SharedStoreConfig(bytes, database, countedBlockKeys);
+    return new SharedStoreConfig(bytes, database, countedBlockKeys, ingestBytes);
   }
 
   public SharedStoreConfig withDatabase(RaftDatabaseConfig sizes) {
-    return new SharedStoreConfig(cacheBytes, sizes, countedBlockKeys);
+    return new SharedStoreConfig(cacheBytes, sizes, countedBlockKeys, ingestBytes);
   }
 
   public SharedStoreConfig withCountedBlockKeys(int keys) {
-    return new SharedStoreConfig(cacheBytes, database, keys);
+    return new SharedStoreConfig(cacheBytes, database, keys, ingestBytes);
+  }
+
+  public SharedStoreConfig withIngestBytes(int bytes) {
+    return new SharedStoreConfig(cacheBytes, database, countedBlockKeys, bytes);
   }
 }
