@@ -146,7 +146,10 @@ final class AdmissionController {
     } else if (parsed instanceof Parsed.Range range) {
       admitRange(Call.of(request, sink, deadline, range.query()), range.serializable());
     } else if (parsed instanceof Parsed.Leases leases) {
-      Call call = Call.of(request, sink, deadline, leases.footprint());
+      Footprint footprint = message.hasKeyTimeToLive()
+          ? leases.footprint()
+          : leases.footprint().ofLeasesIn(context.descriptor().range());
+      Call call = Call.of(request, sink, deadline, footprint);
       if (admitted(call, true)) {
         paths.reads().addGet(call);
       }
@@ -165,7 +168,7 @@ final class AdmissionController {
       });
     } else if (parsed instanceof Parsed.Write write) {
       Command command = paths.leases().withinBounds(write.command());
-      Call call = Call.of(request, sink, deadline, command);
+      Call call = Call.of(request, sink, deadline, command, context.descriptor().range());
       paths.leases().followRevocation(call);
       long claims = command instanceof TransactionCommand txn ? txn.claims() : 0;
       afterFeatureCheck(

@@ -101,7 +101,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.pending = new PendingVersions(this.stored);
     this.deletions = new BulkDeletions(store, before.descriptor().id(), pending);
     this.leases = new PendingLeases(
-        new StoredLeases(store.database(), before.descriptor().id()), deletions::isDetached);
+        new StoredLeases(store.database(), before.descriptor()), deletions::isDetached);
     DedupeCache recent = region.dedupeCache();
     recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
     this.dedupeEntries = new PendingDedupeEntries(
@@ -393,7 +393,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
               : ChangeRecord.encode(mutation));
     }
     for (LeaseChange change : leases.changes()) {
-      LeaseColumnFamily.write(store.database(), batch, id, change);
+      LeaseColumnFamily.write(store.database(), batch, before.descriptor(), change);
     }
     if (ingested) {
       batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
