@@ -99,7 +99,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.recordsReplaced = store.database().heads() != null;
     this.before = before;
     this.pending = new PendingVersions(this.stored);
-    this.deletions = new BulkDeletions(store, before.descriptor().id(), pending);
+    this.deletions =
+        new BulkDeletions(store, before.descriptor().id(), pending, deletionBudget / 4);
     this.leases = new PendingLeases(
         new StoredLeases(store.database(), before.descriptor()), deletions::isDetached);
     DedupeCache recent = region.dedupeCache();
@@ -265,11 +266,12 @@ public final class ApplySession implements RegionView, AutoCloseable {
     Ingestion ingestion = store.ingestion();
     List<Mutation> file = ingestion == null ? List.of() : sortedForIngestion();
     if (ingestion == null || file.isEmpty()) {
-      seal(/* ingested= */ false).writeAlone(store.database(), deletions::write);
+      seal(/* ingested= */ false).writeAlone(records -> deletions.write(records, position()));
     } else {
-      seal(/* ingested= */ true)
-          .writeAlone(
-              store.database(), batch -> ingestion.ingest(before.descriptor().id(), file));
+      seal(/* ingested= */ true).writeAlone(records -> {
+        ingestion.ingest(before.descriptor().id(), file);
+        store.database().writeReplayable(records);
+      });
     }
     finishCommit(shown);
   }
@@ -322,9 +324,13 @@ public final class ApplySession implements RegionView, AutoCloseable {
   /** @param ingested whether the versions are in a file instead */
   private ApplyWrite seal(boolean ingested) {
     committed = true;
-    RegionMeta.Position position = new RegionMeta.Position(index, term, lastRevision);
+    RegionMeta.Position position = position();
     return new ApplyWrite(
         region, records(position, ingested), this::addHeads, () -> updateMemory(position));
+  }
+
+  private RegionMeta.Position position() {
+    return new RegionMeta.Position(index, term, lastRevision);
   }
 
   /** Runs under the lock of the replica's ownership, so that an indexer either sees this write or can rely on its heads. */

@@ -2,9 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.raft.storage.SharedWrite;
 import io.quorate.raft.storage.WriteBatchEncoder;
-import io.quorate.region.storage.column.StoreDatabase;
 import java.util.function.Consumer;
-import org.rocksdb.WriteBatch;
 
 /**
  * Writes the effects of applied entries, alone or together with other regions. The replica keeps the ownership of its
@@ -31,16 +29,15 @@ final class ApplyWrite implements SharedWrite {
   /**
    * Makes a write of its own, unless the replica was merged or destroyed.
    *
-   * @param first runs before it, under the same lock; may add records
+   * @param write writes the records; runs under the lock of the ownership
    */
-  void writeAlone(StoreDatabase database, Consumer<WriteBatch> first) {
+  void writeAlone(Consumer<WriteBatchEncoder> write) {
     if (!begin(region.ownership().acquire())) {
       return;
     }
     boolean written = false;
-    try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-      first.accept(batch);
-      database.writeReplayable(batch);
+    try {
+      write.accept(records);
       written = true;
     } finally {
       end(written);

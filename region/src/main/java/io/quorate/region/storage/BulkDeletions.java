@@ -3,6 +3,7 @@ package io.quorate.region.storage;
 import io.quorate.model.Bytes;
 import io.quorate.model.Keyspace;
 import io.quorate.model.RegionId;
+import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.BulkDeletion;
@@ -14,28 +15,28 @@ import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.LeaseColumnFamily;
-import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
- * The bulk deletions of one {@link ApplySession}. Reads their keys again for the write, and passes each record directly to
- * RocksDB's native batch. So the heap does not grow with the number of keys. Not thread-safe.
+ * The bulk deletions of one {@link ApplySession}. Reads their keys again for the write, and writes their records in
+ * parts. So the memory does not grow with the number of keys. Not thread-safe.
  */
 final class BulkDeletions {
   private final SharedStore store;
   private final RegionId region;
   private final PendingVersions pending;
+  private final long partBytes;
 
   /** For each deletion, the idempotency key that its tombstones carry. */
   private final List<IdempotencyKey> idempotencyKeys = new ArrayList<>(0);
 
-  BulkDeletions(SharedStore store, RegionId region, PendingVersions pending) {
+  /** @param partBytes size of the records that are kept in memory */
+  BulkDeletions(SharedStore store, RegionId region, PendingVersions pending, long partBytes) {
+    this.partBytes = partBytes;
     this.store = store;
     this.region = region;
     this.pending = pending;
@@ -58,35 +59,34 @@ final class BulkDeletions {
   }
 
   /**
-   * Adds the records of all deletions after the other records of the session, and removes their keys from the cache. The
+   * Writes the other records of the session and then those of all deletions, and removes their keys from the cache. The
    * region's write must have begun, so that no reader caches the keys again.
    */
-  void write(WriteBatch batch) {
+  void write(WriteBatchEncoder others, RegionMeta.Position position) {
+    StagedWrite write = new StagedWrite(store.database(), region, partBytes, others);
     for (int number = 0; number < idempotencyKeys.size(); number++) {
-      try {
-        write(batch, number);
-      } catch (RocksDBException e) {
-        throw StoreDatabase.failed("deleting a range of region " + region, e);
-      }
+      add(write, number);
     }
+    write.commit(position);
   }
 
-  private void write(WriteBatch batch, int number) throws RocksDBException {
+  private void add(StagedWrite write, int number) {
     BulkDeletion deletion = pending.deletions().get(number);
-    ColumnFamilyHandle changes = store.database().family(StoreDatabase.CHANGES);
+
     IdempotencyKey name = idempotencyKeys.get(number);
     int keys = 0;
     try (KeyWalk walk = pending.walkBefore(number)) {
       while (walk.next()) {
         if (walk.isLive()) {
+          WriteBatchEncoder batch = write.next();
           Bytes key = walk.key();
           Version tombstone = Version.tombstone(deletion.revision(), deletion.firstSub() + keys++);
           batch.put(
-              store.database().data(),
+              store.database().dataId(),
               VersionKey.encode(Keyspace.USER, key, tombstone),
               VersionRecord.encode(tombstone, name.client(), name.sequence()));
           batch.put(
-              changes,
+              store.database().changesId(),
               ChangeRecord.key(region, tombstone.modRevision(), tombstone.sub()),
               ChangeRecord.encode(new Mutation(key, tombstone)));
           Optional<Version> later = pending.writtenAfter(number, key);
@@ -106,15 +106,12 @@ final class BulkDeletions {
   }
 
   /** Removes the index entries of a deleted version, except those that the key's last version has written again. */
-  private void detach(WriteBatch batch, Bytes key, Version deleted, Version last)
-      throws RocksDBException {
+  private void detach(WriteBatchEncoder batch, Bytes key, Version deleted, Version last) {
     if (deleted.lease() != 0 && deleted.lease() != last.lease()) {
-      batch.delete(
-          store.database().family(StoreDatabase.LEASE),
-          LeaseColumnFamily.key(deleted.lease(), key));
+      batch.delete(store.database().leaseId(), LeaseColumnFamily.key(deleted.lease(), key));
     }
     if (deleted.ttlMillis() > 0 && last.ttlMillis() == 0) {
-      batch.delete(store.database().family(StoreDatabase.LEASE), LeaseColumnFamily.expiry(key));
+      batch.delete(store.database().leaseId(), LeaseColumnFamily.expiry(key));
     }
   }
 }

@@ -80,6 +80,11 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
         throw store.database().readFailed("reading meta of region " + region, e);
       }
     }
+    Bytes applied = records.get(RegionMeta.APPLIED);
+    if (applied != null && RegionMeta.isUnfinished(applied.unsafeArray())) {
+      throw new IllegalStateException(
+          "region " + region + " is writing a large deletion; the snapshot is requested again");
+    }
     return new SnapshotDescription(records);
   }
 

@@ -4,7 +4,6 @@ import io.quorate.raft.storage.WriteBatchEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteBatch;
 
 /** The deletions of one step of garbage collection, written in batches and in their order. Not thread-safe. */
 final class Removals {
@@ -64,9 +63,7 @@ final class Removals {
     if (!versions.isEmpty()) {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * versions.size());
       versions.forEach(version -> records.delete(store.database().dataId(), version));
-      try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-        store.database().writeReplayable(batch);
-      }
+      store.database().writeReplayable(records);
       written += versions.size();
     }
     versions.clear();

@@ -105,9 +105,7 @@ final class ReplicaIndex {
     return whileUnchanged(since, () -> {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * keys.size());
       decide.accept(index.getAll(keys), records);
-      try (WriteBatch batch = new WriteBatch(records.toBatch())) {
-        store.database().writeReplayable(batch);
-      }
+      store.database().writeReplayable(records);
     });
   }
 

@@ -283,6 +283,7 @@ public final class SharedStore implements AutoCloseable {
   }
 
   RegionStore.State load(RegionId region) {
+    StagedWrite.recover(database, region);
     Optional.ofNullable(ingestion).ifPresent(files -> files.undo(region));
     RegionDescriptor descriptor =
         RegionMeta.descriptor(needMeta(RegionMeta.DESCRIPTOR, region, "descriptor"));

@@ -17,7 +17,6 @@ import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -27,8 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
 
 /** Two replicas apply the same entries: one lists all tombstones, the other one has a small deletion budget. */
 class BulkDeletionTest {
@@ -154,21 +151,8 @@ class BulkDeletionTest {
   }
 
   private void assertSameRecords(String family) {
-    assertThat(records(bulk, family))
+    assertThat(bulk.records(family))
         .as("%s at revision %d", family, revision)
-        .isEqualTo(records(listing, family));
-  }
-
-  private static List<String> records(TestStore disk, String family) {
-    StoreDatabase database = disk.store().database();
-    List<String> records = new ArrayList<>();
-    try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
-        RocksIterator at = database.db().newIterator(database.family(family), options)) {
-      for (at.seekToFirst(); at.isValid(); at.next()) {
-        records.add(
-            HexFormat.of().formatHex(at.key()) + "=" + HexFormat.of().formatHex(at.value()));
-      }
-    }
-    return records;
+        .isEqualTo(listing.records(family));
   }
 }

@@ -183,6 +183,12 @@ final class RegionSamples {
     add("head-of-long-value", new Head(VERSION.withoutValue(), 300), Head::encode, Head::decode);
     add("head-of-hot-key", Head.SEARCH, Head::encode, Head::decode);
     add("head-of-deleted-key", Head.of(Version.tombstone(1, 2)), Head::encode, Head::decode);
+    add(
+        "unfinished-position",
+        new RegionMeta.Position(1, 2, 3),
+        RegionMeta::unfinished,
+        RegionMeta::position);
+    written("key-of-staged-part", () -> RegionMeta.stagedPart(new RegionId(1), 2));
     add("ingestion-marker", RANGE, Ingestion::encodeMarker, Ingestion::decodeMarker);
     written("key-of-head", () -> HeadIndex.storageKey(KEY));
   }

@@ -8,7 +8,12 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.storage.RaftDatabaseConfig;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /** A shared store on a real database in a directory, for tests. Can be reopened. */
@@ -53,6 +58,27 @@ public final class TestStore implements AutoCloseable {
   public void forget() {
     store.close();
     store = SharedStore.on(database, config);
+  }
+
+  /** Opens the same data again, with a callback before each write. The caller must close the result. */
+  SharedStore observed(Consumer<WriteBatch> beforeWrite) {
+    SharedStore observed = new SharedStore(
+        database.db(), database::family, beforeWrite.andThen(database::write), config);
+    observed.useHeadIndex(database);
+    return observed;
+  }
+
+  /** Returns all records of a column family in hexadecimal. */
+  List<String> records(String family) {
+    List<String> records = new ArrayList<>();
+    try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
+        RocksIterator at = database.db().newIterator(database.family(family), options)) {
+      for (at.seekToFirst(); at.isValid(); at.next()) {
+        records.add(
+            HexFormat.of().formatHex(at.key()) + "=" + HexFormat.of().formatHex(at.value()));
+      }
+    }
+    return records;
   }
 
   /** Creates a region whose log starts after index 1 and term 1. */

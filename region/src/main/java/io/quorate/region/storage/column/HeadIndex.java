@@ -11,8 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
  * The column family {@code heads}: {@code keyspace ‖ user key → } {@link Head}. It finds the newest version of a key of any
@@ -66,10 +64,6 @@ public final class HeadIndex {
 
   public void put(WriteBatchEncoder batch, Bytes key, Head head) {
     batch.put(familyId, storageKey(key), head.encode());
-  }
-
-  public void put(WriteBatch batch, Bytes key, Head head) throws RocksDBException {
-    batch.put(family, storageKey(key), head.encode());
   }
 
   public void delete(WriteBatchEncoder batch, Bytes key) {

@@ -3,6 +3,7 @@ package io.quorate.region.storage.column;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
+import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,6 +78,16 @@ public final class StoreDatabase implements AutoCloseable {
       if (kind != RegionMeta.TOMBSTONE) {
         deleteMeta(batch, kind, region);
       }
+    }
+    deleteStagedParts(batch, region);
+  }
+
+  public void deleteStagedParts(WriteBatch batch, RegionId region) {
+    try {
+      batch.deleteRange(
+          meta, RegionMeta.stagedPart(region, 0), RegionMeta.stagedPart(region, Integer.MAX_VALUE));
+    } catch (RocksDBException e) {
+      throw failed("writing meta of region " + region, e);
     }
   }
 
@@ -215,6 +226,12 @@ public final class StoreDatabase implements AutoCloseable {
   /** Writes what a replay of the region's log, or the next GC pass, writes again after a crash. */
   public void writeReplayable(WriteBatch batch) {
     replayableWriter.accept(batch);
+  }
+
+  public void writeReplayable(WriteBatchEncoder records) {
+    try (WriteBatch batch = new WriteBatch(records.toBatch())) {
+      writeReplayable(batch);
+    }
   }
 
   /** Like {@link #failed}, for a read. A corrupt file stops the store. */

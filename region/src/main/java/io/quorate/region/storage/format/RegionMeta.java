@@ -27,11 +27,17 @@ public final class RegionMeta {
   /** Exists if every key of the replica is in the {@code HeadIndex}. */
   public static final byte INDEXED = 'i';
 
+  /** The parts of a write that is too large for one batch, see {@code StagedWrite}. Their numbers follow the region id. */
+  private static final byte STAGED = 'w';
+
   /** Kinds that are part of the region's replicated state and included in its snapshots. */
   public static final List<Byte> STATE = List.of(
       DESCRIPTOR, APPLIED, GC_SAFE_POINT, LINEAGE, GC_CHECKPOINT, MERGE, MIN_START, INGESTING);
 
   public static final int FORMAT = 1;
+  /** Format of an applied position whose effects are still partly staged. */
+  private static final int FORMAT_UNFINISHED = 2;
+
   private static final int KEY_BYTES = 9;
 
   private RegionMeta() {}
@@ -47,6 +53,14 @@ public final class RegionMeta {
 
   public static byte[] key(byte kind, RegionId region) {
     return new ByteWriter(KEY_BYTES).putByte(kind).putLong(region.value()).toByteArray();
+  }
+
+  public static byte[] stagedPart(RegionId region, int number) {
+    return new ByteWriter(KEY_BYTES + Integer.BYTES)
+        .putByte(STAGED)
+        .putLong(region.value())
+        .putInt(number)
+        .toByteArray();
   }
 
   public static RegionId region(byte[] key) {
@@ -74,8 +88,21 @@ public final class RegionMeta {
   }
 
   public static byte[] position(Position position) {
+    return position(FORMAT, position);
+  }
+
+  /** Encodes a position whose effects are still partly staged. */
+  public static byte[] unfinished(Position position) {
+    return position(FORMAT_UNFINISHED, position);
+  }
+
+  public static boolean isUnfinished(byte[] position) {
+    return position.length > 0 && position[0] == FORMAT_UNFINISHED;
+  }
+
+  private static byte[] position(int format, Position position) {
     return new ByteWriter(32)
-        .putByte(FORMAT)
+        .putByte(format)
         .putVarint(position.index())
         .putVarint(position.term())
         .putVarint(position.lastRevision())
@@ -84,7 +111,8 @@ public final class RegionMeta {
   }
 
   public static Position position(byte[] record) {
-    ByteReader in = open(record, "applied position");
+    ByteReader in =
+        open(record, "applied position", isUnfinished(record) ? FORMAT_UNFINISHED : FORMAT);
     return new Position(in.takeVarint(), in.takeVarint(), in.takeVarint());
   }
 
@@ -97,9 +125,13 @@ public final class RegionMeta {
   }
 
   public static ByteReader open(byte[] record, String what) {
+    return open(record, what, FORMAT);
+  }
+
+  private static ByteReader open(byte[] record, String what, int expected) {
     ByteReader in = new ByteReader(record, what).checkWhole();
     int format = in.takeByte();
-    if (format != FORMAT) {
+    if (format != expected) {
       throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     return in;
