@@ -10,6 +10,7 @@ import io.quorate.client.txn.TransactionStatus;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Iterator;
@@ -71,7 +72,8 @@ public final class BlockingClient {
   }
 
   public NumberResult add(Bytes key, long delta, NumberOptions options) {
-    return execute((TxnOp.Update) TxnOp.add(key, delta, options));
+    return execute(
+        new Operation.TimedUpdate(key, new NumberChange(NumberChange.Kind.ADD, delta), options));
   }
 
   public NumberResult min(Bytes key, long number) {

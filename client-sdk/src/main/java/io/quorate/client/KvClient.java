@@ -106,7 +106,8 @@ public interface KvClient {
 
   /** Same as {@link #add(Bytes, long)}, with options for the deadline of the key. */
   default CompletableFuture<NumberResult> add(Bytes key, long delta, NumberOptions options) {
-    return execute(new TxnOp.Update(key, new NumberChange(NumberChange.Kind.ADD, delta), options));
+    return execute(
+        new Operation.TimedUpdate(key, new NumberChange(NumberChange.Kind.ADD, delta), options));
   }
 
   /** Lowers the number at a key to at most the given one, like {@link #add}. A missing key receives it. */

@@ -5,6 +5,7 @@ import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.Transaction;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ public sealed interface Operation<R> extends OperationProperties
         Operation.Page,
         Operation.Revision,
         Operation.PutAll,
+        Operation.TimedUpdate,
         Operation.Transact {
   /** Reads the newest version of a key. */
   record Get(Bytes key) implements Operation<Optional<KeyValue>> {
@@ -192,6 +194,30 @@ public sealed interface Operation<R> extends OperationProperties
       return values.entrySet().stream()
           .mapToLong(entry -> (long) entry.getKey().length() + entry.getValue().length())
           .sum();
+    }
+  }
+
+  /** Changes the number at a key, with options for its deadline. */
+  record TimedUpdate(Bytes key, NumberChange change, NumberOptions options)
+      implements Operation<NumberResult> {
+    @Override
+    public OperationKind kind() {
+      return OperationKind.TIMED_UPDATE;
+    }
+
+    @Override
+    public List<Access> accesses() {
+      return List.of(Access.write(KeyRange.single(key), /* alsoReads= */ true));
+    }
+
+    @Override
+    public boolean writes() {
+      return true;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return key.length();
     }
   }
 

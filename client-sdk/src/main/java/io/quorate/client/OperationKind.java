@@ -23,6 +23,8 @@ public enum OperationKind {
   PUT_ALL,
   /** {@link TxnOp.Update} */
   UPDATE,
+  /** {@link Operation.TimedUpdate} */
+  TIMED_UPDATE,
   /** {@link TxnOp.Append} */
   APPEND,
   /** {@link TxnOp.Delete} */

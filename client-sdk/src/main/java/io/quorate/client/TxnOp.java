@@ -6,7 +6,6 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
 import io.quorate.model.SequentialKeys;
-import io.quorate.proto.UpdateRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,11 +24,6 @@ public sealed interface TxnOp extends OperationProperties {
   /** Adds to the number at a key, see {@link KvClient#add}. */
   static TxnOp add(Bytes key, long delta) {
     return new Update(key, new NumberChange(NumberChange.Kind.ADD, delta));
-  }
-
-  /** Adds to the number at a key, with options for its deadline. */
-  static TxnOp add(Bytes key, long delta, NumberOptions options) {
-    return new Update(key, new NumberChange(NumberChange.Kind.ADD, delta), options);
   }
 
   /** Lowers the number at a key to at most the given one. */
@@ -118,12 +112,7 @@ public sealed interface TxnOp extends OperationProperties {
   }
 
   /** Changes the number at a key. */
-  record Update(Bytes key, NumberChange change, NumberOptions options)
-      implements TxnOp, Operation<NumberResult> {
-    /** Creates the change with the default options. */
-    public Update(Bytes key, NumberChange change) {
-      this(key, change, NumberOptions.DEFAULT);
-    }
+  record Update(Bytes key, NumberChange change) implements TxnOp, Operation<NumberResult> {
 
     @Override
     public OperationKind kind() {
@@ -143,11 +132,7 @@ public sealed interface TxnOp extends OperationProperties {
     @Override
     public io.quorate.proto.Operation message() {
       return io.quorate.proto.Operation.newBuilder()
-          .setUpdate(UpdateRequest.newBuilder()
-              .setKey(key.toByteString())
-              .setUpdate(change.message())
-              .setKeepDeadline(options.keepDeadline())
-              .setTtlMs(options.ttlMillis()))
+          .setUpdate(Messages.update(key, change, NumberOptions.DEFAULT))
           .build();
     }
 

@@ -326,11 +326,10 @@ class KvClientContractIT {
     List<Consumer<Bytes>> writers = List.of(
         key -> kv.add(key, 1, number),
         key -> kv.put(key, ONE, put),
-        key -> kv.txn().then(TxnOp.add(key, 1, number)).commit(),
-        key -> kv.txn().then(TxnOp.add(key, 1, number), far).commit(),
+        key -> kv.txn().then(TxnOp.put(key, ONE, put)).commit(),
         key -> kv.txn().then(TxnOp.put(key, ONE, put), far).commit(),
-        key -> write(kv, TxnOp.add(key, 1, number), TxnOp.add(key, 1, number)),
-        key -> write(kv, TxnOp.put(key, ONE, put), TxnOp.add(key, 1, number), far));
+        key -> write(kv, TxnOp.put(key, ONE, put)),
+        key -> write(kv, TxnOp.put(key, ONE, put), TxnOp.put(key, ONE, put), far));
     Map<Integer, Long> created = new HashMap<>();
     Set<Integer> ended = new HashSet<>();
     await().atMost(TIMEOUT).pollInSameThread().until(() -> {

@@ -6,6 +6,7 @@ import com.sun.source.tree.AnnotationTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,45 @@ class ApiLineTest {
         assertThat(Files.readString(type.file()))
             .as("%s", type.file())
             .containsPattern("@hidden\\s*\\*/\\s*@Internal\\n");
+      }
+    }
+  }
+
+  /** A new component would break the record patterns of programs, and japicmp does not report it. */
+  @Test
+  void releasedRecordsKeepTheirComponents() throws IOException {
+    List<String> added = new ArrayList<>();
+    Map<String, String> released = Releases.classes();
+    List<Path> api = TYPES.stream()
+        .filter(type -> type.mark().equals(Optional.of(API)))
+        .map(PublicType::file)
+        .distinct()
+        .toList();
+    for (CompilationUnitTree unit : Sources.parse(api)) {
+      String directory = unit.getPackageName().toString().replace('.', '/') + "/";
+      unit.getTypeDecls().forEach(type -> findNewComponents(type, directory, released, added));
+    }
+    assertThat(released).containsKey("io/quorate/client/TxnOp$Update");
+    assertThat(added).as("components that a released record has gained").isEmpty();
+  }
+
+  private static void findNewComponents(
+      Tree tree, String outer, Map<String, String> released, List<String> added) {
+    if (!(tree instanceof ClassTree type)) {
+      return;
+    }
+    String name = outer + type.getSimpleName();
+    for (Tree member : type.getMembers()) {
+      findNewComponents(member, name + "$", released, added);
+      if (type.getKind() == Tree.Kind.RECORD
+          && released.containsKey(name)
+          && member instanceof VariableTree field
+          && !field.getModifiers().getFlags().contains(Modifier.STATIC)
+          // A class file has the length of each name before it.
+          && !released
+              .get(name)
+              .contains((char) field.getName().length() + field.getName().toString())) {
+        added.add(name + "." + field.getName());
       }
     }
   }

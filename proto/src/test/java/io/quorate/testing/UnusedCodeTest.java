@@ -14,20 +14,14 @@ import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TreeScanner;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import javax.lang.model.element.Modifier;
 import org.junit.jupiter.api.Test;
 
@@ -152,19 +146,8 @@ class UnusedCodeTest {
   }
 
   private void readReleases() throws IOException {
-    try (Stream<Path> files = Files.walk(Sources.ROOT.resolve("build/repository/io/quorate/api"))) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".jar")).toList()) {
-        try (ZipFile jar = new ZipFile(file.toFile())) {
-          for (ZipEntry entry : Collections.list(jar.entries())) {
-            try (InputStream in = jar.getInputStream(entry)) {
-              released.merge(
-                  entry.getName().replaceFirst("[$.].*", ""),
-                  new String(in.readAllBytes(), StandardCharsets.ISO_8859_1),
-                  String::concat);
-            }
-          }
-        }
-      }
-    }
+    Releases.classes()
+        .forEach((name, content) ->
+            released.merge(name.replaceFirst("[$.].*", ""), content, String::concat));
   }
 }

@@ -4,7 +4,7 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.NumberResult;
-import io.quorate.client.TxnOp;
+import io.quorate.client.Operation;
 import io.quorate.model.Bytes;
 import io.quorate.model.NumberChange;
 import java.util.LinkedHashMap;
@@ -45,8 +45,8 @@ public abstract class NumberCommand implements Callable<Integer> {
     return cluster.withClient(client -> {
       NumberResult result = client
           .blocking()
-          .execute(
-              new TxnOp.Update(changed, new NumberChange(kind(), operand), deadline.ofNumber()));
+          .execute(new Operation.TimedUpdate(
+              changed, new NumberChange(kind(), operand), deadline.ofNumber()));
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("revision", result.revision());
       json.put("number", result.value());

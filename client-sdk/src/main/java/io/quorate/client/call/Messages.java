@@ -4,6 +4,7 @@ import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
+import io.quorate.client.NumberOptions;
 import io.quorate.client.NumberResult;
 import io.quorate.client.OpResult;
 import io.quorate.client.PutOptions;
@@ -15,6 +16,7 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.NumberChange;
 import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.AppendRequest;
@@ -42,11 +44,20 @@ public final class Messages {
         PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString());
     return request
         .setLease(options.lease())
-        .setTtlMs(options.ttlMillis())
+        .setTtlMs(options.newKeyTtlMillis())
         .setPrevious(options.previous())
         .setIgnoreValue(options.ignoreValue())
-        .setIgnoreLease(options.ignoreLease())
+        .setIgnoreLease(options.ignoreLease() && !options.keepDeadline())
         .setKeepDeadline(options.keepDeadline())
+        .build();
+  }
+
+  public static UpdateRequest update(Bytes key, NumberChange change, NumberOptions options) {
+    return UpdateRequest.newBuilder()
+        .setKey(key.toByteString())
+        .setUpdate(change.message())
+        .setKeepDeadline(options.keepDeadline())
+        .setTtlMs(options.ttlMillis())
         .build();
   }
 

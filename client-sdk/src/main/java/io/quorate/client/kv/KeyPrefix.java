@@ -85,7 +85,11 @@ public record KeyPrefix(Bytes prefix) {
       }
       case UPDATE -> {
         TxnOp.Update update = (TxnOp.Update) operation;
-        yield new TxnOp.Update(add(update.key()), update.change(), update.options());
+        yield new TxnOp.Update(add(update.key()), update.change());
+      }
+      case TIMED_UPDATE -> {
+        Operation.TimedUpdate update = (Operation.TimedUpdate) operation;
+        yield new Operation.TimedUpdate(add(update.key()), update.change(), update.options());
       }
       case APPEND -> {
         TxnOp.Append append = (TxnOp.Append) operation;
@@ -116,7 +120,7 @@ public record KeyPrefix(Bytes prefix) {
         yield Collections.unmodifiableMap(found);
       }
       case RANGE, PAGE, PUT, APPEND, DELETE, TXN -> removeInResult((OpResult) result);
-      case TIME_TO_LIVE, REVISION, PUT_ALL, UPDATE, TRANSACT -> result;
+      case TIME_TO_LIVE, REVISION, PUT_ALL, UPDATE, TIMED_UPDATE, TRANSACT -> result;
     };
     return (R) own;
   }

@@ -6,6 +6,7 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
+import io.quorate.client.NumberOptions;
 import io.quorate.client.NumberResult;
 import io.quorate.client.Operation;
 import io.quorate.client.OperationKind;
@@ -99,6 +100,7 @@ public final class OperationDispatcher {
         case PUT -> put((TxnOp.Put) operation);
         case PUT_ALL -> published(putAll((Operation.PutAll) operation));
         case UPDATE -> update((TxnOp.Update) operation);
+        case TIMED_UPDATE -> update((Operation.TimedUpdate) operation);
         case APPEND -> append((TxnOp.Append) operation);
         case DELETE -> delete((TxnOp.Delete) operation);
         case TXN -> commit(((TxnOp.Nested) operation).txn());
@@ -205,8 +207,14 @@ public final class OperationDispatcher {
     }
 
     private CompletableFuture<NumberResult> update(TxnOp.Update update) {
+      return update(
+          new Operation.TimedUpdate(update.key(), update.change(), NumberOptions.DEFAULT));
+    }
+
+    private CompletableFuture<NumberResult> update(Operation.TimedUpdate update) {
       return regions.execute(
-          new RegionOperation.Update(update.key(), update.message().getUpdate()),
+          new RegionOperation.Update(
+              update.key(), Messages.update(update.key(), update.change(), update.options())),
           deadline(),
           direct);
     }

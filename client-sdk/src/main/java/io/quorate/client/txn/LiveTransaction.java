@@ -183,8 +183,7 @@ final class LiveTransaction implements Transaction {
     }
     if (operation instanceof TxnOp.Put put
         && !put.options().previous()
-        && !put.options().ignoreValue()
-        && !put.options().ignoreLease()) {
+        && !put.options().requiresKey()) {
       if (put.options().keepDeadline()) {
         update(put.key(), put);
       } else {
@@ -245,14 +244,11 @@ final class LiveTransaction implements Transaction {
   private static Optional<TxnOp> combined(TxnOp earlier, TxnOp later) {
     if (earlier instanceof TxnOp.Update first
         && later instanceof TxnOp.Update second
-        && first.change().kind() == second.change().kind()
-        && first.options().equals(second.options())) {
+        && first.change().kind() == second.change().kind()) {
       OptionalLong operand = second.change().applyTo(first.change().operand());
       if (operand.isPresent()) {
         return Optional.of(new TxnOp.Update(
-            first.key(),
-            new NumberChange(first.change().kind(), operand.getAsLong()),
-            first.options()));
+            first.key(), new NumberChange(first.change().kind(), operand.getAsLong())));
       }
     }
     return Optional.empty();

@@ -84,9 +84,7 @@ final class TxnReads {
       op.ranges(this::addToReadSet);
     }
     if (op instanceof TxnOp.Put put) {
-      if (put.options().previous()
-          || put.options().ignoreValue()
-          || put.options().ignoreLease()) {
+      if (put.options().previous() || put.options().requiresKey()) {
         need(
             KeyRange.single(put.key()),
             put.options().previous() || put.options().ignoreValue());

@@ -14,7 +14,6 @@ import io.quorate.model.NumberChange;
 import io.quorate.model.TxnValidation;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -63,12 +62,10 @@ final class TxnRules {
     if (put.options().ignoreValue() && !put.value().isEmpty()) {
       return refusal(RefusalCode.VALUE_PROVIDED, "etcdserver: value is provided");
     }
-    if (put.options().keepDeadline()
-        && (put.options().ignoreLease() || put.options().lease() != 0)) {
+    if (put.options().keepDeadline() && put.options().lease() != 0) {
       return refusal(RefusalCode.INVALID_ARGUMENT, TxnValidation.DEADLINE_WITH_LEASE);
     }
-    if (put.options().ttlMillis() != 0
-        && (put.options().ignoreLease() || put.options().lease() != 0)) {
+    if (put.options().ttlMillis() != 0 && put.options().lease() != 0) {
       return refusal(
           RefusalCode.INVALID_ARGUMENT, "quorate: a key has either a lease or a time to live");
     }
@@ -92,24 +89,20 @@ final class TxnRules {
         update.key(),
         NumberChange.format(number),
         before,
-        update.options().ttlMillis() == 0
-            ? PutOptions.DEFAULT.keepingDeadline()
-            : PutOptions.DEFAULT.withTtlIfNew(Duration.ofMillis(update.options().ttlMillis())),
+        PutOptions.DEFAULT.keepingDeadline(),
         revision);
   }
 
-  /** Returns whether a put or an update lets the time to live of its key continue. Such a write needs a read of the key. */
+  /** Returns whether the operation is a put that lets the time to live of its key continue. Such a write needs a read of the key. */
   static boolean keepsDeadline(TxnOp operation) {
-    return operation instanceof TxnOp.Put put
-        ? put.options().keepDeadline()
-        : operation instanceof TxnOp.Update update && update.options().keepDeadline();
+    return operation instanceof TxnOp.Put put && put.options().keepDeadline();
   }
 
   /** Returns the version that a put writes at a revision. */
   static KeyValue successor(
       Bytes key, Bytes value, Optional<KeyValue> before, PutOptions options, long revision) {
     KeyValue old = before.orElseGet(() -> new KeyValue(key, Bytes.EMPTY, revision, 0, 0, 0));
-    boolean keeps = options.ignoreLease() || (options.keepDeadline() && before.isPresent());
+    boolean keeps = options.ignoreLease() && before.isPresent();
     return new KeyValue(
         key,
         options.ignoreValue() ? old.value() : value,
@@ -117,7 +110,7 @@ final class TxnRules {
         revision,
         old.version() + 1,
         keeps ? old.lease() : options.lease(),
-        keeps ? old.ttlMillis() : options.ttlMillis());
+        keeps ? old.ttlMillis() : options.newKeyTtlMillis());
   }
 
   private static Optional<RefusedException> keyMissing() {

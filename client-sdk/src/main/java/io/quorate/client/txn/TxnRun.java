@@ -88,7 +88,7 @@ final class TxnRun {
     path.forEach(op -> {
       if (refused.isEmpty()
           && op instanceof TxnOp.Put put
-          && (put.options().ignoreValue() || put.options().ignoreLease())
+          && put.options().requiresKey()
           && state.find(put.key()).isEmpty()) {
         TxnRules.refusal(RefusalCode.KEY_NOT_FOUND, "etcdserver: key not found")
             .ifPresent(refused::add);
@@ -152,10 +152,7 @@ final class TxnRun {
     Optional<KeyValue> before = newest(update.key());
     KeyValue after = written == null ? TxnRules.updated(update, before, revision) : written;
     own.put(after);
-    writes.add(
-        update.options().keepDeadline()
-            ? KeyWrite.put(after, writes.size(), before.isPresent())
-            : KeyWrite.evaluating(update.key(), update, writes.size()));
+    writes.add(KeyWrite.evaluating(update.key(), update, writes.size()));
     return new NumberResult(revision, NumberChange.parse(after.value()).orElseThrow());
   }
 

@@ -74,7 +74,8 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
 
   TypedOperation<?, Long> add(K key, long delta, NumberOptions options) {
     return new TypedOperation<>(
-        new TxnOp.Update(layout.key(key), new NumberChange(NumberChange.Kind.ADD, delta), options),
+        new Operation.TimedUpdate(
+            layout.key(key), new NumberChange(NumberChange.Kind.ADD, delta), options),
         NumberResult::value);
   }
 
