@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -14,6 +15,11 @@ import java.util.function.ObjLongConsumer;
  * @param compacted compacted revision
  */
 public record BelowCompacted(KeyRange range, long compacted) implements Operation {
+  @Override
+  public int featureLevel() {
+    return Protocol.FEATURE_LEVEL;
+  }
+
   @Override
   public OperationType type() {
     return OperationType.BELOW_COMPACTED;

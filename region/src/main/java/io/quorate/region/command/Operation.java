@@ -1,7 +1,6 @@
 package io.quorate.region.command;
 
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,9 +25,4 @@ public sealed interface Operation extends OperationProperties
 
   /** Executes the operation. It sees the earlier writes of the same command. */
   Result run(CommandExecution commandExecution);
-
-  /** Returns the feature level from which every replica can apply the operation. */
-  default int featureLevel() {
-    return Protocol.FEATURE_LEVEL;
-  }
 }

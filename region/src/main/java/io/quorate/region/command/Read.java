@@ -2,6 +2,7 @@ package io.quorate.region.command;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.mvcc.RangeQuery;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,6 +14,11 @@ import java.util.function.ObjLongConsumer;
  * @param query the result is never split into pages
  */
 public record Read(RangeQuery query) implements Operation {
+  @Override
+  public int featureLevel() {
+    return Protocol.FEATURE_LEVEL;
+  }
+
   @Override
   public OperationType type() {
     return OperationType.READ;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Result of one operation. */
-public sealed interface Result {
+public sealed interface Result extends ResultProperties {
   /**
    * Result of a put.
    *
@@ -16,6 +16,11 @@ public sealed interface Result {
    */
   record PutDone(Optional<KeyVersion> previous) implements Result {
     public static final PutDone PLAIN = new PutDone(Optional.empty());
+
+    @Override
+    public Type type() {
+      return Type.PUT_DONE;
+    }
   }
 
   /**
@@ -28,22 +33,49 @@ public sealed interface Result {
     public Deleted {
       previous = previous instanceof PackedVersions ? previous : List.copyOf(previous);
     }
+
+    @Override
+    public Type type() {
+      return Type.DELETED;
+    }
   }
 
   /** Result of an update, with the new number. */
-  record Updated(long value) implements Result {}
+  record Updated(long value) implements Result {
+
+    @Override
+    public Type type() {
+      return Type.UPDATED;
+    }
+  }
 
   /** Result of an append. */
   record Appended() implements Result {
     public static final Appended DONE = new Appended();
+
+    @Override
+    public Type type() {
+      return Type.APPENDED;
+    }
   }
 
   /** Result of a range read. */
-  record Found(RangeResult range) implements Result {}
+  record Found(RangeResult range) implements Result {
+
+    @Override
+    public Type type() {
+      return Type.FOUND;
+    }
+  }
 
   /** Result of a restore. */
   record Restored() implements Result {
     public static final Restored DONE = new Restored();
+
+    @Override
+    public Type type() {
+      return Type.RESTORED;
+    }
   }
 
   /**
@@ -55,6 +87,11 @@ public sealed interface Result {
   record TxnDone(boolean succeeded, List<Result> results) implements Result {
     public TxnDone {
       results = List.copyOf(results);
+    }
+
+    @Override
+    public Type type() {
+      return Type.TXN_DONE;
     }
   }
 
@@ -74,24 +111,50 @@ public sealed interface Result {
     public Leased {
       ranges = List.copyOf(ranges);
     }
+
+    @Override
+    public Type type() {
+      return Type.LEASED;
+    }
   }
 
   /** Result of an import. */
   record Imported() implements Result {
     public static final Imported DONE = new Imported();
+
+    @Override
+    public Type type() {
+      return Type.IMPORTED;
+    }
   }
 
   /** Result of a prewrite. */
   record Prewritten() implements Result {
     public static final Prewritten DONE = new Prewritten();
+
+    @Override
+    public Type type() {
+      return Type.PREWRITTEN;
+    }
   }
 
   /** Result of a commit, with the commit revision of the transaction. */
-  record Committed(long revision) implements Result {}
+  record Committed(long revision) implements Result {
+
+    @Override
+    public Type type() {
+      return Type.COMMITTED;
+    }
+  }
 
   /** Result of a rollback. */
   record RolledBack() implements Result {
     public static final RolledBack DONE = new RolledBack();
+
+    @Override
+    public Type type() {
+      return Type.ROLLED_BACK;
+    }
   }
 
   /**
@@ -104,11 +167,21 @@ public sealed interface Result {
     public Released(int locks) {
       this(locks, false);
     }
+
+    @Override
+    public Type type() {
+      return Type.RELEASED;
+    }
   }
 
   /** Result of a deletion of transaction records. */
   record Forgotten() implements Result {
     public static final Forgotten DONE = new Forgotten();
+
+    @Override
+    public Type type() {
+      return Type.FORGOTTEN;
+    }
   }
 
   /**
@@ -138,6 +211,11 @@ public sealed interface Result {
           record.isCommitted() ? Kind.COMMITTED : Kind.ROLLED_BACK,
           record.committed(),
           record.spans());
+    }
+
+    @Override
+    public Type type() {
+      return Type.TXN_STATE;
     }
   }
 }

@@ -4,15 +4,20 @@ import io.quorate.model.Bytes;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
 import io.quorate.proto.AppendResponse;
+import io.quorate.proto.CommitResponse;
 import io.quorate.proto.DeleteRangeResponse;
+import io.quorate.proto.ForgetTxnResponse;
 import io.quorate.proto.GetResponse;
 import io.quorate.proto.ImportResponse;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.OperationResponse;
+import io.quorate.proto.PrewriteResponse;
 import io.quorate.proto.PutResponse;
 import io.quorate.proto.RangeResponse;
+import io.quorate.proto.ResolveLocksResponse;
 import io.quorate.proto.Response;
 import io.quorate.proto.RestoreResponse;
+import io.quorate.proto.RollbackResponse;
 import io.quorate.proto.TxnResponse;
 import io.quorate.proto.UpdateResponse;
 import io.quorate.region.command.Outcome;
@@ -67,33 +72,59 @@ public final class Responses {
   }
 
   private static Response.Builder put(Response.Builder response, Result result) {
-    if (result instanceof Result.PutDone put) {
-      return response.setPut(put(put));
-    }
-    if (result instanceof Result.Deleted deleted) {
-      return response.setDeleteRange(deleted(deleted));
-    }
-    if (result instanceof Result.Found found) {
-      return response.setRange(range(found.range()));
-    }
-    if (result instanceof Result.Updated updated) {
-      return response.setUpdate(UpdateResponse.newBuilder().setValue(updated.value()));
-    }
-    if (result instanceof Result.Appended) {
-      return response.setAppend(AppendResponse.getDefaultInstance());
-    }
-    if (result instanceof Result.Imported) {
-      return response.setImportKeys(ImportResponse.getDefaultInstance());
-    }
-    if (result instanceof Result.Restored) {
-      return response.setRestore(RestoreResponse.getDefaultInstance());
-    }
-    if (result instanceof Result.Leased leased) {
-      return response.setLease(LeaseMessages.of(leased));
-    }
-    return TxnMessages.put(response, result)
-        ? response
-        : response.setTxn(txn((Result.TxnDone) result));
+    return switch (result.type()) {
+      case PUT_DONE -> response.setPut(put((Result.PutDone) result));
+      case DELETED -> response.setDeleteRange(deleted((Result.Deleted) result));
+      case FOUND -> response.setRange(range(((Result.Found) result).range()));
+      case UPDATED -> response.setUpdate(updated((Result.Updated) result));
+      case TXN_DONE -> response.setTxn(txn((Result.TxnDone) result));
+      case APPENDED -> response.setAppend(AppendResponse.getDefaultInstance());
+      case IMPORTED -> response.setImportKeys(ImportResponse.getDefaultInstance());
+      case RESTORED -> response.setRestore(RestoreResponse.getDefaultInstance());
+      case LEASED -> response.setLease(LeaseMessages.of((Result.Leased) result));
+      case PREWRITTEN -> response.setPrewrite(PrewriteResponse.getDefaultInstance());
+      case COMMITTED ->
+        response.setCommit(
+            CommitResponse.newBuilder().setCommitRevision(((Result.Committed) result).revision()));
+      case ROLLED_BACK -> response.setRollback(RollbackResponse.getDefaultInstance());
+      case RELEASED -> response.setResolveLocks(released((Result.Released) result));
+      case FORGOTTEN -> response.setForgetTxn(ForgetTxnResponse.getDefaultInstance());
+      case TXN_STATE -> response.setTxnState(TxnMessages.state((Result.TxnState) result, 0));
+    };
+  }
+
+  private static OperationResponse.Builder inTxn(Result result) {
+    OperationResponse.Builder response = OperationResponse.newBuilder();
+    return switch (result.type()) {
+      case PUT_DONE -> response.setPut(put((Result.PutDone) result));
+      case DELETED -> response.setDeleteRange(deleted((Result.Deleted) result));
+      case FOUND -> response.setRange(range(((Result.Found) result).range()));
+      case UPDATED -> response.setUpdate(updated((Result.Updated) result));
+      case TXN_DONE -> response.setTxn(txn((Result.TxnDone) result));
+      case APPENDED,
+          IMPORTED,
+          RESTORED,
+          LEASED,
+          PREWRITTEN,
+          COMMITTED,
+          ROLLED_BACK,
+          RELEASED,
+          FORGOTTEN,
+          TXN_STATE ->
+        throw new IllegalArgumentException(
+            "no operation of a transaction has the result " + result.type());
+    };
+  }
+
+  private static UpdateResponse updated(Result.Updated updated) {
+    return UpdateResponse.newBuilder().setValue(updated.value()).build();
+  }
+
+  private static ResolveLocksResponse released(Result.Released released) {
+    return ResolveLocksResponse.newBuilder()
+        .setReleased(released.locks())
+        .setMore(released.more())
+        .build();
   }
 
   private static PutResponse put(Result.PutDone put) {
@@ -119,20 +150,7 @@ public final class Responses {
 
   private static TxnResponse txn(Result.TxnDone txn) {
     TxnResponse.Builder message = TxnResponse.newBuilder().setSucceeded(txn.succeeded());
-    for (Result result : txn.results()) {
-      OperationResponse.Builder one = message.addResponsesBuilder();
-      if (result instanceof Result.PutDone put) {
-        one.setPut(put(put));
-      } else if (result instanceof Result.Updated updated) {
-        one.setUpdate(UpdateResponse.newBuilder().setValue(updated.value()));
-      } else if (result instanceof Result.Deleted deleted) {
-        one.setDeleteRange(deleted(deleted));
-      } else if (result instanceof Result.Found found) {
-        one.setRange(range(found.range()));
-      } else if (result instanceof Result.TxnDone inner) {
-        one.setTxn(txn(inner));
-      }
-    }
+    txn.results().forEach(result -> message.addResponses(inTxn(result)));
     return message.build();
   }
 

@@ -7,20 +7,14 @@ import io.quorate.model.Wire;
 import io.quorate.proto.AppendRequest;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.CommitRequest;
-import io.quorate.proto.CommitResponse;
-import io.quorate.proto.ForgetTxnResponse;
 import io.quorate.proto.LockInfo;
 import io.quorate.proto.LockKind;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.PrewriteRequest;
-import io.quorate.proto.PrewriteResponse;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
-import io.quorate.proto.ResolveLocksResponse;
-import io.quorate.proto.Response;
 import io.quorate.proto.RollbackRequest;
-import io.quorate.proto.RollbackResponse;
 import io.quorate.proto.TxnMutation;
 import io.quorate.proto.TxnPut;
 import io.quorate.proto.TxnRecordInfo;
@@ -281,27 +275,6 @@ public final class TxnMessages {
 
   private static IllegalArgumentException malformed(String reason) {
     return new IllegalArgumentException("quorate: " + reason);
-  }
-
-  /** Adds the result to the response. Returns false if it is no result of a transaction command. */
-  static boolean put(Response.Builder response, Result result) {
-    if (result instanceof Result.Prewritten) {
-      response.setPrewrite(PrewriteResponse.getDefaultInstance());
-    } else if (result instanceof Result.Committed committed) {
-      response.setCommit(CommitResponse.newBuilder().setCommitRevision(committed.revision()));
-    } else if (result instanceof Result.RolledBack) {
-      response.setRollback(RollbackResponse.getDefaultInstance());
-    } else if (result instanceof Result.Released released) {
-      response.setResolveLocks(
-          ResolveLocksResponse.newBuilder().setReleased(released.locks()).setMore(released.more()));
-    } else if (result instanceof Result.Forgotten) {
-      response.setForgetTxn(ForgetTxnResponse.getDefaultInstance());
-    } else if (result instanceof Result.TxnState state) {
-      response.setTxnState(state(state, 0));
-    } else {
-      return false;
-    }
-    return true;
   }
 
   /**

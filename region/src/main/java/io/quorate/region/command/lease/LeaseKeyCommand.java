@@ -35,6 +35,11 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
   record Attach(long id, long grantRevision, KeyRange range, long homeRevision)
       implements LeaseKeyCommand {
     @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
+    @Override
     public List<Bytes> routes() {
       return List.of();
     }
@@ -146,6 +151,11 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
   record DeleteKeys(Bytes at, long id, long grantRevision) implements LeaseKeyCommand {
     /** Maximum number of keys deleted by one entry. Part of rule version 1. */
     public static final int MAX_KEYS = 100_000;
+
+    @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
 
     @Override
     public List<Bytes> routes() {

@@ -2,6 +2,7 @@ package io.quorate.region.command.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
@@ -39,6 +40,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    */
   record Grant(long id, long ttl) implements LeaseOwnerCommand {
     @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
+    @Override
     public boolean addsData() {
       return true;
     }
@@ -74,6 +80,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    *     another leader may have renewed the lease. 0 means a client's request
    */
   record Revoke(long id, long grantRevision, long term) implements LeaseOwnerCommand {
+    @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
     @Override
     public List<Bytes> routes() {
       return List.of(LeaseRecord.key(id));
@@ -124,6 +135,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
     public Checkpoint {
       notes = List.copyOf(notes);
+    }
+
+    @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
     }
 
     @Override
@@ -180,6 +196,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
    */
   record Register(long id, KeyRange range) implements LeaseOwnerCommand {
     @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
+    @Override
     public List<Bytes> routes() {
       return List.of(LeaseRecord.key(id));
     }
@@ -209,6 +230,11 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
 
   /** Removes a revoked lease after all its keys are deleted. Idempotent. */
   record Finish(long id, long grantRevision) implements LeaseOwnerCommand {
+    @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
     @Override
     public List<Bytes> routes() {
       return List.of(LeaseRecord.key(id));

@@ -2,6 +2,7 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.OperationProperties;
@@ -80,6 +81,11 @@ public sealed interface PrimaryTxnCommand
     }
 
     @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
+    @Override
     public List<KeyRange> reaches() {
       return ranges;
     }
@@ -139,6 +145,11 @@ public sealed interface PrimaryTxnCommand
     }
 
     @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
+    @Override
     public List<KeyRange> reaches() {
       return ranges;
     }
@@ -169,6 +180,11 @@ public sealed interface PrimaryTxnCommand
    * Rolls the transaction back if it is not decided yet. Proposed by the leader when the coordinator seems to be dead.
    */
   record Abandon(TxnId txn, long start, Bytes key) implements PrimaryTxnCommand {
+    @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
     @Override
     public List<KeyRange> reaches() {
       return List.of();
@@ -203,6 +219,11 @@ public sealed interface PrimaryTxnCommand
    * Raises the least commit revision of an undecided transaction, so that a read at the given revision can continue.
    */
   record Push(TxnId txn, Bytes key, long above) implements PrimaryTxnCommand {
+    @Override
+    public int featureLevel() {
+      return Protocol.FEATURE_LEVEL;
+    }
+
     @Override
     public List<KeyRange> reaches() {
       return List.of();
