@@ -89,8 +89,8 @@ final class TxnStepRules {
   }
 
   /**
-   * A user may query a transaction whose lock is on its keys. It may also request the outcome at a primary key that it may write: the
-   * client that started the transaction may have ended.
+   * A user may query a transaction whose lock is on its keys. Without the secret it may also request the outcome at a primary
+   * key that it may read and write: the client that started the transaction may have ended, and the key shows the outcome anyway.
    */
   Optional<String> check(CheckTxnRequest request) {
     if (request.hasMet()) {
@@ -98,7 +98,10 @@ final class TxnStepRules {
     }
     boolean changes = request.getPushAbove() != 0 || request.getRollBackAbsent();
     return write(request.getPrimary())
-        .or(() -> changes ? own(request.getTxnId()) : Optional.empty());
+        .or(() -> own(request.getTxnId())
+            .flatMap(foreign -> changes
+                ? Optional.of(foreign)
+                : rights.read(KeyRange.single(Bytes.of(request.getPrimary())))));
   }
 
   Optional<String> await(LockWaitRequest request) {

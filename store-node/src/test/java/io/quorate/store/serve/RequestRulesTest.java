@@ -109,6 +109,14 @@ class RequestRulesTest {
   }
 
   @Test
+  void anotherClientLearnsTheOutcomeOnlyAtAKeyThatItMayRead() throws ParseException {
+    assertThat(refusal("check_txn {txn_id: ID primary: 'a'}", FOREIGN)).isEmpty();
+    assertThat(refusal("check_txn {txn_id: ID primary: 'w'}", OWN)).isEmpty();
+    assertThat(refusal("check_txn {txn_id: ID primary: 'w'}", FOREIGN).orElseThrow())
+        .contains("no read permission");
+  }
+
+  @Test
   void locksAreListedAndRevisionsRestoredByRootOnly() throws ParseException {
     assertThat(refusal("scan_locks {range {start: 'a' end: 'b'}}", OWN)).isPresent();
     assertThat(refusal("restore {}", OWN)).isPresent();

@@ -57,6 +57,8 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
       Map.entry(AuthPlacementGrpc.getShowRulesMethod().getFullMethodName(), Level.SYSTEM));
 
   private static final String COMPACT = HistoryServiceGrpc.getCompactMethod().getFullMethodName();
+  private static final String LIST_STORES =
+      PlacementServiceGrpc.getListStoresMethod().getFullMethodName();
   private static final String RAFT = "quorate.RaftTransport";
 
   private static final Status NO_KEY = Status.UNAVAILABLE.withDescription(
@@ -113,6 +115,9 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     if (refusal.isPresent()) {
       call.close(refusal.get(), new Metadata());
       return new ServerCall.Listener<>() {};
+    }
+    if (method.equals(LIST_STORES) && refusal(Level.ROOT, principal).isPresent()) {
+      return next.startCall(new WithoutTenants<>(call), headers);
     }
     boolean unary = call.getMethodDescriptor().getType().clientSendsOneMessage()
         && call.getMethodDescriptor().getType().serverSendsOneMessage();

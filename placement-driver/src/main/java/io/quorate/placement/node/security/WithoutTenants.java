@@ -1,0 +1,25 @@
+package io.quorate.placement.node.security;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ServerCall;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.StoreStatus;
+
+/** Removes the names of the busiest users from a listing of stores, for a caller that may not list users. */
+final class WithoutTenants<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  WithoutTenants(ServerCall<Q, A> listing) {
+    super(listing);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The call is a listing of stores.
+  public void sendMessage(A message) {
+    ListStoresResponse.Builder listing = ((ListStoresResponse) message).toBuilder();
+    for (StoreStatus.Builder store : listing.getStoresBuilderList()) {
+      if (store.getStats().hasRequests()) {
+        store.getStatsBuilder().getRequestsBuilder().clearTenants();
+      }
+    }
+    super.sendMessage((A) listing.build());
+  }
+}
