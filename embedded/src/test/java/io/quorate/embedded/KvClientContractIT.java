@@ -48,6 +48,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
+import io.quorate.proto.TenantUsage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -282,6 +283,15 @@ class KvClientContractIT {
       view.put("5", 5L);
       assertThat(List.of(seen.take(), seen.take())).containsExactly("undecodable four", "5");
     }
+    try (Watch watch = view.watch(
+        WatchOptions.DEFAULT,
+        change -> seen.add(change.key()),
+        (event, cause) -> seen.add("undecodable"))) {
+      watch.started().join();
+      kv.put(view.key("4"), Bytes.utf8("four"));
+      view.put("6", 6L);
+      assertThat(List.of(seen.take(), seen.take())).containsExactly("undecodable", "6");
+    }
   }
 
   @ParameterizedTest
@@ -308,6 +318,7 @@ class KvClientContractIT {
     kv.put(key, ONE);
     kv.putAll(Map.of(key, ONE));
     kv.add(key, 1);
+    kv.add(key, 1, NumberOptions.DEFAULT);
     kv.append(key, ONE);
     kv.delete(key);
     kv.txn().then(TxnOp.get(key)).commit();
@@ -351,6 +362,24 @@ class KvClientContractIT {
       writer.accept(s.key("a"));
       assertThat(kv.timeToLive(s.key("a")).orElseThrow()).isBetween(HOUR.minus(TIMEOUT), HOUR);
     }
+  }
+
+  @Test
+  void onlyRootSeesTheNamesOfTheBusiestUsers() {
+    QuorateClient root = SUBJECTS.get(SUBJECTS.size() - 3).client().base();
+    Subject web = SUBJECTS.get(SUBJECTS.size() - 1);
+    await().atMost(TIMEOUT).pollInSameThread().until(() -> {
+      web.client().blocking().put(web.key("a"), ONE);
+      boolean named = !tenants(root).isEmpty();
+      assertThat(tenants(web.client().base())).isEmpty();
+      return named;
+    });
+  }
+
+  private static List<TenantUsage> tenants(QuorateClient client) {
+    return client.placement().listStores().join().stream()
+        .flatMap(store -> store.getStats().getRequests().getTenantsList().stream())
+        .toList();
   }
 
   private static void write(BlockingClient kv, TxnOp... writes) {

@@ -93,7 +93,7 @@ class SdkGuideIT {
           .get(i)
           .replace("System.out", "out")
           .replace("QuorateClient.connect(placement)", "QuorateClient.open(connection)")
-          .replace("ClientConfig.of(placement)", "connection");
+          .replace("ClientConfig.builder(placement)", "connection.toBuilder()");
       if (body.contains("(session") && !body.contains(" session =")) {
         body = "try (Session session = client.leases().session(60).join()) {\n" + body + "}";
       }

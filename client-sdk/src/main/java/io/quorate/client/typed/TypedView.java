@@ -20,16 +20,21 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The keys with one prefix, as objects. Its methods block and fail like those of {@link BlockingClient}. A stored key or
  * value that a codec cannot decode causes an {@link IllegalArgumentException}. Holds no resources. Thread-safe.
  */
 public final class TypedView<K, V> {
+  private static final Logger LOG = LoggerFactory.getLogger(TypedView.class);
+
   private final KvClient client;
   private final BlockingClient blocking;
   private final Layout<K, V> layout;
@@ -211,21 +216,46 @@ public final class TypedView<K, V> {
 
   /**
    * Passes the changes of all keys to a listener, in revision order, on the client's callback threads. If the watch
-   * fails, or the listener or a codec throws, it ends and {@link Watch#done} has the cause.
+   * fails or a listener throws, it ends and {@link Watch#done} has the cause.
+   *
+   * @param undecodable receives each event that a codec cannot decode, with the cause; the watch continues
    */
-  public Watch watch(WatchOptions options, Consumer<Change<K, V>> listener) {
+  public Watch watch(
+      WatchOptions options,
+      Consumer<Change<K, V>> listener,
+      BiConsumer<WatchEvent, RuntimeException> undecodable) {
     return client.watch(
         layout.all(),
         options,
-        update -> update.events().forEach(event -> listener.accept(layout.change(event))));
+        update -> update.events().forEach(event -> deliver(event, listener, undecodable)));
   }
 
-  /** Same, with a listener that also receives undecodable events and the end of the watch. */
+  /**
+   * Passes the changes of all keys to a listener. An event that a codec cannot decode is logged and ends the watch, and
+   * {@link Watch#done} has the cause.
+   *
+   * @deprecated this listener cannot be told of such an event; use {@link #watch(WatchOptions, Consumer, BiConsumer)}
+   */
+  @Deprecated
+  public Watch watch(WatchOptions options, Consumer<Change<K, V>> listener) {
+    return watch(options, listener, (event, cause) -> {
+      LOG.warn(
+          "key={} revision={} cannot be decoded, and the watch ends",
+          event.kv().key(),
+          event.kv().modRevision(),
+          cause);
+      throw cause;
+    });
+  }
+
+  /** Same as {@link #watch(WatchOptions, Consumer, BiConsumer)}, with a listener that also receives the end of the watch. */
   public Watch watch(WatchOptions options, ChangeListener<K, V> listener) {
     return client.watch(layout.all(), options, new WatchListener() {
       @Override
       public void onUpdate(WatchUpdate update) {
-        update.events().forEach(event -> deliver(event, listener));
+        update
+            .events()
+            .forEach(event -> deliver(event, listener::onChange, listener::onUndecodable));
       }
 
       @Override
@@ -235,15 +265,18 @@ public final class TypedView<K, V> {
     });
   }
 
-  private void deliver(WatchEvent event, ChangeListener<K, V> listener) {
+  private void deliver(
+      WatchEvent event,
+      Consumer<Change<K, V>> listener,
+      BiConsumer<WatchEvent, RuntimeException> undecodable) {
     Change<K, V> change;
     try {
       change = layout.change(event);
     } catch (RuntimeException e) {
-      listener.onUndecodable(event, e);
+      undecodable.accept(event, e);
       return;
     }
-    listener.onChange(change);
+    listener.accept(change);
   }
 
   /** Runs a transaction on the keys of this view, see {@link BlockingClient#transact(Function)}. */
