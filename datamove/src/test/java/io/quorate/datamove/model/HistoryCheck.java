@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares a history with the model. The watched changes give the order. Each revision must be exactly the effect of one request on
@@ -41,8 +44,10 @@ final class HistoryCheck {
     List<Request> unknown = new ArrayList<>(history.unknown);
     Map<Long, Long> leaseEnds = new HashMap<>();
     unexplained.forEach((revision, versions) -> explain(revision, versions, unknown, leaseEnds));
-    changes.forEach((revision, versions) -> versions
-        .values()
+    // An update keeps the lease of a key that still exists, and cannot create one under it.
+    Set<Bytes> updates = updatedValues();
+    changes.forEach((revision, versions) -> versions.values().stream()
+        .filter(kv -> !updates.contains(kv.value()))
         .forEach(kv -> assertThat(revision)
             .as("%s is put under a lease that has already lost keys", kv)
             .isLessThan(leaseEnds.getOrDefault(kv.lease(), Long.MAX_VALUE))));
@@ -53,6 +58,14 @@ final class HistoryCheck {
         throw new AssertionError(seen.what() + ": " + e.getMessage(), e);
       }
     }
+  }
+
+  private Set<Bytes> updatedValues() {
+    return Stream.concat(history.done.stream().map(History.Done::request), history.unknown.stream())
+        .flatMap(request -> Stream.concat(request.success().stream(), request.failure().stream()))
+        .flatMap(step ->
+            step instanceof Request.Update update ? Stream.of(update.value()) : Stream.empty())
+        .collect(Collectors.toSet());
   }
 
   private void checkResponse(History.Done done) {
