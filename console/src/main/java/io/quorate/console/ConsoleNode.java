@@ -1,5 +1,6 @@
 package io.quorate.console;
 
+import io.quorate.client.transport.TlsPolicy;
 import io.quorate.console.access.ClientHost;
 import io.quorate.console.access.SessionTokens;
 import io.quorate.console.api.ConsoleApi;
@@ -29,13 +30,19 @@ public final class ConsoleNode implements AutoCloseable {
    * @throws IllegalArgumentException if certificate or key cannot be used
    */
   public static ConsoleNode start(ConsoleConfig config) {
+    return start(config, TlsPolicy.defaults());
+  }
+
+  /** Like {@link #start(ConsoleConfig)}, with the page's versions of TLS and cipher suites. */
+  public static ConsoleNode start(ConsoleConfig config, TlsPolicy policy) {
     ClientHost clients = new ClientHost(config.cluster(), System::nanoTime);
     ConsoleApi api = new ConsoleApi(
         clients, new SessionTokens(SESSION, System::nanoTime), /* demanding= */ !config.isLocal());
     try {
       return new ConsoleNode(
           clients,
-          HttpHost.start(config.listen(), config.isLocal(), config.tls(), PageFiles.load(), api));
+          HttpHost.start(
+              config.listen(), config.isLocal(), config.tls(), policy, PageFiles.load(), api));
     } catch (IOException e) {
       throw new UncheckedIOException(new IOException(
           "cannot listen on " + config.listen() + " (" + e.getMessage()

@@ -9,7 +9,6 @@ import io.grpc.Contexts;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -20,11 +19,6 @@ import io.quorate.api.Internal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 
 /**
  * Identifies the caller of a gRPC call by the token in the header {@code token}, which etcd's clients also use.
@@ -160,22 +154,8 @@ public final class Callers {
   }
 
   private static Principal certified(ServerCall<?, ?> call, boolean certificates) {
-    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    return certificates && session != null
-        ? commonName(session).map(Principal::certified).orElse(Principal.ANONYMOUS)
+    return certificates
+        ? CertificateNames.commonName(call).map(Principal::certified).orElse(Principal.ANONYMOUS)
         : Principal.ANONYMOUS;
-  }
-
-  private static Optional<String> commonName(SSLSession session) {
-    try {
-      for (Rdn part : new LdapName(session.getPeerPrincipal().getName()).getRdns()) {
-        if (part.getType().equalsIgnoreCase("CN")) {
-          return Optional.of(String.valueOf(part.getValue()));
-        }
-      }
-      return Optional.empty();
-    } catch (SSLPeerUnverifiedException | InvalidNameException e) {
-      return Optional.empty();
-    }
   }
 }

@@ -2,6 +2,8 @@ package io.quorate.cli.server;
 
 import io.quorate.bench.setup.ClientTlsOptions;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.transport.OutboundTls;
+import io.quorate.client.transport.TlsPolicy;
 import io.quorate.console.ConsoleConfig;
 import io.quorate.console.ConsoleNode;
 import io.quorate.model.HostPort;
@@ -68,6 +70,9 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Mixin
   private ClientTlsOptions tls = new ClientTlsOptions();
 
+  @Mixin
+  private TlsProtocolOptions protocols = new TlsProtocolOptions();
+
   @Override
   public Integer call() {
     ConsoleConfig config = new ConsoleConfig(
@@ -76,7 +81,12 @@ public final class ConsoleCommand implements Callable<Integer> {
         ClientConfig.of(pd)
             .withTimeouts(timeout, timeout.dividedBy(4))
             .withTransport(tls.transport()));
+    TlsPolicy policy = protocols.policy().build();
+    OutboundTls.restrict(policy);
     return new ProcessLoop(spec.commandLine())
-        .run("console", () -> ConsoleNode.start(config), console -> "console at " + console.url());
+        .run(
+            "console",
+            () -> ConsoleNode.start(config, policy),
+            console -> "console at " + console.url());
   }
 }

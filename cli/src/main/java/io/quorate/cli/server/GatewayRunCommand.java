@@ -4,6 +4,7 @@ import io.quorate.cli.text.Quantities;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
@@ -65,6 +66,7 @@ final class GatewayRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    OutboundTls.restrict(server.tls().outboundPolicy());
     ProcessMemory.withoutDatabase(MemoryBudget.ofGateway(
         memory > 0 ? memory : Role.GATEWAY.defaultBytes(ProcessMemory.machineBytes())));
     TransportConfig plain = TransportConfig.defaults().withKeepAlive(server.keepAlive());

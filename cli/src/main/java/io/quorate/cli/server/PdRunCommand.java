@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ServerCredentials;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.transport.ListenerTls;
+import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.model.HostPort;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -114,12 +116,14 @@ public final class PdRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    OutboundTls.restrict(server.tls().outboundPolicy());
     MemoryBudget budget =
         MemoryBudget.ofPlacementDriver(memory.total(MemoryBudget.Role.PLACEMENT_DRIVER));
     PlacementConfig parsed = config().withDatabase(raft.database(budget));
     Optional<ClusterKey> shared = server.key().key();
     ServerCredentials listening = ListenerTls.credentials(server.tls().clients());
     boolean certificates = server.tls().clients().map(ListenerTls::namesUsers).orElse(false);
+    Set<String> peerNames = server.tls().peerNamesAtClientPort();
     ChannelCredentials connecting = TlsConfig.credentials(server.tls().outbound());
     return new ProcessLoop(spec.commandLine())
         .run(
@@ -131,6 +135,7 @@ public final class PdRunCommand implements Callable<Integer> {
                         parsed,
                         PlacementParts.of(listening, connecting, registry, shared)
                             .withCertificates(certificates)
+                            .withPeerNames(peerNames)
                             .withTokenTtl(placement.tokenTtl()),
                         FoundingGuard.DELAY),
                     PlacementNode::failure,

@@ -2,6 +2,7 @@ package io.quorate.cli.server;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.OutboundTls;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.model.HostPort;
 import io.quorate.store.StoreAddresses;
@@ -83,6 +84,7 @@ public final class StoreRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    OutboundTls.restrict(server.tls().outboundPolicy());
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
     StoreConfig parsed = config().withDatabase(store.database(raft.database(budget)));
     return new ProcessLoop(spec.commandLine())

@@ -11,6 +11,8 @@ import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.Callers;
+import io.quorate.auth.ClusterKey;
 import io.quorate.cli.Quorate;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
@@ -22,6 +24,8 @@ import io.quorate.client.transport.TlsConfig;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeepAlive;
+import io.quorate.proto.AllocateIdsRequest;
+import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.etcd.AuthGrpc;
 import io.quorate.proto.etcd.AuthUserGetRequest;
 import io.quorate.proto.etcd.AuthUserListRequest;
@@ -86,6 +90,7 @@ class TlsIT {
   private final List<Process> processes = new ArrayList<>();
   private Path trust;
   private Path clusterKey;
+  private Path revocations;
   private TestAuthority authority;
   private TestAuthority foreign;
   private String pd;
@@ -100,6 +105,7 @@ class TlsIT {
     foreign.sign("client");
     trust = Files.copy(authority.file("ca.pem"), directory.resolve("trust.pem"));
     clusterKey = Files.writeString(directory.resolve("cluster.key"), "0123456789".repeat(4));
+    revocations = Path.of("../client-sdk/src/test/resources/tls/ec-revoked.crl").toAbsolutePath();
     base = FreeBase.port();
     pd = address(2);
     run(
@@ -108,6 +114,7 @@ class TlsIT {
         "run",
         "--listen",
         pd,
+        "--peer-cert-allowed-cn=node,renewed",
         "--bootstrap-stores",
         "2",
         "--replicas",
@@ -156,6 +163,8 @@ class TlsIT {
             + "key-file=" + authority.file("node-key.pem") + "\n"
             + "trusted-ca-file=" + trust + "\n"
             + "cluster-key=" + clusterKey + "\n"
+            + "cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384\n"
+            + "client-crl-file=" + revocations + "\n"
             + "client-cert-auth=true\n");
     List<String> line = new ArrayList<>(List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -289,6 +298,36 @@ class TlsIT {
         .singleElement()
         .asString()
         .contains("the server seems to require TLS");
+  }
+
+  @Test
+  void clusterKeyWithTheCertificateOfAClientIsNoClusterProcess() throws Exception {
+    ManagedChannel channel = NettyChannelBuilder.forTarget(
+            pd, tls(authority.file("ca.pem"), "client").credentials())
+        .intercept(Callers.asSystem(ClusterKey.read(clusterKey)))
+        .build();
+    try {
+      assertThatThrownBy(() -> PlacementServiceGrpc.newBlockingStub(channel)
+              .allocateIds(AllocateIdsRequest.getDefaultInstance()))
+          .hasMessageContaining("--peer-cert-allowed-cn");
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void everyPortUsesTheConfiguredCipherSuite() throws Exception {
+    for (int port = 0; port <= 2; port++) {
+      try (SSLSocket socket = (SSLSocket)
+          authority.context().getSocketFactory().createSocket("127.0.0.1", base + port)) {
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setProtocols(new String[] {"TLSv1.2"});
+        parameters.setApplicationProtocols(new String[] {"h2"});
+        parameters.setCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"});
+        socket.setSSLParameters(parameters);
+        assertThatThrownBy(socket::startHandshake).isInstanceOf(SSLException.class);
+      }
+    }
   }
 
   @Test

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.transport.ListenerTls;
+import io.quorate.client.transport.TlsPolicy;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -46,6 +48,41 @@ class ServerTlsOptionsTest {
       assertThat(tls.demanding() && tls.namesUsers()).as(demand).isTrue();
     }
     assertThatThrownBy(() -> clients("--client-cert-auth")).hasMessageContaining("--cert-file");
+  }
+
+  @Test
+  void restrictionsApplyToTheirPorts() {
+    Server server = new Server();
+    var unused = new CommandLine(server)
+        .parseArgs(
+            "--cert-file=c",
+            "--key-file=k",
+            "--trusted-ca-file=a",
+            "--tls-min-version=TLS1.3",
+            "--client-crl-file=clients",
+            "--peer-crl-file=peers",
+            "--peer-cert-allowed-cn=a,b");
+    TlsPolicy.Builder expected = TlsPolicy.builder().minVersion("TLS1.3");
+    assertThat(server.tls.clients().orElseThrow().policy())
+        .isEqualTo(expected
+            .revocationLists(List.of(Path.of("clients"), Path.of("peers")))
+            .build());
+    assertThat(server.tls.outboundPolicy())
+        .isEqualTo(expected.revocationLists(List.of(Path.of("peers"))).build());
+    assertThat(server.tls.peers().orElseThrow().policy())
+        .isEqualTo(expected.allowedCommonNames(List.of("a", "b")).build());
+    assertThat(server.tls.peerNamesAtClientPort()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void restrictionsThatCannotBeCheckedAreRefused() {
+    assertThatThrownBy(() -> clients("--cert-file=c", "--key-file=k", "--client-crl-file=r"))
+        .hasMessageContaining("needs client certificates");
+    Server server = new Server();
+    var unused = new CommandLine(server).parseArgs("--peer-cert-allowed-cn=a");
+    assertThatThrownBy(server.tls::outbound).hasMessageContaining("need TLS");
+    assertThatThrownBy(server.tls::peerNamesAtClientPort)
+        .hasMessageContaining("needs certificates");
   }
 
   @Test

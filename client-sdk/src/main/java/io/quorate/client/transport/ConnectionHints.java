@@ -55,10 +55,18 @@ final class ConnectionHints {
     if (reasons.contains("no subject alternative names") || reasons.contains("no name matching")) {
       return "the server's certificate is not valid for this address";
     }
+    if (reasons.contains("certificate is revoked")) {
+      return "the server's certificate is revoked";
+    }
+    if (reasons.contains("protocol_version") || reasons.contains("unsupported_protocol")) {
+      return "the two sides have no version of TLS in common: check --tls-min-version and --tls-max-version";
+    }
     // The other side reported the failure as a TLS alert.
     if (reasons.contains("alert") || reasons.contains("handshake_failure")) {
       return "the server requires a client certificate signed by its authorities: set --cert and --key"
-          + "; if only one side has an Ed25519 key, start the other with -D" + JdkTls.PROPERTY
+          + "; if they are set, check the server's revocation lists, --peer-cert-allowed-cn and --cipher-suites"
+          + "; if only one side has an Ed25519 key, start the other with -D"
+          + SslContexts.JDK_PROPERTY
           + "=true";
     }
     return "";

@@ -2,11 +2,14 @@ package io.quorate.client.transport;
 
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
-import io.grpc.TlsServerCredentials;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.quorate.api.Internal;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -18,6 +21,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param namesUsers whether the common name of a client certificate is the user of calls without a token
  * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
  *     if {@code trusted} is absent or contains one of them
+ * @param policy further restrictions of connections
  *
  * @hidden
  */
@@ -27,7 +31,18 @@ public record ListenerTls(
     Optional<Path> trusted,
     boolean demanding,
     boolean namesUsers,
-    Optional<Path> alsoTrusted) {
+    Optional<Path> alsoTrusted,
+    TlsPolicy policy) {
+  /** Uses the default policy. */
+  public ListenerTls(
+      TlsConfig.Identity identity,
+      Optional<Path> trusted,
+      boolean demanding,
+      boolean namesUsers,
+      Optional<Path> alsoTrusted) {
+    this(identity, trusted, demanding, namesUsers, alsoTrusted, TlsPolicy.defaults());
+  }
+
   /** Trusts the authorities of one file. */
   public ListenerTls(
       TlsConfig.Identity identity, Optional<Path> trusted, boolean demanding, boolean namesUsers) {
@@ -38,29 +53,34 @@ public record ListenerTls(
     this(identity, trusted, demanding, /* namesUsers= */ demanding);
   }
 
+  public ListenerTls withPolicy(TlsPolicy restrictions) {
+    return new ListenerTls(identity, trusted, demanding, namesUsers, alsoTrusted, restrictions);
+  }
+
   /**
    * Reads the files.
    *
    * @throws IllegalArgumentException if a file cannot be read or used
    */
   public ServerCredentials credentials() {
-    if (needsJdkProvider()) {
-      return JdkTls.credentials(this);
-    }
-    TlsServerCredentials.Builder builder = TlsServerCredentials.newBuilder();
-    builder.keyManager(identity.keyManager());
-    trustManager().ifPresent(builder::trustManager);
-    if (demanding) {
-      builder.clientAuth(TlsServerCredentials.ClientAuth.REQUIRE);
-    }
-    ServerCredentials credentials = builder.build();
+    SslContext context = context(UnaryOperator.identity());
+    return policy.revocationLists().isEmpty()
+        ? NettySslContextServerCredentials.create(context)
+        : ResumptionCheckingTls.credentials(context);
+  }
+
+  /**
+   * Reads the files, and returns the context of a port that sets up TLS itself.
+   *
+   * @param changes of the settings for gRPC
+   * @throws IllegalArgumentException if a file cannot be read or used
+   */
+  public SslContext context(UnaryOperator<SslContextBuilder> changes) {
     try {
-      // This validates the files before anything is started with them.
-      var unused = NettyServerBuilder.forPort(0, credentials);
-    } catch (RuntimeException e) {
+      return changes.apply(SslContexts.forServer(this)).build();
+    } catch (SSLException e) {
       throw TlsConfig.unusable(this, e);
     }
-    return credentials;
   }
 
   /**
@@ -70,12 +90,12 @@ public record ListenerTls(
    * @throws IllegalArgumentException if the file cannot be read or used
    */
   public Optional<X509ExtendedTrustManager> trustManager() {
-    return trusted.map(file -> TlsConfig.trustManager(file, alsoTrusted));
+    return SslContexts.trustManager(trusted, alsoTrusted, policy);
   }
 
   /** Returns whether the port must use the JDK's TLS instead of BoringSSL, which does not negotiate Ed25519. Reads the files. */
   public boolean needsJdkProvider() {
-    return JdkTls.isNeeded(Optional.of(identity.chain()), trusted, alsoTrusted);
+    return SslContexts.needsJdk(Optional.of(identity.chain()), trusted, alsoTrusted);
   }
 
   /** Same as {@link #credentials()}, or without TLS if it is not configured. */

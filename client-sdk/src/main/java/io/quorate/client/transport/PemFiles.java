@@ -13,8 +13,10 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -22,11 +24,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads certificates and private keys from PEM files (RFC 7468). Ignores blocks of other kinds, text between blocks,
+ * Reads certificates, revocation lists and private keys from PEM files (RFC 7468). Ignores blocks of other kinds, text between blocks,
  * and white space. Stateless. Blocks on disk I/O.
  */
 final class PemFiles {
@@ -43,18 +46,9 @@ final class PemFiles {
   /** Returns the certificates of a file in their order: at least one. The file may also be in DER. */
   static List<X509Certificate> certificates(Path file)
       throws IOException, GeneralSecurityException {
-    byte[] content = read(file);
-    List<byte[]> encoded = new ArrayList<>();
-    for (Block block : blocks(file, content)) {
-      if (block.label().endsWith("CERTIFICATE") || block.label().equals("PKCS7")) {
-        encoded.add(decode(file, block));
-      }
-    }
-    if (encoded.isEmpty() && content.length > 0 && content[0] == SEQUENCE) {
-      encoded.add(content);
-    }
     List<X509Certificate> certificates = new ArrayList<>();
-    for (byte[] der : encoded) {
+    for (byte[] der :
+        encoded(file, label -> label.endsWith("CERTIFICATE") || label.equals("PKCS7"))) {
       try {
         CertificateFactory.getInstance("X.509")
             .generateCertificates(new ByteArrayInputStream(der))
@@ -69,6 +63,41 @@ final class PemFiles {
           "no certificate in " + file + ": use a PEM file with BEGIN CERTIFICATE");
     }
     return certificates;
+  }
+
+  /** Returns the certificate revocation lists of a file: at least one. The file may also be in DER. */
+  static List<X509CRL> revocationLists(Path file) throws IOException, GeneralSecurityException {
+    List<X509CRL> lists = new ArrayList<>();
+    for (byte[] der : encoded(file, "X509 CRL"::equals)) {
+      try {
+        lists.add((X509CRL)
+            CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der)));
+      } catch (CRLException e) {
+        throw new GeneralSecurityException(
+            "invalid revocation list in " + file + ": " + e.getMessage());
+      }
+    }
+    if (lists.isEmpty()) {
+      throw new GeneralSecurityException(
+          "no revocation list in " + file + ": use a PEM file with BEGIN X509 CRL");
+    }
+    return lists;
+  }
+
+  /** Returns the blocks with matching labels, or the whole file if it is in DER. */
+  private static List<byte[]> encoded(Path file, Predicate<String> label)
+      throws IOException, GeneralSecurityException {
+    byte[] content = read(file);
+    List<byte[]> encoded = new ArrayList<>();
+    for (Block block : blocks(file, content)) {
+      if (label.test(block.label())) {
+        encoded.add(decode(file, block));
+      }
+    }
+    if (encoded.isEmpty() && content.length > 0 && content[0] == SEQUENCE) {
+      encoded.add(content);
+    }
+    return encoded;
   }
 
   /**

@@ -4,11 +4,13 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.quorate.api.Api;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -75,9 +77,18 @@ public record TlsConfig(
    * @throws IllegalArgumentException if a file cannot be read or used
    */
   public ChannelCredentials credentials() {
-    if (JdkTls.isNeeded(identity.map(Identity::chain), trusted, alsoTrusted)) {
-      return JdkTls.credentials(this);
+    return credentials(OutboundTls.policy());
+  }
+
+  ChannelCredentials credentials(TlsPolicy policy) {
+    if (needsJdkProvider() || !policy.equals(TlsPolicy.defaults())) {
+      try {
+        return NettySslContextChannelCredentials.create(SslContexts.forClient(this, policy));
+      } catch (SSLException e) {
+        throw unusable(this, e);
+      }
     }
+    // These credentials work with every transport of gRPC.
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
     trusted.ifPresent(authorities -> builder.trustManager(trustManager(authorities, alsoTrusted)));
     identity.ifPresent(own -> builder.keyManager(own.keyManager()));
@@ -94,6 +105,10 @@ public record TlsConfig(
   /** Same as {@link #credentials()}, or without TLS if it is not configured. */
   public static ChannelCredentials credentials(Optional<TlsConfig> tls) {
     return tls.map(TlsConfig::credentials).orElseGet(InsecureChannelCredentials::create);
+  }
+
+  boolean needsJdkProvider() {
+    return SslContexts.needsJdk(identity.map(Identity::chain), trusted, alsoTrusted);
   }
 
   static IllegalArgumentException unreadable(IOException cause) {

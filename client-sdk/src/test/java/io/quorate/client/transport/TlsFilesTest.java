@@ -1,26 +1,20 @@
 package io.quorate.client.transport;
 
+import static io.quorate.client.transport.TlsSamples.authority;
+import static io.quorate.client.transport.TlsSamples.connects;
+import static io.quorate.client.transport.TlsSamples.identity;
+import static io.quorate.client.transport.TlsSamples.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.ConnectivityState;
-import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.proto.PlacementServiceGrpc;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,43 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsFilesTest {
   @TempDir
   private Path directory;
-
-  private static Path sample(String name) throws Exception {
-    return Path.of(
-        Objects.requireNonNull(TlsFilesTest.class.getResource("/tls/" + name)).toURI());
-  }
-
-  private static TlsConfig.Identity identity(String name) throws Exception {
-    return new TlsConfig.Identity(sample(name + ".crt"), sample(name + ".key"));
-  }
-
-  private static Optional<Path> authority(String name) throws Exception {
-    return Optional.of(sample(name + ".crt"));
-  }
-
-  private static boolean connects(ListenerTls listener, TlsConfig client) throws Exception {
-    InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-    Server server = NettyServerBuilder.forAddress(
-            new InetSocketAddress(loopback, 0), listener.credentials())
-        .build()
-        .start();
-    ManagedChannel channel = Grpc.newChannelBuilderForAddress(
-            "127.0.0.1", server.getPort(), client.credentials())
-        .build();
-    try {
-      ConnectivityState state = channel.getState(/* requestConnection= */ true);
-      while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
-        CountDownLatch changed = new CountDownLatch(1);
-        channel.notifyWhenStateChanged(state, changed::countDown);
-        assertThat(changed.await(60, TimeUnit.SECONDS)).isTrue();
-        state = channel.getState(/* requestConnection= */ false);
-      }
-      return state == ConnectivityState.READY;
-    } finally {
-      channel.shutdownNow();
-      server.shutdownNow();
-    }
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"rsa", "ec", "p384", "ed25519"})

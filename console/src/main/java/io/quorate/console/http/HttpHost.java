@@ -6,8 +6,10 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.quorate.client.transport.TlsConfig;
+import io.quorate.client.transport.TlsPolicy;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.HostPort;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +112,7 @@ public final class HttpHost implements AutoCloseable {
    *
    * @param loopback whether the address is on loopback
    * @param tls certificate and key; absent: plain text
+   * @param policy versions of TLS and cipher suites
    * @throws IOException if the port cannot be opened
    * @throws IllegalArgumentException if the certificate or key cannot be used
    */
@@ -116,11 +120,12 @@ public final class HttpHost implements AutoCloseable {
       HostPort listen,
       boolean loopback,
       Optional<TlsConfig.Identity> tls,
+      TlsPolicy policy,
       PageFiles pages,
       ApiHandler api)
       throws IOException {
     HttpServer server = tls.isPresent()
-        ? secure(listen, tls.get())
+        ? secure(listen, tls.get(), policy)
         : HttpServer.create(listen.toSocketAddress(), QUEUED_MAX);
     HttpHost host =
         new HttpHost(listen, server, new RequestGuard(tls.isPresent(), loopback), pages, api);
@@ -128,13 +133,23 @@ public final class HttpHost implements AutoCloseable {
     return host;
   }
 
-  private static HttpServer secure(HostPort listen, TlsConfig.Identity identity)
+  private static HttpServer secure(HostPort listen, TlsConfig.Identity identity, TlsPolicy policy)
       throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(new KeyManager[] {identity.keyManager()}, null, null);
       HttpsServer server = HttpsServer.create(listen.toSocketAddress(), QUEUED_MAX);
-      server.setHttpsConfigurator(new HttpsConfigurator(context));
+      server.setHttpsConfigurator(new HttpsConfigurator(context) {
+        @Override
+        public void configure(HttpsParameters connection) {
+          SSLParameters parameters = context.getDefaultSSLParameters();
+          parameters.setProtocols(policy.protocols().toArray(String[]::new));
+          policy
+              .cipherSuites()
+              .ifPresent(suites -> parameters.setCipherSuites(suites.toArray(String[]::new)));
+          connection.setSSLParameters(parameters);
+        }
+      });
       return server;
     } catch (GeneralSecurityException e) {
       throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);

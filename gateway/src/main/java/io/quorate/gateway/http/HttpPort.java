@@ -3,22 +3,17 @@ package io.quorate.gateway.http;
 import io.grpc.Attributes;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
-import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
 
 /**
  * Serves plain HTTP requests on a gRPC port, as etcd's clients expect. The first bytes of a connection show its
@@ -52,22 +47,7 @@ public final class HttpPort {
    * @throws IllegalArgumentException if a file of the identity cannot be read or used
    */
   public static ServerCredentials tls(ListenerTls tls, Supplier<? extends ChannelHandler> http) {
-    // This reads the files once more, to report invalid ones with the same message as other ports.
-    var unused = tls.credentials();
-    SslContext context;
-    try {
-      SslContextBuilder server = SslContextBuilder.forServer(tls.identity().keyManager());
-      SslContextBuilder builder = tls.needsJdkProvider()
-          ? GrpcSslContexts.configure(server, SslProvider.JDK)
-          : GrpcSslContexts.configure(server);
-      tls.trustManager().ifPresent(builder::trustManager);
-      context = builder
-          .clientAuth(tls.demanding() ? ClientAuth.REQUIRE : ClientAuth.NONE)
-          .applicationProtocolConfig(BOTH)
-          .build();
-    } catch (SSLException e) {
-      throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);
-    }
+    SslContext context = tls.context(builder -> builder.applicationProtocolConfig(BOTH));
     return InternalNettyServerCredentials.create(
         new Negotiator(Optional.of(context), http, ConnectionLimit.ofProcess()));
   }

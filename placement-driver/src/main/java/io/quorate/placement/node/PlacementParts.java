@@ -10,10 +10,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.placement.node.security.PeerNameInterceptor;
 import io.quorate.raft.transport.ChannelFactory;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,20 @@ public record PlacementParts(
   /** Returns a copy with this lifetime of users' tokens. */
   public PlacementParts withTokenTtl(Duration ttl) {
     return new PlacementParts(servers, channels, metrics, key, certificates, ttl);
+  }
+
+  /**
+   * Returns a copy that admits the requests of cluster processes only from certificates with one of these common names.
+   *
+   * @param names empty: no restriction
+   */
+  public PlacementParts withPeerNames(Set<String> names) {
+    if (names.isEmpty()) {
+      return this;
+    }
+    ServerFactory restricted =
+        address -> servers.at(address).intercept(new PeerNameInterceptor(names));
+    return new PlacementParts(restricted, channels, metrics, key, certificates, tokenTtl);
   }
 
   private static void reportClock(String server, Duration ahead) {

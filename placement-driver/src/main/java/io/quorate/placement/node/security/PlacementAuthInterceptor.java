@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -84,6 +85,12 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     this.image = image;
   }
 
+  /** Returns whether only processes of the cluster may call the method. */
+  static boolean isForClusterProcesses(MethodDescriptor<?, ?> method) {
+    return RAFT.equals(method.getServiceName())
+        || LEVELS.get(method.getFullMethodName()) == Level.SYSTEM;
+  }
+
   private Optional<Status> refusal(Level level, Principal principal) {
     AuthImage now = image.get();
     if (level == Level.OPEN) {
@@ -105,7 +112,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String method = call.getMethodDescriptor().getFullMethodName();
-    Level level = RAFT.equals(call.getMethodDescriptor().getServiceName())
+    Level level = isForClusterProcesses(call.getMethodDescriptor())
         ? Level.SYSTEM
         : usersMayCompact && method.equals(COMPACT)
             ? Level.USER
