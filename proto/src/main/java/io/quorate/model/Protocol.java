@@ -52,6 +52,9 @@ public final class Protocol {
   /** Feature level from which a revocation closes its lease in all regions before it deletes a key. */
   public static final int CLOSED_LEASES = 8;
 
+  /** Feature level from which a put of a transaction can keep the lease of its key without naming it. */
+  public static final int KEPT_LEASES = 9;
+
   /** Feature level from which a deleted range gets its tombstones in short steps, which may begin at any of its keys. */
   public static final int SHORT_DELETION_STEPS = 9;
 

@@ -153,13 +153,17 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
 
   @Override
   public CompletableFuture<CommitEvent> atOnce(Head head, Part part, long deadlineNanos) {
-    PrewriteRequest body = TxnMessages.prewrite(head, part).setAtOnce(true).build();
+    PrewriteRequest body = TxnMessages.prewrite(
+            head, part, regions.features().has(Protocol.KEPT_LEASES))
+        .setAtOnce(true)
+        .build();
     return prewrite(part, body, /* writes= */ true, deadlineNanos);
   }
 
   @Override
   public CompletableFuture<CommitEvent> prewrite(Head head, Part part, long deadlineNanos) {
-    PrewriteRequest.Builder body = TxnMessages.prewrite(head, part);
+    PrewriteRequest.Builder body =
+        TxnMessages.prewrite(head, part, regions.features().has(Protocol.KEPT_LEASES));
     if (part.writes(head.id().primary())) {
       head.spans().forEach(span -> body.addSpans(Wire.range(span)));
     }

@@ -30,18 +30,20 @@ import java.util.List;
 final class TxnMessages {
   private TxnMessages() {}
 
-  static PrewriteRequest.Builder prewrite(Head head, Part part) {
+  /** @param keptLeases whether the cluster can keep a lease that is not named */
+  static PrewriteRequest.Builder prewrite(Head head, Part part, boolean keptLeases) {
     PrewriteRequest.Builder body = PrewriteRequest.newBuilder()
         .setTxnId(head.id().id().toByteString())
         .setStartRevision(head.id().start())
         .setPrimary(head.id().primary().toByteString())
         .setTtlMs((int) head.ttlMillis());
-    part.writes().forEach(write -> body.addMutations(mutation(write)));
+    part.writes()
+        .forEach(write -> body.addMutations(mutation(write, keptLeases && write.keepLease())));
     part.reads().forEach(read -> body.addReads(Wire.range(read)));
     return body;
   }
 
-  private static TxnMutation mutation(KeyWrite write) {
+  private static TxnMutation mutation(KeyWrite write, boolean keepLease) {
     TxnMutation.Builder mutation = TxnMutation.newBuilder()
         .setKey(write.key().toByteString())
         .setSub(write.sub())
@@ -61,7 +63,8 @@ final class TxnMessages {
         : mutation
             .setPut(TxnPut.newBuilder()
                 .setValue(value.toByteString())
-                .setLease(write.lease())
+                .setLease(keepLease ? 0 : write.lease())
+                .setKeepLease(keepLease)
                 .setTtlMs(write.ttlMillis())
                 .setKeepDeadline(write.keepDeadline()))
             .build();

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param evaluated an update of the key, the deletion of a range that starts at it, or the append for which the key is a placeholder; the region evaluates it, and
  *     {@code value} is null
  * @param keepDeadline whether the time to live continues; the transaction has read the key then
+ * @param keepLease whether {@code lease} is the one that the transaction has read at the key, and not one that it has named
  *
  * @hidden
  */
@@ -34,7 +35,8 @@ public record KeyWrite(
     long ttlMillis,
     boolean blind,
     @Nullable TxnOp evaluated,
-    boolean keepDeadline) {
+    boolean keepDeadline,
+    boolean keepLease) {
   /** Creates a write that starts the time to live again. */
   public KeyWrite(
       Bytes key,
@@ -44,7 +46,7 @@ public record KeyWrite(
       long ttlMillis,
       boolean blind,
       @Nullable TxnOp evaluated) {
-    this(key, value, lease, sub, ttlMillis, blind, evaluated, false);
+    this(key, value, lease, sub, ttlMillis, blind, evaluated, false, false);
   }
 
   /** Creates a put without a time to live, or a deletion, of a key that must not have changed. */
@@ -52,7 +54,7 @@ public record KeyWrite(
     this(key, value, lease, sub, 0, false, null);
   }
 
-  static KeyWrite put(KeyValue kv, int sub, boolean keepDeadline) {
+  static KeyWrite put(KeyValue kv, int sub, boolean keepDeadline, boolean keepLease) {
     return new KeyWrite(
         kv.key(),
         kv.value(),
@@ -61,7 +63,8 @@ public record KeyWrite(
         kv.ttlMillis(),
         false,
         null,
-        keepDeadline && kv.ttlMillis() > 0);
+        keepDeadline && kv.ttlMillis() > 0,
+        keepLease && kv.lease() != 0);
   }
   /** Returns a write whose value or deadline depends on the key's version. */
   static KeyWrite evaluating(Bytes key, TxnOp write, int sub) {
@@ -93,11 +96,13 @@ public record KeyWrite(
   }
 
   KeyWrite at(int position) {
-    return new KeyWrite(key, value, lease, position, ttlMillis, blind, evaluated, keepDeadline);
+    return new KeyWrite(
+        key, value, lease, position, ttlMillis, blind, evaluated, keepDeadline, keepLease);
   }
 
   KeyWrite asBlind() {
-    return new KeyWrite(key, value, lease, sub, ttlMillis, true, evaluated, keepDeadline);
+    return new KeyWrite(
+        key, value, lease, sub, ttlMillis, true, evaluated, keepDeadline, keepLease);
   }
 
   int featureLevel() {

@@ -99,14 +99,18 @@ final class LiveTransaction implements Transaction {
     if (pending == null) {
       return before;
     }
-    putAfter(key, pending, before, /* timeContinues= */ true);
+    putAfter(key, pending, before, /* timeContinues= */ true, /* keepLease= */ true);
     return own.find(key);
   }
 
   /** Puts the result of updates. The time to live continues only if all writes of the key in this transaction keep it. */
   @GuardedBy("this")
   private void putAfter(
-      Bytes key, List<TxnOp> writes, Optional<KeyValue> before, boolean timeContinues) {
+      Bytes key,
+      List<TxnOp> writes,
+      Optional<KeyValue> before,
+      boolean timeContinues,
+      boolean keepLease) {
     Optional<KeyValue> after = before;
     for (TxnOp write : writes) {
       after = Optional.of(
@@ -117,7 +121,8 @@ final class LiveTransaction implements Transaction {
     KeyValue kv = after.orElseThrow();
     put(
         new KeyValue(key, kv.value(), 0, 0, 0, kv.lease(), kv.ttlMillis()),
-        timeContinues && before.isPresent() && writes.stream().allMatch(TxnRules::keepsDeadline));
+        timeContinues && before.isPresent() && writes.stream().allMatch(TxnRules::keepsDeadline),
+        keepLease);
   }
 
   @Override
@@ -196,7 +201,8 @@ final class LiveTransaction implements Transaction {
                 0,
                 put.options().lease(),
                 put.options().ttlMillis()),
-            /* keepDeadline= */ false);
+            /* keepDeadline= */ false,
+            /* keepLease= */ false);
       }
     } else if (operation instanceof TxnOp.Update update) {
       update(update.key(), update);
@@ -209,10 +215,10 @@ final class LiveTransaction implements Transaction {
   }
 
   @GuardedBy("this")
-  private void put(KeyValue kv, boolean keepDeadline) {
+  private void put(KeyValue kv, boolean keepDeadline, boolean keepLease) {
     own.put(kv);
     updates.remove(kv.key());
-    change(KeyWrite.put(kv, 0, keepDeadline));
+    change(KeyWrite.put(kv, 0, keepDeadline, keepLease));
   }
 
   /** Moves the key to the end of the order of events. */
@@ -226,7 +232,12 @@ final class LiveTransaction implements Transaction {
   private void update(Bytes key, TxnOp write) {
     if (own.wrote(key)) {
       KeyWrite earlier = changes.get(key);
-      putAfter(key, List.of(write), own.find(key), earlier != null && earlier.keepDeadline());
+      putAfter(
+          key,
+          List.of(write),
+          own.find(key),
+          earlier != null && earlier.keepDeadline(),
+          earlier != null && earlier.keepLease());
       return;
     }
     List<TxnOp> pending = updates.computeIfAbsent(key, absent -> new ArrayList<>());

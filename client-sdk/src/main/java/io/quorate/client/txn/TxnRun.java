@@ -141,8 +141,11 @@ final class TxnRun {
     Optional<KeyValue> before = newest(put.key());
     KeyValue after = TxnRules.successor(put.key(), put.value(), before, put.options(), revision);
     own.put(after);
-    writes.add(
-        KeyWrite.put(after, writes.size(), put.options().keepDeadline() && before.isPresent()));
+    writes.add(KeyWrite.put(
+        after,
+        writes.size(),
+        put.options().keepDeadline() && before.isPresent(),
+        put.options().ignoreLease()));
 
     return new PutResult(revision, put.options().previous() ? before : Optional.empty());
   }

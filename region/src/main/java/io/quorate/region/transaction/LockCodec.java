@@ -24,6 +24,7 @@ public final class LockCodec {
   private static final int UPDATE_FLAG = 8;
   private static final int RANGE_FLAG = 16;
   private static final int KEEP_DEADLINE_FLAG = 32;
+  private static final int KEEP_LEASE_FLAG = 64;
 
   /** The log contains positions in this list, so its order must never change. */
   private static final List<NumberChange.Kind> NUMBER_CHANGES =
@@ -115,7 +116,8 @@ public final class LockCodec {
             | (intent.blind() ? BLIND_FLAG : 0)
             | (write.update().isPresent() ? UPDATE_FLAG : 0)
             | (intent.range().isPresent() ? RANGE_FLAG : 0)
-            | (intent.keepDeadline() ? KEEP_DEADLINE_FLAG : 0))
+            | (intent.keepDeadline() ? KEEP_DEADLINE_FLAG : 0)
+            | (write.keepsLease() ? KEEP_LEASE_FLAG : 0))
         .putLong(intent.lease())
         .putBytes(intent.value());
     if (intent.ttlMillis() > 0) {
@@ -142,7 +144,8 @@ public final class LockCodec {
     return new ReadWriteSet.Write(
         key,
         intent,
-        (flags & UPDATE_FLAG) != 0 ? Optional.of(readNumberChange(in)) : Optional.empty());
+        (flags & UPDATE_FLAG) != 0 ? Optional.of(readNumberChange(in)) : Optional.empty(),
+        (flags & KEEP_LEASE_FLAG) != 0);
   }
 
   public static void write(ByteWriter out, NumberChange change) {

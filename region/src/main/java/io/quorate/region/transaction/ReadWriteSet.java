@@ -25,8 +25,15 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
    * Planned write of one key.
    *
    * @param update computes the value from the newest version; the intent has none then
+   * @param keepsLease whether a put keeps the lease of the newest version; the intent has none then
    */
-  public record Write(Bytes key, WriteLock.Intent intent, Optional<NumberChange> update) {
+  public record Write(
+      Bytes key, WriteLock.Intent intent, Optional<NumberChange> update, boolean keepsLease) {
+    /** Creates an update, or a write with the lease of its intent. */
+    public Write(Bytes key, WriteLock.Intent intent, Optional<NumberChange> update) {
+      this(key, intent, update, false);
+    }
+
     /** Creates a put or a deletion. */
     public Write(Bytes key, WriteLock.Intent intent) {
       this(key, intent, Optional.empty());
@@ -37,8 +44,12 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
       return intent.keysFrom(key);
     }
 
-    /** Returns the intent with its final value. An update must have a result in this state. */
+    /** Returns the intent with its final value and lease. An update must have a result in this state. */
     public WriteLock.Intent evaluate(VersionSource state) {
+      if (keepsLease) {
+        return new WriteLock.Intent(
+            intent.sub(), false, state.head(key).lease(), intent.value(), 0, intent.blind());
+      }
       if (update.isEmpty()) {
         return intent;
       }
@@ -56,6 +67,9 @@ public record ReadWriteSet(List<Write> writes, List<KeyRange> reads) {
 
   /** Returns the feature level from which every replica can apply these writes. */
   public int featureLevel() {
+    if (writes.stream().anyMatch(Write::keepsLease)) {
+      return Protocol.KEPT_LEASES;
+    }
     if (writes.stream().anyMatch(write -> write.intent().keepDeadline())) {
       return Protocol.KEPT_DEADLINES;
     }

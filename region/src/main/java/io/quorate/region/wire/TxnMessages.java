@@ -159,7 +159,10 @@ public final class TxnMessages {
       throw malformed("a mutation must be a put, a delete or an update");
     }
     TxnPut put = mutation.getPut();
-    require(Validation.checkTtl(put.getTtlMs(), put.getLease() != 0));
+    require(Validation.checkTtl(put.getTtlMs(), put.getLease() != 0 || put.getKeepLease()));
+    if (put.getKeepLease() && put.getLease() != 0) {
+      throw malformed("a put that keeps its lease must not name one");
+    }
     return new ReadWriteSet.Write(
         key,
         new WriteLock.Intent(
@@ -171,7 +174,8 @@ public final class TxnMessages {
             mutation.getBlind(),
             Optional.empty(),
             put.getKeepDeadline() && put.getTtlMs() > 0),
-        update);
+        update,
+        put.getKeepLease());
   }
 
   private static void require(Optional<io.quorate.region.command.Refusal> refusal) {

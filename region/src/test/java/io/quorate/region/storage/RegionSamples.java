@@ -409,6 +409,11 @@ final class RegionSamples {
     command(
         "prewrite-with-flags",
         new Prewrite(HOLDER, new ReadWriteSet(writes, List.of(RANGE)), SPANS));
+    ReadWriteSet.Write keeping = new ReadWriteSet.Write(
+        KEY, new WriteLock.Intent(1, false, 0, VALUE), Optional.empty(), true);
+    command(
+        "prewrite-keeping-lease",
+        new Prewrite(HOLDER, new ReadWriteSet(List.of(keeping), List.of()), SPANS));
     byte[] key =
         VersionKey.encode(Keyspace.USER, KEY, expiring.modRevision(), expiring.sub(), false);
     add(
