@@ -32,6 +32,15 @@ public final class PageReader {
     return next(RequestOptions.DEFAULT);
   }
 
+  /**
+   * Same as {@link #next()}, but within the stores' budget for background work.
+   *
+   * @hidden
+   */
+  public CompletableFuture<Optional<RangeResult>> nextInBackground() {
+    return next(RequestOptions.DEFAULT.inBackground());
+  }
+
   /** Same as {@link #next()}, but the future may complete on an I/O thread. */
   CompletableFuture<Optional<RangeResult>> nextDirect() {
     return next(RequestOptions.INLINE);

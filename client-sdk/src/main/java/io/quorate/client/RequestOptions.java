@@ -9,26 +9,29 @@ import java.util.concurrent.Executor;
 @Api
 public final class RequestOptions {
   public static final RequestOptions DEFAULT =
-      new RequestOptions(Optional.empty(), Optional.empty());
+      new RequestOptions(Optional.empty(), Optional.empty(), /* background= */ false);
 
   /** For a thread that waits for the result: an I/O thread wakes it directly. */
   static final RequestOptions INLINE = DEFAULT.withExecutor(Runnable::run);
 
   private final Optional<Duration> timeout;
   private final Optional<Executor> executor;
+  private final boolean background;
 
-  private RequestOptions(Optional<Duration> timeout, Optional<Executor> executor) {
+  private RequestOptions(
+      Optional<Duration> timeout, Optional<Executor> executor, boolean background) {
+    this.background = background;
     this.timeout = timeout;
     this.executor = executor;
   }
 
   /** Sets the timeout of all attempts together. A timeout in the operation's own options has precedence. */
   public RequestOptions withTimeout(Duration whole) {
-    return new RequestOptions(Optional.of(whole), executor);
+    return new RequestOptions(Optional.of(whole), executor, background);
   }
 
   RequestOptions withTimeout(Optional<Duration> whole) {
-    return new RequestOptions(whole, executor);
+    return new RequestOptions(whole, executor, background);
   }
 
   /**
@@ -36,7 +39,25 @@ public final class RequestOptions {
    * is an I/O thread, which must never block.
    */
   public RequestOptions withExecutor(Executor callbacks) {
-    return new RequestOptions(timeout, Optional.of(callbacks));
+    return new RequestOptions(timeout, Optional.of(callbacks), background);
+  }
+
+  /**
+   * Lets a page of a range yield to other requests. Other operations ignore it.
+   *
+   * @hidden
+   */
+  public RequestOptions inBackground() {
+    return new RequestOptions(timeout, executor, /* background= */ true);
+  }
+
+  /**
+   * Returns whether a page yields to other requests.
+   *
+   * @hidden
+   */
+  public boolean isBackground() {
+    return background;
   }
 
   /** Returns the timeout; absent: the client's request timeout. */

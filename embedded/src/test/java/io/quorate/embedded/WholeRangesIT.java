@@ -18,6 +18,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.txn.CommitStep;
+import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchOptions;
@@ -58,7 +59,8 @@ class WholeRangesIT {
 
   @BeforeAll
   static void start() {
-    cluster = EmbeddedCluster.builder().splitKeys("a/2", "a/4", "b/3", "c/3").start();
+    cluster =
+        EmbeddedCluster.builder().splitKeys("a/2", "a/4", "b/3", "c/3", "g").start();
     client = QuorateClient.open(
         ClientConfig.of(cluster.pdAddresses()).withTimeouts(TIMEOUT, Duration.ofSeconds(10)));
   }
@@ -87,8 +89,12 @@ class WholeRangesIT {
   }
 
   private static QuorateClient dyingBefore(Class<? extends CommitStep> step) {
+    return dyingBefore(step, Duration.ofSeconds(2));
+  }
+
+  private static QuorateClient dyingBefore(Class<? extends CommitStep> step, Duration lockTtl) {
     return QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
-        .withTransactions(TransactionLimits.defaults().withLockTtl(Duration.ofSeconds(2)))
+        .withTransactions(TransactionLimits.defaults().withLockTtl(lockTtl))
         .withCommitSteps(next -> !step.isInstance(next)));
   }
 
@@ -142,6 +148,49 @@ class WholeRangesIT {
     awaitNoLocks();
     assertThat(client.count(range).join()).isZero();
     assertThat(client.leases().timeToLive(lease, true).join().keys()).isEmpty();
+  }
+
+  @Test
+  void writesIntoADeletedRangeDoNotWaitForItsOtherKeys() throws Exception {
+    KeyRange range = KeyRange.prefix(utf8("f/"));
+    List<Bytes> keys = load("f/", 5_000);
+    List<WatchEvent> events = Collections.synchronizedList(new ArrayList<>());
+    WatchOptions fromNow = WatchOptions.DEFAULT.from(client.snapshot().join().revision() + 1);
+    var watch = client.watch(range, fromNow, update -> events.addAll(update.events()));
+    try (watch;
+        QuorateClient dying = dyingBefore(CommitStep.Commit.class, Duration.ofSeconds(60))) {
+      assertThat(dying.deleteRange(range, PATIENT).join().deleted()).isEqualTo(keys.size());
+
+      client.put(keys.get(4_000), Bytes.EMPTY).join();
+      client.add(keys.get(2_000), 1).join();
+      client
+          .txn()
+          .when(Compare.absent(keys.get(4_999)))
+          .then(TxnOp.put(keys.get(4_999), Bytes.EMPTY), TxnOp.put(utf8("g"), Bytes.EMPTY))
+          .commit()
+          .join();
+
+      List<Bytes> written = List.of(keys.get(4_000), keys.get(2_000), keys.get(4_999));
+      assertThat(client.range(range).join().kvs())
+          .allMatch(kv -> kv.version() == 1)
+          .extracting(KeyValue::key)
+          .containsExactlyInAnyOrderElementsOf(written);
+      List<ForeignLock> left = client.locks(KeyRange.single(keys.get(3_000)), 1).join();
+      assertThat(left).as("the deletion is still in progress").hasSize(1);
+      client
+          .lockResolver()
+          .clear(
+              left.get(0).owner(),
+              List.of(range),
+              /* old= */ false,
+              System.nanoTime() + TIMEOUT.toNanos())
+          .join();
+
+      await().atMost(TIMEOUT).until(() -> events.size() >= keys.size() + written.size());
+      assertThat(events.stream().map(WatchEvent::key).toList())
+          .isEqualTo(Stream.concat(keys.stream(), written.stream()).toList());
+      awaitNoLocks();
+    }
   }
 
   @Test

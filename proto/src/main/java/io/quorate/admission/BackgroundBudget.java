@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
 
 /**
- * Gives all background work of a store a third of the time while clients send requests, and all of it otherwise. The
- * time is an argument. Thread-safe.
+ * Gives all background work of a store half of the time while clients send requests, a third while their requests queue, and all of it
+ * otherwise. The time is an argument. Thread-safe.
  *
  * @hidden
  */
@@ -14,7 +14,10 @@ public final class BackgroundBudget {
   /** Kinds of work whose turns take about the same time. */
   public enum Work {
     IMPORT,
-    EXPIRY
+    EXPIRY,
+    LEASE_EXPIRY,
+    DELETION,
+    SCAN
   }
 
   /** No turn waits longer, so that background work always makes progress. */
@@ -23,11 +26,26 @@ public final class BackgroundBudget {
   /** Clients count as active for this time after a request. */
   private static final long ACTIVE_NANOS = 100_000_000;
 
-  /** A turn is followed by a pause of this multiple of its time. */
-  private static final int PAUSE_FACTOR = 2;
+  /** Remembers whether something has happened a moment ago. */
+  private static final class Recent {
+    private volatile boolean ever;
+    private volatile long last;
 
-  private volatile boolean everActive;
-  private volatile long lastRequest;
+    void record(long now) {
+      // Most calls only read, so that the threads of a store do not contend for the field.
+      if (!ever || now - last > ACTIVE_NANOS / 10) {
+        last = now;
+        ever = true;
+      }
+    }
+
+    boolean isAt(long now) {
+      return ever && now - last < ACTIVE_NANOS;
+    }
+  }
+
+  private final Recent request = new Recent();
+  private final Recent queueing = new Recent();
 
   @GuardedBy("this")
   private final long[] turnNanos = new long[Work.values().length];
@@ -41,16 +59,17 @@ public final class BackgroundBudget {
 
   /** Records a request of a client. */
   public void onRequest(long now) {
-    // Most calls only read, so that the threads of a store do not contend for the field.
-    if (!everActive || now - lastRequest > ACTIVE_NANOS / 10) {
-      lastRequest = now;
-      everActive = true;
-    }
+    request.record(now);
+  }
+
+  /** Records that requests of clients wait behind many others. */
+  public void onQueueing(long now) {
+    queueing.record(now);
   }
 
   /** Returns whether clients are active, so that turns should be short. */
   public boolean isContended(long now) {
-    return everActive && now - lastRequest < ACTIVE_NANOS;
+    return request.isAt(now);
   }
 
   /** Reserves a turn, and returns the nanoseconds until it. The caller reports its time to {@link #finished}. */
@@ -75,13 +94,18 @@ public final class BackgroundBudget {
       return 0;
     }
     charge(stepNanos, now);
-    return Math.min(MAX_DELAY_NANOS, PAUSE_FACTOR * stepNanos);
+    return Math.min(MAX_DELAY_NANOS, pauseFactor(now) * stepNanos);
+  }
+
+  /** A turn is followed by a pause of this multiple of its time. */
+  private int pauseFactor(long now) {
+    return queueing.isAt(now) ? 2 : 1;
   }
 
   @GuardedBy("this")
   private long charge(long nanos, long now) {
     long wait = debt == 0 ? 0 : Math.max(0, debt - Math.max(0, now - reservedAt));
-    debt = Math.min(MAX_DELAY_NANOS, wait + (1 + PAUSE_FACTOR) * nanos);
+    debt = Math.min(MAX_DELAY_NANOS, wait + (1 + pauseFactor(now)) * nanos);
     reservedAt = now;
     return wait;
   }

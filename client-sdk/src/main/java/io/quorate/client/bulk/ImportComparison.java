@@ -1,8 +1,10 @@
 package io.quorate.client.bulk;
 
-import io.quorate.client.BlockingClient;
+import io.quorate.client.KvClient;
+import io.quorate.client.PageReader;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
+import io.quorate.client.call.CallResults;
 import io.quorate.model.Bytes;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.RefusalCode;
@@ -23,7 +25,7 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
   private static final int KEYS_PER_READ = 64;
 
   /** Reads the keys of a batch, which are in key order. Needs no permission for other keys. Blocks. */
-  static ImportComparison of(BlockingClient client, List<KeyValue> batch) {
+  static ImportComparison of(KvClient client, List<KeyValue> batch) {
     if (isKnownEmpty(client, batch)) {
       return new ImportComparison(batch, new TreeMap<>());
     }
@@ -31,8 +33,9 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
     SortedMap<Bytes, Bytes> different = new TreeMap<>();
     for (int from = 0; from < batch.size(); from += KEYS_PER_READ) {
       List<KeyValue> part = batch.subList(from, Math.min(batch.size(), from + KEYS_PER_READ));
-      Map<Bytes, io.quorate.client.KeyValue> found =
-          client.getAll(part.stream().map(kv -> Bytes.of(kv.getKey())).toList());
+      Map<Bytes, io.quorate.client.KeyValue> found = client
+          .blocking()
+          .getAll(part.stream().map(kv -> Bytes.of(kv.getKey())).toList());
       for (KeyValue kv : part) {
         io.quorate.client.KeyValue stored = found.get(Bytes.of(kv.getKey()));
         if (stored == null) {
@@ -45,14 +48,12 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
     return new ImportComparison(missing, different);
   }
 
-  private static boolean isKnownEmpty(BlockingClient client, List<KeyValue> batch) {
+  private static boolean isKnownEmpty(KvClient client, List<KeyValue> batch) {
     try {
-      return client
-          .range(
-              ImportBatches.span(batch),
-              RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withoutCount())
-          .kvs()
-          .isEmpty();
+      PageReader first = client.pages(
+          ImportBatches.span(batch),
+          RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withBelowCompacted());
+      return CallResults.await(first.nextInBackground(), /* writes= */ false).isEmpty();
     } catch (RefusedException e) {
       if (e.code() != RefusalCode.PERMISSION_DENIED) {
         throw e;

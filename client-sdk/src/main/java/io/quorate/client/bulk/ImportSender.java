@@ -11,6 +11,7 @@ import io.quorate.client.call.ComposedOperation;
 import io.quorate.client.call.OpKind;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.kv.Restoring;
+import io.quorate.client.kv.SmallBatches;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.proto.ImportRequest;
@@ -58,8 +59,8 @@ public final class ImportSender {
   public ImportComparison compare(List<KeyValue> batch) {
     // Before the first write, an unreachable cluster is reported at once.
     return written
-        ? retried(() -> ImportComparison.of(client.blocking(), batch))
-        : ImportComparison.of(client.blocking(), batch);
+        ? retried(() -> ImportComparison.of(client, batch))
+        : ImportComparison.of(client, batch);
   }
 
   /** Writes keys that are in key order. Those that exist with the same value remain as they are. */
@@ -101,9 +102,16 @@ public final class ImportSender {
     if (keys.isEmpty()) {
       return;
     }
+    List<List<KeyValue>> small = SmallBatches.of(keys, KeyValue::getSerializedSize);
+    boolean divisible = small.size() > 1;
     try {
-      write(() -> execute(ImportRequest.newBuilder().addAllKvs(keys).build()));
+      write(() -> execute(
+          ImportRequest.newBuilder().addAllKvs(keys).setDivisible(divisible).build()));
     } catch (RefusedException e) {
+      if (divisible && SmallBatches.areRequested(e)) {
+        small.forEach(this::create);
+        return;
+      }
       if (!Restoring.needsHalves(e) || keys.size() == 1) {
         throw e;
       }

@@ -186,7 +186,10 @@ public final class OperationDispatcher {
               ? CompletableFuture.completedFuture(options.revision())
               : revision(deadlineNanos))
           .thenCompose(revision -> new PageScan(
-                  regions, options.at(revision).withLimit(limit).withoutCount(), deadlineNanos)
+                  regions,
+                  options.at(revision).withLimit(limit).withoutCount(),
+                  request.isBackground(),
+                  deadlineNanos)
               .first(page.range()));
     }
 

@@ -17,8 +17,10 @@ import java.util.concurrent.CompletableFuture;
  * Reads the first page of a range: from the first region that has keys in it. Thread-safe.
  *
  * @param options have the revision and the limit of the page
+ * @param background whether the read yields to other requests
  */
-record PageScan(RegionClient regions, RangeOptions options, long deadlineNanos) {
+record PageScan(
+    RegionClient regions, RangeOptions options, boolean background, long deadlineNanos) {
   CompletableFuture<RangeResult> first(KeyRange range) {
     return range.isEmpty()
         ? CompletableFuture.completedFuture(
@@ -39,7 +41,9 @@ record PageScan(RegionClient regions, RangeOptions options, long deadlineNanos) 
     return regions
         .execute(
             new RegionOperation.RangePart(
-                part, Messages.range(part, options).build(), /* respectsLocks= */ true),
+                part,
+                Messages.range(part, options).setBackground(background).build(),
+                /* respectsLocks= */ true),
             deadlineNanos,
             /* direct= */ true)
         .thenCompose(page -> page.kvs().isEmpty() && !last

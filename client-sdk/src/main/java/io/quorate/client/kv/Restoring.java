@@ -40,7 +40,10 @@ public record Restoring(RegionClient regions) {
     if (versions.isEmpty()) {
       return CompletableFuture.completedFuture(true);
     }
-    RestoreRequest.Builder request = RestoreRequest.newBuilder().setNewestWins(newestWins);
+    List<List<CopiedChange>> small = SmallBatches.of(
+        versions, version -> version.kv().key().length() + version.kv().value().length());
+    RestoreRequest.Builder request =
+        RestoreRequest.newBuilder().setNewestWins(newestWins).setDivisible(small.size() > 1);
     versions.forEach(version -> request.addKvs(Messages.keyValue(version.kv())));
     if (newestWins) {
       versions.forEach(version -> request.addSubs(version.sub()));
@@ -53,15 +56,28 @@ public record Restoring(RegionClient regions) {
             regions.deadlineNanos(Optional.empty()),
             /* direct= */ true)
         .exceptionallyCompose(failure -> {
-          boolean halves = CallResults.unwrap(failure) instanceof RefusedException refused
-              && needsHalves(refused)
-              && versions.size() > 1;
-          int middle = versions.size() / 2;
-          return halves
-              ? write(versions.subList(0, middle), newestWins)
-                  .thenCompose(done -> write(versions.subList(middle, versions.size()), newestWins))
-              : CompletableFuture.failedFuture(failure);
+          if (CallResults.unwrap(failure) instanceof RefusedException refused) {
+            if (request.getDivisible() && SmallBatches.areRequested(refused)) {
+              return writeInOrder(small, newestWins);
+            }
+            int middle = versions.size() / 2;
+            if (needsHalves(refused) && middle > 0) {
+              return writeInOrder(
+                  List.of(versions.subList(0, middle), versions.subList(middle, versions.size())),
+                  newestWins);
+            }
+          }
+          return CompletableFuture.failedFuture(failure);
         });
+  }
+
+  private CompletableFuture<Boolean> writeInOrder(
+      List<List<CopiedChange>> parts, boolean newestWins) {
+    CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
+    for (List<CopiedChange> part : parts) {
+      written = written.thenCompose(done -> write(part, newestWins));
+    }
+    return written;
   }
 
   /** Returns whether a batch may pass in two parts. */

@@ -189,6 +189,10 @@ public final class LockResolver {
     if (deadlineNanos - System.nanoTime() <= 0) {
       return CompletableFuture.completedFuture(null);
     }
+    if (known.stream().anyMatch(LockResolver::isDeletion)) {
+      return checkStatus(known, RequestKind.WRITE, 0, deadlineNanos)
+          .thenCompose(found -> pause(tries + 1));
+    }
     List<ForeignLock> old = known.stream().filter(ForeignLock::isOld).toList();
     return checkStatus(old, RequestKind.WRITE, 0, deadlineNanos)
         .thenCompose(checked -> requests.await(wait, deadlineNanos))
@@ -200,8 +204,15 @@ public final class LockResolver {
                 .thenCompose(found -> found.isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : pauseIfWaiting(found, tries))
-                .thenCompose(over -> awaitFree(wait, List.of(), tries + 1, deadlineNanos)))
+                .thenCompose(over -> waited.locks().stream().anyMatch(LockResolver::isDeletion)
+                    ? CompletableFuture.completedFuture(null)
+                    : awaitFree(wait, List.of(), tries + 1, deadlineNanos)))
         .exceptionallyCompose(failure -> pause(tries + 1));
+  }
+
+  /** A write need not wait for the end of a range deletion: once that is committed, the region clears the keys that a retry needs. */
+  private static boolean isDeletion(ForeignLock lock) {
+    return lock.write() && !lock.range().isSingle();
   }
 
   /**

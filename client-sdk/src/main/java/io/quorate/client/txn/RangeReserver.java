@@ -15,6 +15,9 @@ import java.util.function.Function;
  */
 /* Regions are reserved in key order, and a transaction never waits while it holds a later region. So there is no circular wait. */
 record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMillis) {
+  /** A region ends every reservation after this time. Part of the protocol. */
+  private static final long MAX_TTL_MILLIS = 3000;
+
   private static final long WAIT_MILLIS = 1000;
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -34,6 +37,21 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
         next,
         ranges -> new Reserve(ranges, next.id(), failed.id(), next.since(), ttlMillis, 0),
         deadlineNanos);
+  }
+
+  /** Renews the reservation of an attempt until its function has ended, or until the deadline. */
+  void keep(Attempt attempt, CompletableFuture<?> function, long deadlineNanos) {
+    if (attempt.reserved().isEmpty()
+        || function.isDone()
+        || deadlineNanos - System.nanoTime() <= 0) {
+      return;
+    }
+    CompletableFuture<Void> timer =
+        requests.pause(TimeUnit.MILLISECONDS.toNanos(Math.min(ttlMillis, MAX_TTL_MILLIS) / 3));
+    var unused = function.whenComplete((value, failure) -> timer.cancel(false));
+    var unusedToo = timer
+        .thenCompose(due -> renew(attempt, attempt, deadlineNanos))
+        .thenAccept(kept -> keep(attempt, function, deadlineNanos));
   }
 
   private CompletableFuture<Void> acquire(Attempt attempt, long deadlineNanos) {

@@ -41,6 +41,11 @@ record RetryBackoff(
     return new RangeReserver(requests, resolver, limits.lockTtl().toMillis());
   }
 
+  /** Keeps the keys of an attempt reserved while its function runs. */
+  void keepReserved(Attempt attempt, CompletableFuture<?> function, long deadlineNanos) {
+    reserver().keep(attempt, function, deadlineNanos);
+  }
+
   /** Returns the next attempt when it may start. Fails if there is none. */
   CompletableFuture<Attempt> after(Attempt failed, ConflictException met, long deadlineNanos) {
     leaveQueues(failed);

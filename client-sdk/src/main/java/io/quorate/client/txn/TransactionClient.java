@@ -111,7 +111,9 @@ public final class TransactionClient {
       Function<Transaction, CompletableFuture<T>> body, Attempt attempt, long deadlineNanos) {
     return begin(attempt, deadlineNanos).thenCompose(transaction -> {
       Attempt started = attempt.at(transaction.start());
-      return body.apply(transaction)
+      CompletableFuture<T> function = body.apply(transaction);
+      retryBackoff.keepReserved(started, function, deadlineNanos);
+      return function
           .thenCompose(value -> commit(transaction, started, deadlineNanos)
               .thenApply(revision -> new Committed<>(value, revision, started.number())))
           .exceptionallyCompose(failure ->

@@ -191,7 +191,7 @@ public final class BackupLoop {
     try (BackupStore.Writer file = store.write(name)) {
       while (true) {
         barrier.check();
-        Optional<RangeResult> page = retries.join(pages::next);
+        Optional<RangeResult> page = retries.join(pages::nextInBackground);
         if (page.isEmpty()) {
           return file.finish(Manifest.BackupFile.KEYS);
         }

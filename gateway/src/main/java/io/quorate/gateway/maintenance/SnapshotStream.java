@@ -135,7 +135,7 @@ final class SnapshotStream {
       return;
     }
     renew();
-    var unused = reader.next().whenComplete((page, failure) -> {
+    var unused = reader.nextInBackground().whenComplete((page, failure) -> {
       if (failure != null) {
         fail(failure);
       } else if (page.isPresent()) {

@@ -80,6 +80,7 @@ public final class StoreEngine implements AutoCloseable {
   private final RegionCreator creator;
   private final WatchFactory watchFactory;
   private final BatchCounter readRounds = new BatchCounter();
+  private final BackgroundBudget background = new BackgroundBudget();
   private final int ticksToResolve;
   private int ticks;
   private boolean started;
@@ -119,6 +120,7 @@ public final class StoreEngine implements AutoCloseable {
         store,
         new RegionStateMachine.Parts(
             parts.applyHook(), splits, new MergeCallbacks(), threads.readers(), watchFactory),
+        background,
         new LifecycleCallbacks(),
         this);
     this.throttle = new ThrottleLoop(store, parts.metrics());
@@ -139,10 +141,9 @@ public final class StoreEngine implements AutoCloseable {
         parts.space(),
         readRounds,
         throttle.throttle(),
-        new BackgroundBudget());
+        background);
     this.compactions = new CompactionHost(store);
-    this.history =
-        new GcLoop(config.cleaning(), this::gcReplicas, compactions, services.background());
+    this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions, background);
   }
 
   private List<GcReplica> gcReplicas() {

@@ -1,5 +1,6 @@
 package io.quorate.region.replica;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionDescriptor;
@@ -75,6 +76,20 @@ public final class ReplicaLifecycle
   private final MissingReplicaRequests missingReplicaRequests;
   private final ExecutorService thread;
 
+  /** @deprecated pass the store's budget of background work */
+  @Deprecated
+  public ReplicaLifecycle(
+      MoveLimits limits,
+      StoreId self,
+      RaftDatabase database,
+      RaftHost raft,
+      SharedStore store,
+      RegionStateMachine.Parts parts,
+      Engine engine,
+      Object lock) {
+    this(limits, self, database, raft, store, parts, new BackgroundBudget(), engine, lock);
+  }
+
   /**
    * @param limits define how long a replica must be requested, and how often a snapshot installation is retried
    * @param lock the engine's lock
@@ -86,6 +101,7 @@ public final class ReplicaLifecycle
       RaftHost raft,
       SharedStore store,
       RegionStateMachine.Parts parts,
+      BackgroundBudget background,
       Engine engine,
       Object lock) {
     this.limits = limits;
@@ -99,7 +115,7 @@ public final class ReplicaLifecycle
     this.running = new RunningReplicas(raft, claims, engine::drop);
     this.remover = new ReplicaRemover(running, corruptReplicas, deletion, claims, store, database);
     this.install = new SnapshotInstaller(store, database);
-    this.shared = new ReplicaStateMachine.Shared(store, claims, install, parts, this);
+    this.shared = new ReplicaStateMachine.Shared(store, claims, install, parts, background, this);
     this.engine = engine;
     this.lock = lock;
     this.missingReplicaRequests = new MissingReplicaRequests(

@@ -1,5 +1,6 @@
 package io.quorate.region.replica;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
@@ -59,6 +60,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
       RangeClaims claims,
       SnapshotInstaller install,
       RegionStateMachine.Parts parts,
+      BackgroundBudget background,
       LifecycleListener lifecycleListener) {}
 
   private final Shared shared;
@@ -213,7 +215,7 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
 
   @Override
   public Pinned pin() {
-    return RangeSnapshot.of(shared.store(), region);
+    return RangeSnapshot.of(shared.store(), region, shared.background());
   }
 
   @Override

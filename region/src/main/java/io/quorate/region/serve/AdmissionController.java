@@ -1,7 +1,6 @@
 package io.quorate.region.serve;
 
 import io.quorate.admission.BackgroundBudget;
-import io.quorate.admission.BackgroundBudget.Work;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
@@ -17,6 +16,7 @@ import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
+import io.quorate.region.command.txn.ResolveLocks;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.order.Admission;
 import io.quorate.region.order.Footprint;
@@ -31,6 +31,7 @@ import io.quorate.region.serve.lease.LeaseLoop;
 import io.quorate.region.serve.lease.LeaseRegistrar;
 import io.quorate.region.serve.read.ReadLoop;
 import io.quorate.region.serve.read.Reader;
+import io.quorate.region.serve.txn.DeletionSteps;
 import io.quorate.region.serve.txn.LockWaitLoop;
 import io.quorate.region.serve.watch.Resolver;
 import io.quorate.region.serve.write.WriteLoop;
@@ -44,6 +45,9 @@ import java.util.function.Consumer;
 
 /** Admits or rejects requests, and passes each on to the write, read, lease or transaction path. Runs on the region's mailbox. */
 final class AdmissionController {
+  /** Number of waiting reads and writes from which background work gets less time. */
+  private static final int LONG_QUEUE = 64;
+
   private final RegionContext context;
   private final RegionHostConfig config;
   private final Oracle oracle;
@@ -52,7 +56,7 @@ final class AdmissionController {
   private final WriteThrottle throttle;
   private final Alarm alarm;
   private final BackgroundBudget budget;
-  private final BackgroundTurns background;
+  private final BackgroundRequests background;
   private final RegionStore store;
   private final Paths paths;
   private final LoadSample load;
@@ -67,6 +71,7 @@ final class AdmissionController {
       LeaseLoop leases,
       LeaseRegistrar registrar,
       LockWaitLoop lockWaits,
+      DeletionSteps deletions,
       ElectionWait elections) {}
 
   AdmissionController(
@@ -83,7 +88,7 @@ final class AdmissionController {
     this.throttle = services.throttle();
     this.alarm = services.alarm();
     this.budget = services.background();
-    this.background = new BackgroundTurns(context, budget, alarm);
+    this.background = new BackgroundRequests(new BackgroundTurns(context, budget, alarm));
     this.store = context.store();
     this.paths = paths;
     this.load = load;
@@ -111,26 +116,25 @@ final class AdmissionController {
       paths.elections().afterElection(() -> admit(request, sink, deadline));
       return;
     }
-    switch (message.getBodyCase()) {
-      case IMPORT_KEYS, RESTORE -> admitInBackground(request, sink, deadline);
-      case GET, PUT, UPDATE, APPEND, RANGE, TXN, PREWRITE -> {
-        budget.onRequest(now);
-        admit(request, sink, deadline);
-      }
-      default -> admit(request, sink, deadline);
+    if (BackgroundRequests.includes(message)) {
+      background.admit(request, sink, (inTurn, respond) -> admit(inTurn, respond, deadline));
+      return;
     }
+    if (isForeground(message)) {
+      budget.onRequest(now);
+      if (paths.writes().queued() + paths.reads().waiting() >= LONG_QUEUE) {
+        budget.onQueueing(now);
+      }
+    }
+    admit(request, sink, deadline);
   }
 
-  private void admitInBackground(RegionRequest request, Consumer<Response> sink, long deadline) {
-    background.run(
-        Work.IMPORT,
-        done -> admit(
-            request,
-            response -> {
-              done.run();
-              sink.accept(response);
-            },
-            deadline));
+  /** Returns whether a client waits for the request. Stores also send the other kinds for their own work. */
+  private static boolean isForeground(Request request) {
+    return switch (request.getBodyCase()) {
+      case GET, PUT, UPDATE, APPEND, RANGE, DELETE_RANGE, TXN, PREWRITE, LEASE_GRANT -> true;
+      default -> false;
+    };
   }
 
   private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
@@ -266,6 +270,12 @@ final class AdmissionController {
   }
 
   private void admitWrite(Call call, Command command) {
+    if (!paths.deletions().delay(call, () -> afterReservation(call, command))) {
+      afterReservation(call, command);
+    }
+  }
+
+  private void afterReservation(Call call, Command command) {
     if (command instanceof TransactionCommand
         || !paths.lockWaits().delay(call, command, () -> admitUnreserved(call, command))) {
       admitUnreserved(call, command);
@@ -285,6 +295,8 @@ final class AdmissionController {
       call.fail(context.errors().busy("the region holds too many transaction locks"));
     } else if (conflict.isPresent()) {
       call.refuse(conflict.get());
+    } else if (command instanceof ResolveLocks resolve) {
+      paths.deletions().resolve(call, resolve);
     } else if (LeaseRegistrar.namesLeases(command)) {
       paths.registrar().admit(call);
     } else if (call.idempotencyKey().repeated()) {

@@ -15,6 +15,7 @@ import io.quorate.region.serve.lease.LeaseLoop;
 import io.quorate.region.serve.lease.LeaseRegistrar;
 import io.quorate.region.serve.read.ReadLoop;
 import io.quorate.region.serve.read.Reader;
+import io.quorate.region.serve.txn.DeletionSteps;
 import io.quorate.region.serve.txn.TxnAgeTracker;
 import io.quorate.region.serve.txn.TxnLoop;
 import io.quorate.region.serve.watch.Resolver;
@@ -70,16 +71,12 @@ final class RequestPaths {
 
     InternalCommands commands =
         new InternalCommands(context, writes, services.leases().config().callTimeout());
-    this.leases = new LeaseLoop(context, services.leases(), commands);
+    BackgroundTurns turns = new BackgroundTurns(context, services.background(), services.alarm());
+    this.leases = new LeaseLoop(context, services.leases(), commands, turns);
     this.registrar = new LeaseRegistrar(
         context, services.leases(), writes, commands, config.maxRevisionRetries());
     this.expirer = new KeyExpirer(
-        context,
-        services.leases().expiryClock(),
-        oracle,
-        services.scanThreads(),
-        commands,
-        new BackgroundTurns(context, services.background(), services.alarm()));
+        context, services.leases().expiryClock(), oracle, services.scanThreads(), commands, turns);
     this.txns = new TxnLoop(context, ages, writes);
 
     Resolver resolver = this.watches.resolver();
@@ -101,12 +98,14 @@ final class RequestPaths {
         inFlight,
         new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::answer),
         services.readRounds());
+    DeletionSteps deletions =
+        new DeletionSteps(context, oracle, writes, commands, turns, reader::count);
     ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
     this.admission = new AdmissionController(
         context,
         services,
         new AdmissionController.Paths(
-            writes, reads, reader, resolver, leases, registrar, txns.turns(), waiting),
+            writes, reads, reader, resolver, leases, registrar, txns.turns(), deletions, waiting),
         load,
         raft.self().replica());
   }

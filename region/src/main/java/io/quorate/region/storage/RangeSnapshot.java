@@ -1,5 +1,7 @@
 package io.quorate.region.storage;
 
+import io.quorate.admission.BackgroundBudget;
+import io.quorate.admission.BackgroundPacer;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -40,9 +42,16 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
   private final SnapshotDescription description;
   private final RegionDescriptor descriptor;
   private final RegionMeta.Position position;
+  private final BackgroundBudget budget;
 
-  private RangeSnapshot(SharedStore store, Snapshot snapshot, ReadOptions asOf, RegionId region) {
+  private RangeSnapshot(
+      SharedStore store,
+      Snapshot snapshot,
+      ReadOptions asOf,
+      RegionId region,
+      BackgroundBudget budget) {
     this.store = store;
+    this.budget = budget;
     this.db = store.database().db();
     this.snapshot = snapshot;
     this.asOf = asOf;
@@ -53,13 +62,18 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
 
   /** Pins the current state of the region. */
   public static RangeSnapshot of(SharedStore store, RegionId region) {
+    return of(store, region, new BackgroundBudget());
+  }
+
+  /** Same, for a snapshot whose files are written within the budget. */
+  public static RangeSnapshot of(SharedStore store, RegionId region, BackgroundBudget budget) {
     Snapshot snapshot = store.database().db().getSnapshot();
     // Use total order, since the region spans many filter prefixes. The data is read only once, so
     // it should not fill the cache.
     ReadOptions asOf =
         new ReadOptions().setSnapshot(snapshot).setTotalOrderSeek(true).setFillCache(false);
     try {
-      return new RangeSnapshot(store, snapshot, asOf, region);
+      return new RangeSnapshot(store, snapshot, asOf, region, budget);
     } catch (RuntimeException e) {
       asOf.close();
       store.database().db().releaseSnapshot(snapshot);
@@ -145,6 +159,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
     try (org.rocksdb.Slice upper = new org.rocksdb.Slice(slice.upper().unsafeArray());
         ReadOptions bounded = new ReadOptions(asOf).setIterateUpperBound(upper);
         RocksIterator entry = db.newIterator(store.database().family(slice.family()), bounded)) {
+      BackgroundPacer pacer = new BackgroundPacer(budget);
       entry.seek(slice.lower().unsafeArray());
       for (int number = 1; entry.isValid(); number++) {
         String name = String.format("%s-%04d.sst", slice.family(), number);
@@ -157,6 +172,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
             file.put(key, value);
             bytes += key.length + value.length;
             entry.next();
+            pacer.pauseIfDue();
           }
           file.finish();
         }

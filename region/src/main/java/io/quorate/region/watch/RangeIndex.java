@@ -2,40 +2,94 @@ package io.quorate.region.watch;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the holders of all ranges that contain a key. Single keys are found by hash. Other ranges are sorted by start
- * in an implicit balanced tree, whose nodes store the greatest end below them. The first lookup after a change rebuilds
- * the tree. Not thread-safe.
+ * Finds the holders of all ranges that contain a key. Single keys are found by hash. Other ranges are in an interval tree: a treap
+ * ordered by start, whose nodes store the greatest end below them. So a change takes logarithmic time. Not thread-safe.
  *
  * @param <H> holder; each has one range, and is compared by identity
  */
 final class RangeIndex<H> {
-  private record Held<H>(KeyRange range, H holder) {}
+  private static final class Node<H> {
+    final KeyRange range;
+    final H holder;
+
+    /** Orders ranges with equal starts. */
+    final long number;
+
+    final int priority;
+    Bytes greatestEnd;
+
+    @Nullable
+    Node<H> left;
+
+    @Nullable
+    Node<H> right;
+
+    Node(KeyRange range, H holder, long number, int priority) {
+      this.range = range;
+      this.holder = holder;
+      this.number = number;
+      this.priority = priority;
+      this.greatestEnd = range.end();
+    }
+
+    boolean isBefore(Node<H> other) {
+      int byStart = range.start().compareTo(other.range.start());
+      return byStart == 0 ? number < other.number : byStart < 0;
+    }
+
+    Node<H> withChildren(@Nullable Node<H> newLeft, @Nullable Node<H> newRight) {
+      left = newLeft;
+      right = newRight;
+      greatestEnd = greater(greater(range.end(), newLeft), newRight);
+      return this;
+    }
+
+    private static Bytes greater(Bytes end, @Nullable Node<?> tree) {
+      return tree == null || KeyRange.compareEnds(end, tree.greatestEnd) >= 0
+          ? end
+          : tree.greatestEnd;
+    }
+  }
 
   private final Map<Bytes, Set<H>> singles = new HashMap<>();
-  private final Map<H, KeyRange> ranges = new HashMap<>();
-  /** Ranges sorted by start; null after a change. */
-  private @Nullable List<Held<H>> sorted = List.of();
-  /** Greatest end of each subtree, at the index of its root in {@link #sorted}. */
-  private List<Bytes> greatestEnds = List.of();
+  private final Map<H, Node<H>> nodes = new HashMap<>();
+  private @Nullable Node<H> root;
+  private long added;
 
   void add(KeyRange range, H holder) {
     if (range.isSingle()) {
       singles.computeIfAbsent(range.start(), key -> new LinkedHashSet<>()).add(holder);
     } else {
-      ranges.put(holder, range);
-      sorted = null;
+      Node<H> node =
+          new Node<>(range, holder, added++, ThreadLocalRandom.current().nextInt());
+      nodes.put(holder, node);
+      root = insert(root, node);
     }
+  }
+
+  private static <H> Node<H> insert(@Nullable Node<H> tree, Node<H> node) {
+    if (tree == null) {
+      return node;
+    }
+    if (node.isBefore(tree)) {
+      Node<H> left = insert(tree.left, node);
+      return left.priority > tree.priority
+          ? left.withChildren(left.left, tree.withChildren(left.right, tree.right))
+          : tree.withChildren(left, tree.right);
+    }
+    Node<H> right = insert(tree.right, node);
+    return right.priority > tree.priority
+        ? right.withChildren(tree.withChildren(tree.left, right.left), right.right)
+        : tree.withChildren(tree.left, right);
   }
 
   void remove(KeyRange range, H holder) {
@@ -44,9 +98,29 @@ final class RangeIndex<H> {
       if (holders != null && holders.remove(holder) && holders.isEmpty()) {
         singles.remove(range.start());
       }
-    } else if (ranges.remove(holder) != null) {
-      sorted = null;
+    } else {
+      Node<H> node = nodes.remove(holder);
+      root = node == null ? root : delete(root, node);
     }
+  }
+
+  private static <H> @Nullable Node<H> delete(@Nullable Node<H> tree, Node<H> node) {
+    if (tree == null || tree.number == node.number) {
+      return join(node.left, node.right);
+    }
+    return node.isBefore(tree)
+        ? tree.withChildren(delete(tree.left, node), tree.right)
+        : tree.withChildren(tree.left, delete(tree.right, node));
+  }
+
+  /** Joins two trees. All ranges of the first one come before those of the second. */
+  private static <H> @Nullable Node<H> join(@Nullable Node<H> first, @Nullable Node<H> second) {
+    if (first == null || second == null) {
+      return first == null ? second : first;
+    }
+    return first.priority > second.priority
+        ? first.withChildren(first.left, join(first.right, second))
+        : second.withChildren(join(first, second.left), second.right);
   }
 
   /** Passes on each holder whose range contains the key, once. */
@@ -55,63 +129,19 @@ final class RangeIndex<H> {
     if (exact != null) {
       exact.forEach(to);
     }
-    if (!ranges.isEmpty()) {
-      List<Held<H>> tree = tree();
-      find(tree, 0, tree.size(), key, to);
-    }
+    find(root, key, to);
   }
 
-  private void find(List<Held<H>> tree, int from, int to, Bytes key, Consumer<H> found) {
-    if (from >= to) {
+  private static <H> void find(@Nullable Node<H> tree, Bytes key, Consumer<H> to) {
+    if (tree == null || (!tree.greatestEnd.isEmpty() && tree.greatestEnd.compareTo(key) <= 0)) {
       return;
     }
-    int middle = (from + to) >>> 1;
-    Bytes greatest = greatestEnds.get(middle);
-    if (!greatest.isEmpty() && greatest.compareTo(key) <= 0) {
-      return;
-    }
-    find(tree, from, middle, key, found);
-    Held<H> here = tree.get(middle);
-    if (here.range().start().compareTo(key) <= 0) {
-      if (here.range().contains(key)) {
-        found.accept(here.holder());
+    find(tree.left, key, to);
+    if (tree.range.start().compareTo(key) <= 0) {
+      if (tree.range.contains(key)) {
+        to.accept(tree.holder);
       }
-      find(tree, middle + 1, to, key, found);
+      find(tree.right, key, to);
     }
-  }
-
-  private List<Held<H>> tree() {
-    List<Held<H>> known = sorted;
-    if (known == null) {
-      List<Held<H>> built = new ArrayList<>(ranges.size());
-      ranges.forEach((holder, range) -> built.add(new Held<>(range, holder)));
-      built.sort(Comparator.comparing(held -> held.range().start()));
-      List<Bytes> ends = new ArrayList<>(built.size());
-      for (Held<H> held : built) {
-        ends.add(held.range().end());
-      }
-      var unused = raise(built, ends, 0, built.size());
-      greatestEnds = ends;
-      sorted = built;
-      known = built;
-    }
-    return known;
-  }
-
-  private Bytes raise(List<Held<H>> tree, List<Bytes> ends, int from, int to) {
-    int middle = (from + to) >>> 1;
-    Bytes greatest = tree.get(middle).range().end();
-    if (from < middle) {
-      greatest = greater(greatest, raise(tree, ends, from, middle));
-    }
-    if (middle + 1 < to) {
-      greatest = greater(greatest, raise(tree, ends, middle + 1, to));
-    }
-    ends.set(middle, greatest);
-    return greatest;
-  }
-
-  private static Bytes greater(Bytes left, Bytes right) {
-    return KeyRange.compareEnds(left, right) >= 0 ? left : right;
   }
 }

@@ -351,9 +351,13 @@ public final class WatchHub {
         return true;
       }
       long bound = bound(cursor);
-      return cursor.isLive()
+      boolean ready = cursor.isLive()
           ? cursor.hasReady(bound)
           : !cursor.waitsForLocks() || scope(cursor, bound) != CatchUp.Job.Scope.BEHIND_LOCK;
+      if (!ready && cursor.waitsForLocks()) {
+        watchers.awaitUnlock(cursor);
+      }
+      return ready;
     }
   }
 

@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.WatchResponse;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -22,6 +23,9 @@ final class WatcherSet {
   private final RangeIndex<Cursor> index = new RangeIndex<>();
   private final Set<Cursor> cursors = new LinkedHashSet<>();
   private final Set<Cursor> awaitingResolvedRevision = new HashSet<>();
+  /** Watchers that cannot continue before a lock is released. */
+  private final Set<Cursor> behindLocks = new LinkedHashSet<>();
+
   private int behind;
   /** Whether a live watcher waits for a resolved revision. */
   private volatile boolean waiting;
@@ -58,6 +62,7 @@ final class WatcherSet {
     if (cursors.remove(cursor)) {
       index.remove(cursor.spec().range(), cursor);
       awaitingResolvedRevision.remove(cursor);
+      behindLocks.remove(cursor);
       waiting = waiting && !awaitingResolvedRevision.isEmpty();
       meters.closed();
       if (!cursor.isLive()) {
@@ -90,12 +95,17 @@ final class WatcherSet {
     }
   }
 
+  /** Has the watcher scheduled at the next change of the locks. */
+  void awaitUnlock(Cursor cursor) {
+    behindLocks.add(cursor);
+  }
+
   /** Schedules the watchers that waited for a lock. */
   void unlocked() {
-    for (Cursor cursor : cursors) {
-      if (cursor.last() == null && cursor.waitsForLocks()) {
-        cursor.connection().schedule(cursor);
-      }
+    for (Iterator<Cursor> each = behindLocks.iterator(); each.hasNext(); ) {
+      Cursor cursor = each.next();
+      each.remove();
+      cursor.connection().schedule(cursor);
     }
   }
 

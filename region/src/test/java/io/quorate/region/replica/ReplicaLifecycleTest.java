@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -167,6 +168,7 @@ class ReplicaLifecycleTest {
           raft,
           disk.store(),
           parts(),
+          new BackgroundBudget(),
           new Recorder(served, dropped),
           new Object())) {
         life.start(region);
@@ -290,6 +292,7 @@ class ReplicaLifecycleTest {
         raft,
         disk.store(),
         parts(),
+        new BackgroundBudget(),
         engine,
         new Object());
   }
@@ -360,6 +363,7 @@ class ReplicaLifecycleTest {
             new RangeClaims(disk.store()),
             new SnapshotInstaller(disk.store(), disk.database()),
             parts(),
+            new BackgroundBudget(),
             lifecycleListener),
         region,
         new ReplicaId(1, region.value()),

@@ -2,6 +2,7 @@ package io.quorate.region.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -87,6 +88,7 @@ class SnapshotAfterMergeTest {
         new SnapshotInstaller(disk.store(), disk.database()),
         new RegionStateMachine.Parts(
             ApplyHook.NONE, NoSplitListener.INSTANCE, new Endings(), Runnable::run),
+        new BackgroundBudget(),
         new NoOutcome());
   }
 

@@ -44,6 +44,7 @@ import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.command.lease.LeaseKeyCommand;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.command.txn.CommitWithAppend;
+import io.quorate.region.command.txn.DeleteLockedKeys;
 import io.quorate.region.command.txn.DeleteTxnRecords;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
@@ -124,6 +125,7 @@ final class RegionSamples {
     all.wholeRanges();
     all.lastingRetry();
     all.keptDeadlines();
+    all.command("delete-locked-keys", new DeleteLockedKeys(TXN, 91, KEY, 92, 93));
     return all.samples;
   }
 

@@ -23,6 +23,7 @@ import io.quorate.region.command.Result;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.lease.LeaseKeyCommand;
+import io.quorate.region.command.txn.DeleteLockedKeys;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
 import io.quorate.region.mvcc.KeyVersion;
@@ -42,6 +43,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -187,6 +189,37 @@ class WholeRangesTest {
     assertThat(steps).isEqualTo(3);
     assertThat(region.locks().isEmpty()).isTrue();
     assertThat(events)
+        .isEqualTo(IntStream.range(0, KEYS - 20)
+            .mapToObj(i -> new Mutation(key(10 + i), Version.tombstone(commit, 7 + i)))
+            .toList());
+  }
+
+  @Test
+  void aStepInTheMiddleFreesItsKeysAndKeepsTheOrderOfEvents() {
+    apply(batch(0, KEYS), lock(7));
+    long commit = ++revision;
+    events.clear();
+    DeleteLockedKeys middle = new DeleteLockedKeys(TXN, commit, key(2_000), 7 + 1_990, 5);
+
+    apply(new DeleteLockedKeys(new TxnId(9, 9), commit, key(100), 0, 5), middle, middle);
+    restart();
+    List<Mutation> tombstones = new ArrayList<>(events);
+    assertThat(tombstones).hasSize(5);
+    assertThat(apply(Put.of(key(2_004), utf8("new")))).isInstanceOf(Outcome.Done.class);
+    assertThat(region.newest(key(2_004)).version()).isEqualTo(1);
+    assertThat(code(apply(Put.of(key(1_999), utf8("new"))))).isEqualTo(RefusalCode.LOCKED);
+    assertThat(code(apply(Put.of(key(2_005), utf8("new"))))).isEqualTo(RefusalCode.LOCKED);
+    assertThat(read(commit - 1).count()).isEqualTo(KEYS);
+    assertThat(read(commit).count()).isEqualTo(20);
+
+    events.clear();
+    while (hasMore(apply(middle, resolve(ResolveLocks.Fate.COMMITTED, commit)))) {
+      assertThat(read(revision).count()).isEqualTo(21);
+    }
+    tombstones.addAll(events);
+    assertThat(region.locks().isEmpty()).isTrue();
+    assertThat(region.newest(key(2_004)).value()).isEqualTo(utf8("new"));
+    assertThat(tombstones.stream().sorted(Comparator.comparing(Mutation::key)))
         .isEqualTo(IntStream.range(0, KEYS - 20)
             .mapToObj(i -> new Mutation(key(10 + i), Version.tombstone(commit, 7 + i)))
             .toList());

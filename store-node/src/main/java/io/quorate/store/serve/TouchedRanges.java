@@ -11,6 +11,8 @@ import io.quorate.proto.KeyValue;
 import io.quorate.proto.Operation;
 import io.quorate.proto.RangeRequest;
 import io.quorate.proto.RangeResponse;
+import io.quorate.proto.Refusal;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.SortOrder;
@@ -145,6 +147,16 @@ final class TouchedRanges {
         failed.accept(failure(response));
         return;
       }
+      if (exceedsMaxKeys(response.getRange())) {
+        failed.accept(Response.newBuilder()
+            .setRequestId(request.getRequestId())
+            .setRefusal(Refusal.newBuilder()
+                .setCode(RefusalCode.INVALID_ARGUMENT)
+                .setTooLarge(true)
+                .setMessage("quorate: the range has more keys than the request's max_keys"))
+            .build());
+        return;
+      }
       long bytes = bytes(response, next);
       if (memory.tryGrow(bytes)) {
         reserved += bytes;
@@ -156,6 +168,15 @@ final class TouchedRanges {
         refused.accept(later);
       }
     });
+  }
+
+  /** Returns whether the sender of a deletion would rather lock a range of this size. Its only read is the count. */
+  private boolean exceedsMaxKeys(RangeResponse counted) {
+    DeleteRangeRequest delete = request.getDeleteRange();
+    return delete.getMaxKeys() > 0
+        && !delete.getPrevious()
+        && !request.getRepeated()
+        && counted.getCount() > delete.getMaxKeys();
   }
 
   /** Returns the response to a request whose range could not be read. A refusal says nothing about an earlier attempt. */

@@ -1,5 +1,6 @@
 package io.quorate.region.command.txn;
 
+import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
@@ -18,7 +19,7 @@ import java.util.Optional;
  */
 final class RangeLocks {
   /** Maximum number of keys that one step deletes. Part of the rules of feature level 6. */
-  private static final int STEP_KEYS = 1024;
+  static final int STEP_KEYS = 1024;
 
   /** Size of the keys after which a step ends. Part of the same rules. */
   private static final int STEP_BYTES = 256 << 10;
@@ -50,22 +51,25 @@ final class RangeLocks {
             : List.of());
   }
 
+  /** Returns the lock on a part of a deletion that is committed at the revision. Its first live key has the position {@code sub}. */
+  static WriteLock part(WriteLock lock, KeyRange keys, int sub, long revision) {
+    WriteLock.Intent intent =
+        WriteLock.Intent.deleting(sub, new WriteLock.DeletedRange(keys.end(), true));
+    return new WriteLock(keys.start(), lock.lockHolder(), revision, intent, List.of());
+  }
+
   /** Returns the next step of a deletion that is committed at the revision. */
-  static Step next(VersionSource state, WriteLock lock, long revision) {
+  static Step next(VersionSource state, WriteLock lock, long revision, int maxKeys) {
     List<KeyVersion> keys = new ArrayList<>();
     int bytes = 0;
     try (KeyWalk walk = state.walk(lock.range(), VersionSource.NEWEST, /* values= */ false)) {
       while (walk.next()) {
         // Only live keys count: garbage collection may have removed tombstones on some replicas.
         if (walk.isLive()) {
-          if (keys.size() == STEP_KEYS || bytes >= STEP_BYTES) {
-            WriteLock.Intent rest = WriteLock.Intent.deleting(
-                lock.intent().sub() + keys.size(),
-                new WriteLock.DeletedRange(lock.range().end(), true));
+          if (keys.size() == maxKeys || bytes >= STEP_BYTES) {
+            KeyRange rest = new KeyRange(walk.key(), lock.range().end());
             return new Step(
-                keys,
-                Optional.of(
-                    new WriteLock(walk.key(), lock.lockHolder(), revision, rest, List.of())));
+                keys, Optional.of(part(lock, rest, lock.intent().sub() + keys.size(), revision)));
           }
           KeyVersion live = new KeyVersion(walk.key(), walk.version());
           keys.add(live);

@@ -42,7 +42,8 @@ final class Release {
     locks.sort(Comparator.comparingInt(lock -> lock.intent().sub()));
     for (WriteLock lock : locks) {
       if (lock.isRange() && revision >= lock.minCommit()) {
-        deleteSome(lock, lock.isCommittedDeletion() ? lock.minCommit() : revision);
+        deleteSome(
+            lock, lock.isCommittedDeletion() ? lock.minCommit() : revision, RangeLocks.STEP_KEYS);
         continue;
       }
       // A repeated prewrite may have created this lock after the transaction was complete. Its
@@ -61,8 +62,9 @@ final class Release {
     releaseReads(txn, ranges);
   }
 
-  private void deleteSome(WriteLock lock, long revision) {
-    RangeLocks.Step step = RangeLocks.next(view, lock, revision);
+  /** Writes the tombstones of the first keys under a range lock, and moves the lock behind them. */
+  void deleteSome(WriteLock lock, long revision, int maxKeys) {
+    RangeLocks.Step step = RangeLocks.next(view, lock, revision, maxKeys);
     int sub = lock.intent().sub();
     for (KeyVersion live : step.keys()) {
       write(

@@ -24,6 +24,7 @@ public final class TransactionCodec {
   static final int RESOLVE = 46;
   static final int FORGET = 47;
   static final int COMMIT_WITH_APPEND = 48;
+  static final int DELETE_LOCKED_KEYS = 49;
 
   /** The log contains positions in this list, so its order must never change. */
   static final List<ResolveLocks.Fate> DECISIONS =
@@ -33,7 +34,7 @@ public final class TransactionCodec {
 
   /** Returns whether this codec decodes the kind. */
   public static boolean knows(int kind) {
-    return kind >= PREWRITE && kind <= COMMIT_WITH_APPEND;
+    return kind >= PREWRITE && kind <= DELETE_LOCKED_KEYS;
   }
 
   /** Decodes the fields after the kind. */
@@ -53,6 +54,7 @@ public final class TransactionCodec {
         new PrimaryTxnCommand.Abandon(TxnId.read(in), in.takeVarint(), in.takeBytes());
       case PUSH -> new PrimaryTxnCommand.Push(TxnId.read(in), in.takeBytes(), in.takeVarint());
       case RESOLVE -> readResolve(in);
+      case DELETE_LOCKED_KEYS -> DeleteLockedKeys.read(in);
       case FORGET -> readForget(in);
       case COMMIT_WITH_APPEND ->
         new CommitWithAppend(

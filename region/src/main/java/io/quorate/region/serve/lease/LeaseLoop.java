@@ -1,5 +1,6 @@
 package io.quorate.region.serve.lease;
 
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
@@ -14,6 +15,7 @@ import io.quorate.region.command.Result;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
+import io.quorate.region.serve.call.BackgroundTurns;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +41,20 @@ public final class LeaseLoop {
   /** Maximum number of leases that one tick revokes. */
   private static final int MAX_PER_STEP = 256;
 
+  /** The same for one turn, while clients are active. */
+  private static final int MAX_PER_TURN = 16;
+
+  /** Expiry no longer waits for its turns when it is this late. */
+  private static final long MAX_YIELD_NANOS = 5_000_000_000L;
+
   private final RegionContext context;
   private final RegionStore store;
   private final SharedLeaseContext shared;
   private final InternalCommands commands;
+  private final BackgroundTurns turns;
+
+  /** Whether a backlog of expired leases waits for a turn, or has one. */
+  private boolean inTurns;
   /** Null unless this replica is the leader. */
   private @Nullable LeaseExpiryTracker tracker;
   /** Leases that are being revoked. Thread-safe. */
@@ -53,7 +66,22 @@ public final class LeaseLoop {
   private volatile long nextAt;
   private volatile int count;
 
+  /** @deprecated pass the turns of the store's background work; without them, expiry never yields */
+  @Deprecated
   public LeaseLoop(RegionContext context, SharedLeaseContext shared, InternalCommands commands) {
+    this(
+        context,
+        shared,
+        commands,
+        new BackgroundTurns(context, new BackgroundBudget(), (nanos, task) -> task.run()));
+  }
+
+  public LeaseLoop(
+      RegionContext context,
+      SharedLeaseContext shared,
+      InternalCommands commands,
+      BackgroundTurns turns) {
+    this.turns = turns;
     this.context = context;
     this.store = context.store();
     this.shared = shared;
@@ -174,21 +202,49 @@ public final class LeaseLoop {
   /** Proposes revocations and checkpoints that are due, and fails revocations whose deadline has passed. */
   public void tick(long now) {
     expireRevokers(now);
+    if (!inTurns) {
+      step(now, () -> {});
+    }
+    settle();
+  }
+
+  /** Returns the time since the earliest revocation or checkpoint became due; negative if none is due. */
+  private long lateness(long now) {
+    OptionalLong next = tracker == null ? OptionalLong.empty() : tracker.nextAt();
+    return next.isPresent() ? now - next.getAsLong() : -1;
+  }
+
+  /**
+   * Proposes what is due. While clients are active, it revokes only a few leases, and the others follow in turns. So a single lease
+   * never waits for other background work.
+   *
+   * @param done called when the revocations have ended
+   */
+  private void step(long now, Runnable done) {
     LeaseExpiryTracker led = tracker;
-    OptionalLong next = led == null ? OptionalLong.empty() : led.nextAt();
-    if (led == null || next.isEmpty() || now - next.getAsLong() < 0) {
-      settle();
+    long late = lateness(now);
+    inTurns = false;
+    if (led == null || late < 0) {
       return;
     }
-    int allowed = shared.quota().take(now, MAX_PER_STEP);
+    boolean yields = turns.isContended() && late < MAX_YIELD_NANOS;
+    int allowed = shared.quota().take(now, yields ? MAX_PER_TURN : MAX_PER_STEP);
     LeaseExpiryTracker.Step step = led.step(now, allowed);
     shared.quota().giveBack(allowed - step.expired().size());
     shared.count(SharedLeaseContext.Count.EXPIRED, step.expired().size());
     long term = context.term();
+    inTurns = yields && step.expired().size() == MAX_PER_TURN;
+    Runnable next = inTurns ? this::awaitTurn : () -> {};
+    AtomicInteger left = new AtomicInteger(step.expired().size());
     for (LeaseRecord lease : step.expired()) {
       commands.submit(
-          new LeaseOwnerCommand.Revoke(lease.id(), lease.grantRevision(), term),
-          response -> onEnded(led, lease, response));
+          new LeaseOwnerCommand.Revoke(lease.id(), lease.grantRevision(), term), response -> {
+            onEnded(led, lease, response);
+            if (left.decrementAndGet() == 0) {
+              done.run();
+              next.run();
+            }
+          });
     }
     if (!step.notes().isEmpty()) {
       commands.submit(new LeaseOwnerCommand.Checkpoint(term, step.notes()), response -> {
@@ -199,6 +255,10 @@ public final class LeaseLoop {
       });
     }
     settle();
+  }
+
+  private void awaitTurn() {
+    turns.run(BackgroundBudget.Work.LEASE_EXPIRY, done -> step(context.now(), done));
   }
 
   private void onEnded(LeaseExpiryTracker led, LeaseRecord lease, Response response) {

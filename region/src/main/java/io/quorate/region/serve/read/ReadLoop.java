@@ -150,6 +150,11 @@ public final class ReadLoop {
     return waiting == 0;
   }
 
+  /** Returns the number of reads that are not executed yet. */
+  public int waiting() {
+    return waiting;
+  }
+
   private boolean admit(Call call) {
     if (waiting >= config.maxWaitingReads()) {
       call.fail(context.errors().busy("the region's read queue is full"));

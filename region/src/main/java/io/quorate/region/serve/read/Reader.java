@@ -1,7 +1,12 @@
 package io.quorate.region.serve.read;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
+import io.quorate.model.Wire;
+import io.quorate.proto.RangeRequest;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.mvcc.MvccReader;
@@ -12,18 +17,22 @@ import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
+import io.quorate.region.serve.call.RegionRequest;
 import io.quorate.region.serve.call.WriteQueue;
 import io.quorate.region.serve.watch.Resolver;
 import io.quorate.region.storage.RangeEvaluation;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.TxnKeyError;
 import io.quorate.region.transaction.WriteLock;
+import io.quorate.region.wire.Parsed;
+import io.quorate.region.wire.Requests;
 import io.quorate.region.wire.Responses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
 /**
  * Executes the reads that the read path has released: single keys on the region's mailbox, ranges on the reader threads
@@ -161,6 +170,26 @@ public final class Reader {
     } else {
       call.fail(context.errors().epochMismatch());
     }
+  }
+
+  /**
+   * Counts the keys of a range for the region itself.
+   *
+   * @param revision everything up to it must be applied in the range, and no lock there may commit at or below it
+   * @param then receives the response, on any thread
+   */
+  public void count(KeyRange range, long revision, Consumer<Response> then) {
+    Request message = Request.newBuilder()
+        .setEpoch(Wire.epoch(context.descriptor().epoch()))
+        .setRange(RangeRequest.newBuilder()
+            .setRange(Wire.range(range))
+            .setRevision(revision)
+            .setCountOnly(true)
+            .setBelowCompacted(true))
+        .build();
+    RangeQuery query = ((Parsed.Range) Requests.parse(message)).query();
+    long deadline = context.now() + config.defaultTimeout().toNanos();
+    read(Call.of(new RegionRequest(message, "", 0, 0), then, deadline, query), revision);
   }
 
   /** Executes a range read, or a command that is expected to write nothing, at the revision. */
