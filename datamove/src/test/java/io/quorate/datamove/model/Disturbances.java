@@ -7,7 +7,6 @@ import io.quorate.client.placement.Located;
 import io.quorate.datamove.Background;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.failure.DiskFailedException;
-import io.quorate.file.Directories;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
@@ -193,6 +192,9 @@ final class Disturbances {
     run.history().note("missing directory on store " + store);
     Path database = run.cluster().database(store);
     Path away = Files.move(database, run.directory().resolve("away"));
+    // Otherwise a snapshot or a spooled response creates the directory again, and RocksDB writes
+    // files there.
+    Files.createFile(database);
     try {
       awaitRequests();
       run.cluster().store(store).engine().database().flush();
@@ -200,8 +202,7 @@ final class Disturbances {
       run.coverage().reached(Coverage.Path.STOP_BY_MISSING_DIRECTORY);
     } finally {
       processes.killStore(store);
-      // Snapshots and spooled responses create their directories again.
-      Directories.delete(database);
+      Files.delete(database);
       Files.move(away, database);
       processes.startStore(store);
     }
