@@ -150,10 +150,7 @@ final class AdmissionController {
     } else if (parsed instanceof Parsed.Range range) {
       admitRange(Call.of(request, sink, deadline, range.query()), range.serializable());
     } else if (parsed instanceof Parsed.Leases leases) {
-      Footprint footprint = message.hasKeyTimeToLive()
-          ? leases.footprint()
-          : leases.footprint().ofLeasesIn(context.descriptor().range());
-      Call call = Call.of(request, sink, deadline, footprint);
+      Call call = Call.of(request, sink, deadline, leases.footprint());
       if (admitted(call, true)) {
         paths.reads().addGet(call);
       }
@@ -172,7 +169,7 @@ final class AdmissionController {
       });
     } else if (parsed instanceof Parsed.Write write) {
       Command command = paths.leases().withinBounds(write.command());
-      Call call = Call.of(request, sink, deadline, command, context.descriptor().range());
+      Call call = Call.of(request, sink, deadline, command);
       paths.leases().followRevocation(call);
       long claims = command instanceof TransactionCommand txn ? txn.claims() : 0;
       afterFeatureCheck(

@@ -102,7 +102,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.deletions =
         new BulkDeletions(store, before.descriptor().id(), pending, deletionBudget / 4);
     this.leases = new PendingLeases(
-        new StoredLeases(store.database(), before.descriptor()), deletions::isDetached);
+        new StoredLeases(store.database(), before.descriptor().id()), deletions::isDetached);
     DedupeCache recent = region.dedupeCache();
     recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
     this.dedupeEntries = new PendingDedupeEntries(
@@ -399,7 +399,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
               : ChangeRecord.encode(mutation));
     }
     for (LeaseChange change : leases.changes()) {
-      LeaseColumnFamily.write(store.database(), batch, before.descriptor(), change);
+      LeaseColumnFamily.write(store.database(), batch, id, change);
     }
     if (ingested) {
       batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));

@@ -1,6 +1,5 @@
 package io.quorate.region.storage;
 
-import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
@@ -10,14 +9,10 @@ import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.MergeStep;
-import io.quorate.region.command.NamespaceSplits;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.Refusal;
-import io.quorate.region.command.Result;
 import io.quorate.region.command.Split;
-import io.quorate.region.mvcc.MvccReader;
-import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.dedupe.DedupeStore;
@@ -105,20 +100,7 @@ public final class RegionChanges {
     }
     return now.merge().isUnderWay()
         ? new Outcome.Refused(Refusal.invalid("quorate: the region is being merged"))
-        : NamespaceSplits.refusal(split, now.descriptor().range(), range -> isFree(now, range))
-            .<Outcome>map(Outcome.Refused::new)
-            .orElseGet(() -> split.judge(now.descriptor()));
-  }
-
-  private boolean isFree(RegionStore.State now, KeyRange range) {
-    long revision = now.position().lastRevision();
-    MvccReader.Bounds bounds = new MvccReader.Bounds(Long.MAX_VALUE, /* cut= */ true);
-    return now.locks().writes(range, 1).isEmpty()
-        && now.locks().reads(range).isEmpty()
-        && region.read(RangeQuery.of(range).withLimit(1), revision, 0, bounds)
-            instanceof Outcome.Done done
-        && done.result() instanceof Result.Found found
-        && found.range().count() == 0;
+        : split.judge(now.descriptor());
   }
 
   /** Applies a merge step in one write. */

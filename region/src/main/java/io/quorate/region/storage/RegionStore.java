@@ -406,7 +406,7 @@ public final class RegionStore {
 
   /** Returns the stored lease records and registrations of this region. */
   public LeaseView leases() {
-    return new StoredLeases(store.database(), descriptor());
+    return new StoredLeases(store.database(), descriptor().id());
   }
 
   /** Returns the leases in the range that this region owns, ordered by id as unsigned number. */

@@ -379,7 +379,7 @@ final class RegionSamples {
     written("key-of-dedupe", () -> DedupeStore.place(KEY, REQUEST));
     written(
         "key-of-read-lock", () -> LockCodec.suffix(new ReadLock(RANGE, HOLDER)).toByteArray());
-    written("key-of-lease", () -> LeaseColumnFamily.ownedLease(KeyRange.ALL, 1));
+    written("key-of-lease", () -> LeaseColumnFamily.ownedLease(1));
     written("key-of-leased-key", () -> LeaseColumnFamily.key(1, KEY));
     written("key-of-lease-registration", () -> LeaseColumnFamily.registration(LEFT, 1));
     written("key-of-region-record", () -> RegionMeta.key(RegionMeta.MERGE, LEFT));

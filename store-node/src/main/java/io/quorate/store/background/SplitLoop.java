@@ -9,7 +9,6 @@ import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
-import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NewRegionIds;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
@@ -156,12 +155,9 @@ public final class SplitLoop implements AutoCloseable {
   /** Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether it did. */
   private boolean splitByLeases(RegionHost region, RegionEpoch epoch) {
     int count = region.leases().count();
-    Bytes prefix = NamespaceKeys.prefix(NamespaceKeys.of(region.descriptor().range()));
     return count > Protocol.MAX_LEASES_PER_REGION
         && await(region.leases().ids(), "leases of " + region.descriptor().id())
-            .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION).stream()
-                .map(prefix::concat)
-                .toList())
+            .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION))
             .filter(keys -> !keys.isEmpty()
                 && !split(region, epoch, keys, count + " leases").isEmpty())
             .isPresent();
@@ -205,9 +201,7 @@ public final class SplitLoop implements AutoCloseable {
       }
       LoadHistory history = loads.computeIfAbsent(descriptor.id(), id -> new LoadHistory());
       Optional<Bytes> key = await(region.takeLoad(), "load of " + descriptor.id())
-          .flatMap(window -> history.look(descriptor.range(), window, seconds, config.limits()))
-          // Only the placement driver starts a namespace.
-          .filter(found -> !NamespaceKeys.isBoundary(found));
+          .flatMap(window -> history.look(descriptor.range(), window, seconds, config.limits()));
       if (key.isPresent() && canSpreadLoad()) {
         split(region, descriptor.epoch(), List.of(key.get()), LOAD)
             .forEach(part -> loads.put(part.id(), history.afterSplit()));

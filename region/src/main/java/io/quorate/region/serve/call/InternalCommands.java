@@ -28,7 +28,6 @@ public final class InternalCommands {
         request,
         response -> context.post(() -> onResponse.accept(response)),
         context.now() + timeout.toNanos(),
-        command,
-        context.descriptor().range()));
+        command));
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.region.serve.call;
 
 import io.quorate.model.RegionDescriptor;
-import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.RegionStore;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -121,7 +120,6 @@ public final class RegionContext {
     return !epochState.frozen()
         && (requested == epochState.descriptor().epoch().version()
             || (requested >= epochState.grownAt()
-                && !NamespaceKeys.isUnused(epochState.descriptor().range())
                 && call.footprint().isContainedIn(epochState.descriptor().range())));
   }
 }

@@ -161,7 +161,7 @@ public final class LeaseExpiryTracker {
   /** Removes the leases that another region owns now. */
   public void retain(KeyRange range) {
     for (Long id : List.copyOf(leases.keySet())) {
-      if (!LeaseRecord.isOwnedBy(range, id)) {
+      if (!range.contains(LeaseRecord.key(id))) {
         forget(id);
       }
     }

@@ -125,9 +125,9 @@ public final class LeaseLoop {
     }
     KeyRange range = context.descriptor().range();
     led.retain(range);
-    revoking.keySet().removeIf(id -> !LeaseRecord.isOwnedBy(range, id));
+    revoking.keySet().removeIf(id -> !range.contains(LeaseRecord.key(id)));
     revokers.entrySet().removeIf(entry -> {
-      boolean moved = !LeaseRecord.isOwnedBy(range, entry.getKey());
+      boolean moved = !range.contains(LeaseRecord.key(entry.getKey()));
       if (moved) {
         entry.getValue().forEach(call -> call.fail(continues()));
       }
@@ -318,7 +318,7 @@ public final class LeaseLoop {
     }
     // After a split another region may own the lease. This one does not learn then when the keys
     // are deleted.
-    if (led == null || !LeaseRecord.isOwnedBy(context.descriptor().range(), revoke.id())) {
+    if (led == null || !context.descriptor().range().contains(LeaseRecord.key(revoke.id()))) {
       call.fail(continues());
       return true;
     }
