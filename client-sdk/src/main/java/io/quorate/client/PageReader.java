@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
+import io.quorate.client.call.Priority;
 import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
@@ -33,12 +34,12 @@ public final class PageReader {
   }
 
   /**
-   * Same as {@link #next()}, but within the stores' budget for background work.
+   * Same as {@link #next()}, with a priority.
    *
    * @hidden
    */
-  public CompletableFuture<Optional<RangeResult>> nextInBackground() {
-    return next(RequestOptions.DEFAULT.inBackground());
+  public CompletableFuture<Optional<RangeResult>> next(Priority priority) {
+    return next(RequestOptions.DEFAULT.withPriority(priority));
   }
 
   /** Same as {@link #next()}, but the future may complete on an I/O thread. */

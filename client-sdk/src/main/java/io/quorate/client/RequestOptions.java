@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
+import io.quorate.client.call.Priority;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -9,29 +10,29 @@ import java.util.concurrent.Executor;
 @Api
 public final class RequestOptions {
   public static final RequestOptions DEFAULT =
-      new RequestOptions(Optional.empty(), Optional.empty(), /* background= */ false);
+      new RequestOptions(Optional.empty(), Optional.empty(), Priority.NORMAL);
 
   /** For a thread that waits for the result: an I/O thread wakes it directly. */
   static final RequestOptions INLINE = DEFAULT.withExecutor(Runnable::run);
 
   private final Optional<Duration> timeout;
   private final Optional<Executor> executor;
-  private final boolean background;
+  private final Priority priority;
 
   private RequestOptions(
-      Optional<Duration> timeout, Optional<Executor> executor, boolean background) {
-    this.background = background;
+      Optional<Duration> timeout, Optional<Executor> executor, Priority priority) {
+    this.priority = priority;
     this.timeout = timeout;
     this.executor = executor;
   }
 
   /** Sets the timeout of all attempts together. A timeout in the operation's own options has precedence. */
   public RequestOptions withTimeout(Duration whole) {
-    return new RequestOptions(Optional.of(whole), executor, background);
+    return new RequestOptions(Optional.of(whole), executor, priority);
   }
 
   RequestOptions withTimeout(Optional<Duration> whole) {
-    return new RequestOptions(whole, executor, background);
+    return new RequestOptions(whole, executor, priority);
   }
 
   /**
@@ -39,25 +40,20 @@ public final class RequestOptions {
    * is an I/O thread, which must never block.
    */
   public RequestOptions withExecutor(Executor callbacks) {
-    return new RequestOptions(timeout, Optional.of(callbacks), background);
+    return new RequestOptions(timeout, Optional.of(callbacks), priority);
+  }
+
+  RequestOptions withPriority(Priority ofPages) {
+    return new RequestOptions(timeout, executor, ofPages);
   }
 
   /**
-   * Lets a page of a range yield to other requests. Other operations ignore it.
+   * Returns the priority of a page of a range. Other operations ignore it.
    *
    * @hidden
    */
-  public RequestOptions inBackground() {
-    return new RequestOptions(timeout, executor, /* background= */ true);
-  }
-
-  /**
-   * Returns whether a page yields to other requests.
-   *
-   * @hidden
-   */
-  public boolean isBackground() {
-    return background;
+  public Priority priority() {
+    return priority;
   }
 
   /** Returns the timeout; absent: the client's request timeout. */

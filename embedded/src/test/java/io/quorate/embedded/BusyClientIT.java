@@ -11,6 +11,7 @@ import io.quorate.client.PageReader;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.backup.LeaseListing;
+import io.quorate.client.call.Priority;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.Bytes;
@@ -102,9 +103,9 @@ class BusyClientIT {
     await().atMost(TIMEOUT).untilAsserted(() -> {
       PageReader pages = client.pages(range, RangeOptions.DEFAULT);
       List<Integer> sizes = new ArrayList<>();
-      for (var page = pages.nextInBackground().join();
+      for (var page = pages.next(Priority.BACKGROUND).join();
           page.isPresent();
-          page = pages.nextInBackground().join()) {
+          page = pages.next(Priority.BACKGROUND).join()) {
         sizes.add(page.get().kvs().size());
       }
       assertThat(sizes.stream().mapToInt(size -> size).sum()).isEqualTo(KEYS);
@@ -113,7 +114,7 @@ class BusyClientIT {
   }
 
   @Test
-  void aBacklogOfExpiredLeasesEndsInTurns() {
+  void aBacklogOfExpiredLeasesEnds() {
     CompletableFuture.allOf(IntStream.range(0, 200)
             .mapToObj(i -> client.leases().grant(2))
             .toArray(CompletableFuture<?>[]::new))

@@ -49,6 +49,9 @@ public final class Protocol {
   /** Feature level from which garbage collection also removes what was replaced at the GC safe point. */
   public static final int GC_AT_SAFE_POINT = 8;
 
+  /** A reservation ends this long after its last renewal. So a client that dies with one delays others by at most this time. */
+  public static final int MAX_RESERVATION_MILLIS = 3000;
+
   /** Feature level from which a revocation closes its lease in all regions before it deletes a key. */
   public static final int CLOSED_LEASES = 8;
 

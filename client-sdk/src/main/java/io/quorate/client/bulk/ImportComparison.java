@@ -5,6 +5,7 @@ import io.quorate.client.PageReader;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.call.CallResults;
+import io.quorate.client.call.Priority;
 import io.quorate.model.Bytes;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.RefusalCode;
@@ -53,7 +54,8 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
       PageReader first = client.pages(
           ImportBatches.span(batch),
           RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withBelowCompacted());
-      return CallResults.await(first.nextInBackground(), /* writes= */ false).isEmpty();
+      return CallResults.await(first.next(Priority.BACKGROUND), /* writes= */ false)
+          .isEmpty();
     } catch (RefusedException e) {
       if (e.code() != RefusalCode.PERMISSION_DENIED) {
         throw e;

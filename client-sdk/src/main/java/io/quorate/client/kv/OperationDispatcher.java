@@ -23,6 +23,7 @@ import io.quorate.client.call.CallResults;
 import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.Messages;
 import io.quorate.client.call.OneRegionFirst;
+import io.quorate.client.call.Priority;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;
@@ -188,7 +189,7 @@ public final class OperationDispatcher {
           .thenCompose(revision -> new PageScan(
                   regions,
                   options.at(revision).withLimit(limit).withoutCount(),
-                  request.isBackground(),
+                  request.priority() == Priority.BACKGROUND,
                   deadlineNanos)
               .first(page.range()));
     }

@@ -3,6 +3,7 @@ package io.quorate.client.txn;
 import io.quorate.client.txn.LockRequests.Reserve;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +16,6 @@ import java.util.function.Function;
  */
 /* Regions are reserved in key order, and a transaction never waits while it holds a later region. So there is no circular wait. */
 record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMillis) {
-  /** A region ends every reservation after this time. Part of the protocol. */
-  private static final long MAX_TTL_MILLIS = 3000;
 
   private static final long WAIT_MILLIS = 1000;
   private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,8 +45,8 @@ record RangeReserver(CommitRequests requests, LockResolver resolver, long ttlMil
         || deadlineNanos - System.nanoTime() <= 0) {
       return;
     }
-    CompletableFuture<Void> timer =
-        requests.pause(TimeUnit.MILLISECONDS.toNanos(Math.min(ttlMillis, MAX_TTL_MILLIS) / 3));
+    CompletableFuture<Void> timer = requests.pause(
+        TimeUnit.MILLISECONDS.toNanos(Math.min(ttlMillis, Protocol.MAX_RESERVATION_MILLIS) / 3));
     var unused = function.whenComplete((value, failure) -> timer.cancel(false));
     var unusedToo = timer
         .thenCompose(due -> renew(attempt, attempt, deadlineNanos))

@@ -10,6 +10,7 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.backup.LeaseListing;
+import io.quorate.client.call.Priority;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
 import io.quorate.concurrent.ByteRate;
@@ -191,7 +192,7 @@ public final class BackupLoop {
     try (BackupStore.Writer file = store.write(name)) {
       while (true) {
         barrier.check();
-        Optional<RangeResult> page = retries.join(pages::nextInBackground);
+        Optional<RangeResult> page = retries.join(() -> pages.next(Priority.BACKGROUND));
         if (page.isEmpty()) {
           return file.finish(Manifest.BackupFile.KEYS);
         }

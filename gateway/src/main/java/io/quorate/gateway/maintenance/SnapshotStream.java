@@ -13,6 +13,7 @@ import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupRecords;
 import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.backup.SnapshotFile;
+import io.quorate.client.call.Priority;
 import io.quorate.client.placement.HistoryClient;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.StreamMemory;
@@ -135,7 +136,7 @@ final class SnapshotStream {
       return;
     }
     renew();
-    var unused = reader.nextInBackground().whenComplete((page, failure) -> {
+    var unused = reader.next(Priority.BACKGROUND).whenComplete((page, failure) -> {
       if (failure != null) {
         fail(failure);
       } else if (page.isPresent()) {

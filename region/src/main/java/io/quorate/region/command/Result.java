@@ -42,7 +42,6 @@ public sealed interface Result extends ResultProperties {
 
   /** Result of an update, with the new number. */
   record Updated(long value) implements Result {
-
     @Override
     public Type type() {
       return Type.UPDATED;
@@ -61,7 +60,6 @@ public sealed interface Result extends ResultProperties {
 
   /** Result of a range read. */
   record Found(RangeResult range) implements Result {
-
     @Override
     public Type type() {
       return Type.FOUND;
@@ -140,7 +138,6 @@ public sealed interface Result extends ResultProperties {
 
   /** Result of a commit, with the commit revision of the transaction. */
   record Committed(long revision) implements Result {
-
     @Override
     public Type type() {
       return Type.COMMITTED;

@@ -6,6 +6,9 @@ import java.util.function.Consumer;
 
 /** Runs a region's background work within the store's {@link BackgroundBudget}. Runs on the region's mailbox. */
 public final class BackgroundTurns {
+  /** Expiry that is later than this no longer yields, since it must keep up with the writes. */
+  public static final long MAX_YIELD_MILLIS = 5_000;
+
   private final RegionContext context;
   private final BackgroundBudget budget;
   private final Alarm alarm;

@@ -39,9 +39,6 @@ public final class KeyExpirer {
   /** The same while clients are active: about 64 short keys. */
   private static final int SHORT_COMMAND_BYTES = 12 << 10;
 
-  /** Expiry that is later than this no longer yields, since it must keep up with the writes. */
-  private static final long MAX_YIELD_MILLIS = 5_000;
-
   /** Time before the horizon at which the next scan starts. */
   private static final long SCAN_LEAD_MILLIS = 2_000;
 
@@ -204,7 +201,8 @@ public final class KeyExpirer {
     if (current.proposing) {
       return;
     }
-    boolean yields = turns.isContended() && current.queue.nextDeadline() > now() - MAX_YIELD_MILLIS;
+    boolean yields = turns.isContended()
+        && current.queue.nextDeadline() > now() - BackgroundTurns.MAX_YIELD_MILLIS;
     List<ExpireKeys.Expired> expired =
         current.queue.takeExpired(now(), yields ? SHORT_COMMAND_BYTES : COMMAND_BYTES);
     if (expired.isEmpty()) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +44,6 @@ public final class LeaseLoop {
 
   /** The same for one turn, while clients are active. */
   private static final int MAX_PER_TURN = 16;
-
-  /** Expiry no longer waits for its turns when it is this late. */
-  private static final long MAX_YIELD_NANOS = 5_000_000_000L;
 
   private final RegionContext context;
   private final RegionStore store;
@@ -227,7 +225,8 @@ public final class LeaseLoop {
     if (led == null || late < 0) {
       return;
     }
-    boolean yields = turns.isContended() && late < MAX_YIELD_NANOS;
+    boolean yields = turns.isContended()
+        && late < TimeUnit.MILLISECONDS.toNanos(BackgroundTurns.MAX_YIELD_MILLIS);
     int allowed = shared.quota().take(now, yields ? MAX_PER_TURN : MAX_PER_STEP);
     LeaseExpiryTracker.Step step = led.step(now, allowed);
     shared.quota().giveBack(allowed - step.expired().size());

@@ -2,6 +2,7 @@ package io.quorate.region.serve.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.Wire;
 import io.quorate.proto.LockWaitRequest;
 import io.quorate.proto.LockWaitResponse;
@@ -48,8 +49,6 @@ public final class LockWaitLoop {
   private static final long RESERVATION_NANOS = 400_000_000;
 
   private static final int MAX_TIMEOUT_MILLIS = 1000;
-  /** A client that dies with a reservation delays the writes of others by at most this time. */
-  private static final int MAX_RESERVATION_MILLIS = 3000;
 
   private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
@@ -166,7 +165,7 @@ public final class LockWaitLoop {
           self,
           wanted.getRangesList().stream().map(Wire::range).toList(),
           wanted.getSince(),
-          Math.min(wanted.getTtlMs(), MAX_RESERVATION_MILLIS) * 1_000_000L,
+          Math.min(wanted.getTtlMs(), Protocol.MAX_RESERVATION_MILLIS) * 1_000_000L,
           now + Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS) * 1_000_000L,
           new Parked(call, respond)));
     }
