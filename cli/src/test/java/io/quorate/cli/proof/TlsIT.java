@@ -75,6 +75,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TlsIT {
+  private static final String SUITE = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   /** Start of an HTTP/2 connection, with empty settings. */
   private static final byte[] PREFACE =
@@ -163,7 +164,7 @@ class TlsIT {
             + "key-file=" + authority.file("node-key.pem") + "\n"
             + "trusted-ca-file=" + trust + "\n"
             + "cluster-key=" + clusterKey + "\n"
-            + "cipher-suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384\n"
+            + "cipher-suites=" + SUITE + "\n"
             + "client-crl-file=" + revocations + "\n"
             + "client-cert-auth=true\n");
     List<String> line = new ArrayList<>(List.of(
@@ -317,16 +318,24 @@ class TlsIT {
 
   @Test
   void everyPortUsesTheConfiguredCipherSuite() throws Exception {
-    for (int port = 0; port <= 2; port++) {
-      try (SSLSocket socket = (SSLSocket)
-          authority.context().getSocketFactory().createSocket("127.0.0.1", base + port)) {
-        SSLParameters parameters = socket.getSSLParameters();
-        parameters.setProtocols(new String[] {"TLSv1.2"});
-        parameters.setApplicationProtocols(new String[] {"h2"});
-        parameters.setCipherSuites(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"});
-        socket.setSSLParameters(parameters);
-        assertThatThrownBy(socket::startHandshake).isInstanceOf(SSLException.class);
-      }
+    for (int port : List.of(base, base + 1, base + 2)) {
+      assertThat(handshake(port, SUITE)).isEqualTo(SUITE);
+      assertThatThrownBy(() -> handshake(port, "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"))
+          .isInstanceOf(SSLException.class);
+    }
+  }
+
+  /** Offers one suite of TLS 1.2, and returns the negotiated one. */
+  private String handshake(int port, String suite) throws Exception {
+    try (SSLSocket socket =
+        (SSLSocket) authority.context().getSocketFactory().createSocket("127.0.0.1", port)) {
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setProtocols(new String[] {"TLSv1.2"});
+      parameters.setApplicationProtocols(new String[] {"h2"});
+      parameters.setCipherSuites(new String[] {suite});
+      socket.setSSLParameters(parameters);
+      socket.startHandshake();
+      return socket.getSession().getCipherSuite();
     }
   }
 

@@ -13,6 +13,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.lease.LeaseStatus;
 import io.quorate.datamove.Background;
 import io.quorate.datamove.model.Request.Delete;
+import io.quorate.datamove.model.Request.Put;
 import io.quorate.datamove.model.Request.Response;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -234,7 +235,7 @@ final class Workload {
         KeyRange.prefix(Requests.IMPORTED.concat(Bytes.utf8(imports.incrementAndGet() + "/")));
     boolean large = random.nextInt(3) == 0;
     Map<Bytes, Bytes> entries = new TreeMap<>();
-    for (int i = large ? 3_700 : 1 + random.nextInt(50); i > 0; i--) {
+    for (int i = large ? 4_200 : 1 + random.nextInt(50); i > 0; i--) {
       entries.put(
           range.start().concat(Bytes.utf8("%0700d".formatted(i))), Bytes.utf8(i + ".".repeat(60)));
     }
@@ -257,6 +258,12 @@ final class Workload {
         && send(new SdkDriver(client), Request.of(new Delete(range)), TIMEOUT)
         && large) {
       run.coverage().reached(Coverage.Path.LARGE_DELETION);
+      // The stores still write the tombstones, so each put divides the lock on the range.
+      List<Bytes> keys = List.copyOf(entries.keySet());
+      for (int i = 0; i < 3; i++) {
+        Put put = new Put(keys.get(random.nextInt(keys.size())), Bytes.utf8("after " + i), 0, 0);
+        send(new SdkDriver(client), Request.of(put), TIMEOUT);
+      }
     }
   }
 }
