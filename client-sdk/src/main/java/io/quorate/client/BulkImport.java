@@ -9,7 +9,7 @@ import io.quorate.client.placement.RegionSpread;
 import io.quorate.memory.Spool;
 import io.quorate.memory.SpoolFile;
 import io.quorate.model.Bytes;
-import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.PutRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -128,20 +130,31 @@ public final class BulkImport implements AutoCloseable {
       throw new IllegalArgumentException("the key is empty");
     }
     Bytes stored = prefix.concat(key);
-    if (stored.length() + value.length() > Protocol.MAX_REQUEST_BYTES / 2
-        && PutRequest.newBuilder()
-                .setKey(stored.toByteString())
-                .setValue(value.toByteString())
-                .build()
-                .getSerializedSize()
-            > Protocol.MAX_REQUEST_BYTES) {
-      throw new IllegalArgumentException(
-          "key and value exceed the request limit of " + Protocol.MAX_REQUEST_BYTES + " bytes");
+    if (stored.length() + value.length() > client.regions().limits().known().bytes() / 2) {
+      requireFits(stored, value);
     }
     try {
       entries.add(stored, value, origin);
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private void requireFits(Bytes key, Bytes value) {
+    RequestLimits needed = RequestLimits.forBytes(PutRequest.newBuilder()
+        .setKey(key.toByteString())
+        .setValue(value.toByteString())
+        .build()
+        .getSerializedSize());
+    RequestLimits limits;
+    try {
+      limits = new InlineClient(client).limits(needed, Optional.empty()).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof QuorateException cause ? cause : e;
+    }
+    if (!limits.covers(needed)) {
+      throw new IllegalArgumentException(
+          "key and value exceed the request limit of " + limits.bytes() + " bytes");
     }
   }
 

@@ -9,7 +9,7 @@ import io.quorate.client.transport.TransportConfig;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.client.watch.WatchLimits;
-import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.trace.RequestTracer;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * @param requestTimeout deadline of a request that sets none, for all attempts together
  * @param attemptTimeout time without a response after which a read is sent to another replica; doubles with each
  *     attempt
- * @param maxRequestBytes larger requests are refused before they are sent
+ * @param maxRequestBytes larger requests are refused before they are sent, as are those above the cluster's limit
  * @param limits limits of the connection to each store
  * @param scanParallelism maximum number of regions that one range request reads at the same time
  * @param pageKeys keys per page of a paged or streamed range
@@ -258,7 +258,7 @@ public record ClientConfig(
     private Optional<Credentials> credentials = Optional.empty();
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Duration attemptTimeout = Duration.ofMillis(1500);
-    private int maxRequestBytes = Protocol.MAX_REQUEST_BYTES;
+    private int maxRequestBytes = RequestLimits.HIGHEST.bytes();
     private StoreLimits limits = StoreLimits.defaults();
     private int scanParallelism = 16;
     private int pageKeys = 1000;

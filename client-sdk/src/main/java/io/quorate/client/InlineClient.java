@@ -3,6 +3,9 @@ package io.quorate.client;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestLimits;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -63,5 +66,10 @@ public final class InlineClient {
     return new TxnBuilder<>((txn, timeout) -> client
         .operations()
         .execute(new TxnOp.Nested(txn), RequestOptions.INLINE.withTimeout(timeout), memory));
+  }
+
+  /** Returns the cluster's limits. They are current if they do not cover the needed ones. */
+  public CompletableFuture<RequestLimits> limits(RequestLimits needed, Optional<Duration> timeout) {
+    return client.regions().limits().get(needed, client.regions().deadlineNanos(timeout));
   }
 }

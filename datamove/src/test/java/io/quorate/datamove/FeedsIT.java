@@ -28,7 +28,6 @@ import io.quorate.datamove.storage.FileStorage;
 import io.quorate.datamove.storage.LimitedStorage;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.testing.AwkwardData;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -130,7 +129,7 @@ class FeedsIT {
       disk.setFree(Long.MAX_VALUE);
       expected = source
           .data
-          .write(Protocol.MAX_REQUEST_BYTES)
+          .write(TestCluster.REQUEST_BYTES)
           .addUsers()
           .addRoles()
           .enableAuth()
@@ -188,7 +187,7 @@ class FeedsIT {
   void aMirrorAndFilesPassALargeRevisionWithAKillInsideIt() throws Exception {
     try (TestCluster source = TestCluster.start();
         TestCluster target = TestCluster.start()) {
-      source.data.write(Protocol.MAX_REQUEST_BYTES).writeMany(DELETIONS);
+      source.data.write(TestCluster.REQUEST_BYTES).writeMany(DELETIONS);
       assertThatThrownBy(mirror(
               source.client(),
               killedAtCheckpoint(

@@ -17,6 +17,9 @@ import java.time.Duration;
 public final class TestCluster implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+  /** The raised request limit of the store. {@code -Dquorate.test.request-bytes=10485760} tries a higher one. */
+  public static final int REQUEST_BYTES = Integer.getInteger("quorate.test.request-bytes", 3 << 20);
+
   public final EmbeddedCluster processes;
   public final AwkwardData data;
   private final ManagedChannel channel;
@@ -29,9 +32,15 @@ public final class TestCluster implements AutoCloseable {
     this.data = new AwkwardData(channel);
   }
 
-  public static TestCluster start() {
-    return new TestCluster(EmbeddedCluster.builder()
+  public static EmbeddedCluster.Builder oneStore() {
+    return EmbeddedCluster.builder()
         .stores(1)
+        .configureStores(config -> config.withBounds(
+            config.cacheBytes(), config.limits().withRequestBytes(REQUEST_BYTES)));
+  }
+
+  public static TestCluster start() {
+    return new TestCluster(oneStore()
         .clusterKey(ClusterKey.random())
         .splitKeys(AwkwardData.SPLIT_KEYS.toArray(String[]::new))
         .start());

@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.region.engine.StoreEngineConfig;
-import io.quorate.store.LimitedStores;
+import io.quorate.store.StoreNode;
 
 /** Gives tests the internal limits of a cluster's stores. */
 public final class LimitedClusters {
@@ -9,6 +9,6 @@ public final class LimitedClusters {
 
   public static EmbeddedCluster.Builder with(
       EmbeddedCluster.Builder cluster, StoreEngineConfig limits) {
-    return cluster.storeStarter((config, metrics) -> LimitedStores.start(config, metrics, limits));
+    return cluster.storeStarter((config, metrics) -> StoreNode.start(config, metrics, limits));
   }
 }

@@ -15,6 +15,7 @@ import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.placement.node.PlacementParts;
+import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
@@ -80,6 +81,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     private BiFunction<StoreConfig, MeterRegistry, StoreNode> storeStarter = StoreNode::start;
 
     private Builder() {}
+
+    /** Sets the maximum number of operations in a branch of a transaction, as {@code --max-txn-ops} does. Default: 128. */
+    public Builder maxTxnOperations(int operations) {
+      StoreEngineConfig limits = StoreEngineConfig.defaults().withMaxTxnOperations(operations);
+      return storeStarter((config, metrics) -> StoreNode.start(config, metrics, limits));
+    }
 
     /** Replaces the way to start a store, for tests that change its internal limits. */
     Builder storeStarter(BiFunction<StoreConfig, MeterRegistry, StoreNode> starter) {

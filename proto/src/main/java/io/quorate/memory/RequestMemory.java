@@ -1,5 +1,6 @@
 package io.quorate.memory;
 
+import io.quorate.model.RequestLimits;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
@@ -89,6 +90,11 @@ public final class RequestMemory {
   /** Returns the sum of all parts. */
   public long bytes() {
     return bytes;
+  }
+
+  /** Returns the size of the largest request that fits into its pools beside some small ones. */
+  public int maxRequestBytes() {
+    return (int) Math.min(RequestLimits.HIGHEST.bytes(), bytes / 8);
   }
 
   /** Returns how long a request may wait for memory. */

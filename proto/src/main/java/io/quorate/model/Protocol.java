@@ -61,6 +61,9 @@ public final class Protocol {
   /** Feature level from which a deleted range gets its tombstones in short steps, which may begin at any of its keys. */
   public static final int SHORT_DELETION_STEPS = 9;
 
+  /** Feature level from which a write may exceed {@link #MAX_REQUEST_BYTES}. Older builds may be unable to receive its log entry. */
+  public static final int LARGE_REQUESTS = 10;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 
@@ -86,10 +89,11 @@ public final class Protocol {
 
   /**
    * Returns the size of a request that counts against the request limit. Every key that a put can store can also be
-   * put again by another client, and be restored.
+   * put again by another client, and be restored. Reads do not count, so that a long key stays readable under a lower limit.
    */
   public static int countedBytes(Request request) {
     return switch (request.getBodyCase()) {
+      case GET, RANGE, KEY_TIME_TO_LIVE -> 0;
       case PUT -> request.getPut().getSerializedSize();
       case RESTORE -> request.getRestore().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
       case IMPORT_KEYS -> request.getImportKeys().getSerializedSize() - RESTORE_OVERHEAD_BYTES;

@@ -2,11 +2,11 @@ package io.quorate.model;
 
 import io.quorate.api.Internal;
 import io.quorate.proto.RefusalCode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Validates a transaction without data, as etcd does (etcd server/etcdserver/api/v3rpc/key.go, checkTxnRequest and checkIntervals).
@@ -47,9 +47,28 @@ public abstract class TxnValidation<T, O, R> {
     return range.start().isEmpty() && range.isSingle();
   }
 
-  /** Returns the refusal if the transaction is invalid. */
+  /** Returns the number of operations that count against the limit. */
+  public final int operations(T txn) {
+    return largestList(txn)
+        + Stream.concat(success(txn).stream(), failure(txn).stream())
+            .mapToInt(operation -> nested(operation).map(this::operations).orElse(0))
+            .max()
+            .orElse(0);
+  }
+
+  private int largestList(T txn) {
+    return Math.max(
+        compared(txn).size(), Math.max(success(txn).size(), failure(txn).size()));
+  }
+
+  /** Returns the refusal if the transaction is invalid under the default limit. */
   public final Optional<R> check(T txn) {
-    return check(txn, Protocol.MAX_TXN_OPERATIONS)
+    return check(txn, Protocol.MAX_TXN_OPERATIONS);
+  }
+
+  /** Returns the refusal if the transaction is invalid. */
+  public final Optional<R> check(T txn, int maxOperations) {
+    return checkLevel(txn, maxOperations)
         .or(() -> writes(success(txn)).clash || writes(failure(txn)).clash
             ? Optional.of(refusal(
                 RefusalCode.DUPLICATE_KEY, "etcdserver: duplicate key given in txn request"))
@@ -57,22 +76,21 @@ public abstract class TxnValidation<T, O, R> {
   }
 
   /** The size of the largest list at each nesting level reduces the limit for the levels below it. */
-  private Optional<R> check(T txn, int budget) {
-    List<KeyRange> compared = compared(txn);
-    int largest =
-        Math.max(compared.size(), Math.max(success(txn).size(), failure(txn).size()));
+  private Optional<R> checkLevel(T txn, int budget) {
+    int largest = largestList(txn);
     if (largest > budget) {
       return Optional.of(refusal(
           RefusalCode.TOO_MANY_OPERATIONS, "etcdserver: too many operations in txn request"));
     }
-    if (compared.stream().anyMatch(TxnValidation::isKeyMissing)) {
+    if (compared(txn).stream().anyMatch(TxnValidation::isKeyMissing)) {
       return Optional.of(refusal(RefusalCode.KEY_NOT_PROVIDED, "etcdserver: key is not provided"));
     }
     for (List<O> branch : List.of(success(txn), failure(txn))) {
       for (O operation : branch) {
         Optional<T> inner = nested(operation);
-        Optional<R> refusal =
-            inner.isPresent() ? check(inner.get(), budget - largest) : checkOperation(operation);
+        Optional<R> refusal = inner.isPresent()
+            ? checkLevel(inner.get(), budget - largest)
+            : checkOperation(operation);
         if (refusal.isPresent()) {
           return refusal;
         }
@@ -95,7 +113,7 @@ public abstract class TxnValidation<T, O, R> {
   /** Keys put and ranges deleted on one path. Detects a key that is put twice, or put and deleted. */
   private static final class Writes {
     private final TreeSet<Bytes> puts = new TreeSet<>();
-    private final List<KeyRange> deletes = new ArrayList<>();
+    private final RangeSet deletes = new RangeSet();
     private boolean clash;
 
     void put(Bytes key) {
@@ -113,18 +131,18 @@ public abstract class TxnValidation<T, O, R> {
       clash |= clashes(left) || clashes(right);
       for (Writes branch : List.of(left, right)) {
         puts.addAll(branch.puts);
-        deletes.addAll(branch.deletes);
+        branch.deletes.ranges().forEach(deletes::add);
       }
     }
 
     private boolean clashes(Writes other) {
       return other.clash
           || other.puts.stream().anyMatch(this::writes)
-          || other.deletes.stream().anyMatch(this::puts);
+          || other.deletes.ranges().stream().anyMatch(this::puts);
     }
 
     private boolean writes(Bytes key) {
-      return puts.contains(key) || deletes.stream().anyMatch(range -> range.contains(key));
+      return puts.contains(key) || deletes.overlaps(KeyRange.single(key));
     }
 
     private boolean puts(KeyRange range) {

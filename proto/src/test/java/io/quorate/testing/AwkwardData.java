@@ -1,6 +1,7 @@
 package io.quorate.testing;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -126,8 +127,9 @@ public final class AwkwardData {
     putAll(400, i -> put(text("mixed/%04d".formatted(i)), bytes(1_000)));
     for (String key : List.of("mixed/0199-large", "mixed/0400-large")) {
       // The key and the value each have a tag and a length.
+      int overhead = 3 + CodedOutputStream.computeUInt32SizeNoTag(requestBytes);
       var unused =
-          kv().put(put(text(key), bytes(requestBytes - key.length() - 6)).build());
+          kv().put(put(text(key), bytes(requestBytes - key.length() - overhead)).build());
     }
     putAll(20, i -> put(text("small/" + i), bytes(i % 2)));
     putAll(256, i -> put(ByteString.copyFrom(new byte[] {(byte) i, 0, (byte) 0xff}), bytes(3)));

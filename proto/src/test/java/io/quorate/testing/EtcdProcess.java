@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -46,19 +47,21 @@ public final class EtcdProcess implements AutoCloseable {
    *
    * @param ports two free ports, for clients and for members
    */
-  public static EtcdProcess start(Path program, Path directory, List<Integer> ports)
-      throws IOException {
+  public static EtcdProcess start(
+      Path program, Path directory, List<Integer> ports, String... options) throws IOException {
     String address = HOST + ":" + ports.get(0);
     String clients = "http://" + address;
     String peers = "http://" + HOST + ":" + ports.get(1);
-    Process process = new ProcessBuilder(
-            program.toString(),
-            "--data-dir=" + directory.resolve("etcd"),
-            "--listen-client-urls=" + clients,
-            "--advertise-client-urls=" + clients,
-            "--listen-peer-urls=" + peers,
-            "--initial-advertise-peer-urls=" + peers,
-            "--initial-cluster=default=" + peers)
+    List<String> command = new ArrayList<>(List.of(
+        program.toString(),
+        "--data-dir=" + directory.resolve("etcd"),
+        "--listen-client-urls=" + clients,
+        "--advertise-client-urls=" + clients,
+        "--listen-peer-urls=" + peers,
+        "--initial-advertise-peer-urls=" + peers,
+        "--initial-cluster=default=" + peers));
+    command.addAll(List.of(options));
+    Process process = new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(directory.resolve("etcd.log").toFile())
         .start();

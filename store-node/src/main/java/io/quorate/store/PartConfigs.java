@@ -10,19 +10,51 @@ import io.quorate.client.transport.TransportConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
+import io.quorate.model.RequestLimits;
 import io.quorate.raft.host.RaftConfig;
 import io.quorate.region.engine.StoreEngineConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Derives the configurations of a store's components from that of the store. Stateless. */
 final class PartConfigs {
+  private static final Logger LOG = LoggerFactory.getLogger(PartConfigs.class);
+
   private PartConfigs() {}
 
   /**
    * Returns the maximum size of a peer message. It does not depend on the store's identity, which is not known yet when
-   * the port is bound.
+   * the port is bound, nor on its limits: the log may have entries that were accepted under higher ones.
    */
   static int peerMessageBytes() {
-    return RaftConfig.defaults(1, 1, 1).maxMessageBytes();
+    return RaftConfig.defaults(1, 1, 1)
+        .withMaxEntryBytes(entryBytes(RequestLimits.HIGHEST.bytes()))
+        .maxMessageBytes();
+  }
+
+  /** Returns the limit of a log entry. A command can be larger than its request. */
+  private static int entryBytes(int requestBytes) {
+    return 2 * Math.max(requestBytes, RequestLimits.DEFAULT.bytes()) + (5 << 20);
+  }
+
+  /** Returns the limits that take effect. A higher value does not prevent the start, since etcd accepts any. */
+  private static RequestLimits requestLimits(
+      StoreLimits configured, int txnOperations, RequestMemory memory) {
+    RequestLimits limits = new RequestLimits(
+            configured.effectiveRequestBytes(memory), txnOperations)
+        .min(RequestLimits.HIGHEST);
+    if (limits.bytes() < configured.requestBytes()) {
+      LOG.warn(
+          "--max-request-bytes is reduced to {}: {}",
+          limits.bytes(),
+          limits.bytes() == RequestLimits.HIGHEST.bytes()
+              ? "no more is supported"
+              : "a request may take an eighth of the request memory; raise --memory or --request-memory");
+    }
+    if (limits.txnOperations() < txnOperations) {
+      LOG.warn("--max-txn-ops is reduced to {}: no more is supported", limits.txnOperations());
+    }
+    return limits;
   }
 
   static TransportConfig transport(StoreConfig config) {
@@ -59,7 +91,10 @@ final class PartConfigs {
   static StoreEngineConfig engine(
       StoreConfig config, StoreEngineConfig defaults, RequestMemory memory) {
     return new StoreEngineConfig(
-        defaults.region(),
+        defaults
+            .region()
+            .withRequestLimits(
+                requestLimits(config.limits(), defaults.region().maxTxnOperations(), memory)),
         defaults.regionThreads(),
         defaults.readerThreads(),
         defaults.maxQueuedReads(),
@@ -78,6 +113,7 @@ final class PartConfigs {
         RaftConfig.defaults(identity.clusterId(), identity.store().value(), identity.incarnation());
     return defaults
         .withTransport(defaults.transport().withSilence(config.raft().silence()))
+        .withMaxEntryBytes(entryBytes(config.limits().effectiveRequestBytes(memory)))
         .withMemory(MemoryBudget.raftBytes(memory.bytes()))
         .withTimeouts(
             config.raft().electionTimeout(),

@@ -9,7 +9,8 @@ import java.time.Duration;
 /**
  * Limits for client requests to a store. A request beyond them fails immediately, with the name of the limit.
  *
- * @param requestBytes maximum size of one request; a larger one is refused as too large
+ * @param requestBytes maximum size of one request; a larger one is refused as too large. At most 16 MiB and an eighth of
+ *     {@code memoryBytes} take effect
  * @param messageBytes maximum size of one message, which contains a batch of requests; a larger one closes the stream
  * @param streamRequests maximum number of requests of one stream without a delivered response; further ones fail as
  *     "busy"
@@ -30,6 +31,7 @@ public record StoreLimits(
     long answerBacklogBytes,
     long memoryBytes,
     Duration memoryWait) {
+
   public StoreLimits {
     if (requestBytes < 1
         || messageBytes < requestBytes
@@ -116,6 +118,11 @@ public record StoreLimits(
         answerBacklogBytes,
         bytes,
         wait);
+  }
+
+  /** Returns the part of {@link #requestBytes} that a store with this memory can accept. */
+  int effectiveRequestBytes(RequestMemory memory) {
+    return Math.min(requestBytes, memory.maxRequestBytes());
   }
 
   /** Creates the memory pools for these limits. Called once per process. */

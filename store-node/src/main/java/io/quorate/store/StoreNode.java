@@ -126,8 +126,9 @@ public final class StoreNode implements AutoCloseable {
     return start(config, metrics, StoreEngineConfig.defaults());
   }
 
-  /** @param limits for all that the configuration does not set; tests make them small */
-  static StoreNode start(StoreConfig config, MeterRegistry metrics, StoreEngineConfig limits) {
+  /** Same, with the limits that the configuration does not set. Their type is internal. */
+  public static StoreNode start(
+      StoreConfig config, MeterRegistry metrics, StoreEngineConfig limits) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
       return new StoreNode(config, limits, metrics, opened);

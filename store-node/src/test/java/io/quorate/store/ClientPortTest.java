@@ -145,7 +145,7 @@ class ClientPortTest {
         ? Optional.of(
             CompletableFuture.completedFuture(new HttpPages.Page(200, "text/plain", "well")))
         : Optional.empty();
-    RequestMemory memory = RequestMemory.ofHeap();
+    RequestMemory memory = new RequestMemory(64 << 20, RequestMemory.DEFAULT_PATIENCE);
     http.serve(() -> new HttpConnection(inside, pages, memory));
   }
 

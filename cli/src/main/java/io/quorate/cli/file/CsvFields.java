@@ -1,6 +1,7 @@
 package io.quorate.cli.file;
 
 import io.quorate.cli.file.ReadOptions.Quotes;
+import io.quorate.model.RequestLimits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,8 @@ final class CsvFields {
   /** The number of columns of a spreadsheet. */
   private static final int MAX_FIELDS = 16_384;
 
-  /** More than the largest key and value in hexadecimal. */
-  private static final int MAX_ROW_CHARS = 8 << 20;
+  /** The largest key and value in hexadecimal. */
+  private static final int MAX_ROW_CHARS = 2 * RequestLimits.HIGHEST.bytes();
 
   private static final String KEEP = "if quotes are part of the data, give --quotes keep";
 

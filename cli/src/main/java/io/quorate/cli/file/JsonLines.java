@@ -4,9 +4,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.quorate.cli.option.Output;
 import io.quorate.client.json.BytesWriter;
 import io.quorate.model.Bytes;
+import io.quorate.model.RequestLimits;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,7 +17,13 @@ import java.util.Map;
  * Objects with {@code key} or {@code key_hex}, and {@code value} or {@code value_hex}: one per line, or in an array. Used once.
  */
 final class JsonLines {
-  private static final JsonFactory JSON = new JsonFactory();
+  /** Reads the largest value in hexadecimal. */
+  private static final JsonFactory JSON = JsonFactory.builder()
+      .streamReadConstraints(StreamReadConstraints.builder()
+          .maxStringLength(2 * RequestLimits.HIGHEST.bytes())
+          .build())
+      .build();
+
   private static final String HEX = "_hex";
   private static final String EXAMPLE = "{\"key\":\"a\",\"value\":\"1\"}";
 

@@ -8,8 +8,8 @@ import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
+import io.quorate.model.RequestLimits;
 import io.quorate.store.GatewayNode;
-import io.quorate.store.StoreLimits;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +29,9 @@ import picocli.CommandLine.Spec;
       "A gateway stores no data: run any number, and replace a failed one by starting another."
     })
 final class GatewayRunCommand implements Callable<Integer> {
+  /** Above the highest request limit, so that the cluster decides about each request. */
+  private static final int MESSAGE_BYTES = RequestLimits.HIGHEST.bytes() + (1 << 20);
+
   @Spec
   @SuppressWarnings("NullAway.Init")
   private CommandSpec spec;
@@ -77,7 +80,7 @@ final class GatewayRunCommand implements Callable<Integer> {
         ClientConfig.of(etcd.placementDrivers())
             .withTracer(ConfiguredTracer.get())
             .withTransport(server.tls().outbound().map(plain::withTls).orElse(plain)),
-        StoreLimits.defaults().messageBytes(),
+        MESSAGE_BYTES,
         etcd.watchProgress(),
         server.key().key(),
         requestMemory.memory(),

@@ -3,6 +3,7 @@ package io.quorate.cli.server;
 import io.quorate.cli.text.Quantities;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.raft.storage.RaftDatabaseConfig;
+import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.membership.MoveLimits;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.store.SplitConfig;
@@ -65,8 +66,16 @@ final class StoreOptions {
       defaultValue = "1536KiB",
       converter = Quantities.Size.class,
       description =
-          "Maximum size of a request. Larger requests are rejected. Default: ${DEFAULT-VALUE}, as in etcd.")
+          "Maximum size of a request, up to 16MiB and an eighth of --request-memory. Larger requests are rejected. Default: ${DEFAULT-VALUE}, as in etcd.")
   private long maxRequestBytes;
+
+  @Option(
+      names = "--max-txn-ops",
+      paramLabel = "N",
+      defaultValue = "128",
+      description =
+          "Maximum number of operations in a branch of a transaction, up to 20000. Default: ${DEFAULT-VALUE}, as in etcd.")
+  private int maxTxnOperations;
 
   @Option(
       names = "--max-stream-requests",
@@ -137,6 +146,10 @@ final class StoreOptions {
 
   @Mixin
   private RequestLogOptions requestLog = new RequestLogOptions();
+
+  StoreEngineConfig engine() {
+    return StoreEngineConfig.defaults().withMaxTxnOperations(maxTxnOperations);
+  }
 
   RaftDatabaseConfig database(RaftDatabaseConfig sizes) {
     return sizes.withWalBypassAfterBytes(walBypassAfter);

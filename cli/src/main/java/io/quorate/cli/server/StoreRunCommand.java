@@ -107,7 +107,7 @@ public final class StoreRunCommand implements Callable<Integer> {
 
   private StoreNode start(StoreConfig config, MeterRegistry registry) {
     try {
-      return StoreNode.start(config, registry);
+      return StoreNode.start(config, registry, store.engine());
     } catch (StoreStartException e) {
       if (!rejoinIfRetired || e.retiredStore().isEmpty()) {
         throw e;
@@ -124,7 +124,7 @@ public final class StoreRunCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .println("quorate: the store is retired; its files are now in " + retired);
-      return StoreNode.start(config, registry);
+      return StoreNode.start(config, registry, store.engine());
     }
   }
 

@@ -134,7 +134,7 @@ class KeyFormatTest {
         "key,value\n" + "a,".repeat(20_000),
         "line 2: the row has more than 16384 fields");
     isRefused(
-        KeyFormat.CSV, "key,value\n\"" + "a".repeat(9 << 20), "line 2: the row has more than");
+        KeyFormat.CSV, "key,value\n\"" + "a".repeat(33 << 20), "line 2: the row has more than");
     isRefused(
         KeyFormat.JSONL,
         "{\"key\":\"a\",\"value\":\"\"}\n{\"key\":\"b\",\"value\":1.0}",

@@ -1,5 +1,6 @@
 package io.quorate.client.call;
 
+import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.retry.Failure;
@@ -281,6 +282,14 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       operation = next.get();
       client.observeRevision(refusal.getConflict().getRevision());
       client.start(this);
+    } else if (outcomeUnknown
+        && (refusal.getCode() == RefusalCode.REQUEST_TOO_LARGE
+            || refusal.getCode() == RefusalCode.TOO_MANY_OPERATIONS)) {
+      // A store with higher limits may have accepted the earlier attempt.
+      fail(
+          new OutcomeUnknownException(
+              "the outcome of the write is unknown: " + refusal.getMessage()),
+          deliveries);
     } else {
       fail(RefusedException.of(refusal), deliveries);
     }

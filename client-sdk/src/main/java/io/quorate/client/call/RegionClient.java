@@ -53,6 +53,7 @@ public final class RegionClient {
   private final RegionTxnCalls transactions;
   private final LockResolver resolver;
   private final FeatureGate features;
+  private final ClusterLimits limits;
   private final AtomicLong sequence = new AtomicLong();
   private final AtomicLong newestRevision = new AtomicLong();
   private final StoreConnections connections;
@@ -78,6 +79,7 @@ public final class RegionClient {
         new StoreConnections(config, placement::clusterId, channels, callbacks, clientId);
     this.directory = new RegionDirectory(placement, loop, metrics::lookedUp);
     this.features = new FeatureGate(this, placement.oracle());
+    this.limits = new ClusterLimits(this, placement, config.maxRequestBytes());
     this.transactions = new RegionTxnCalls(this, placement.oracle(), config, callbacks);
     this.resolver = new LockResolver(transactions, config.transactions());
   }
@@ -88,6 +90,10 @@ public final class RegionClient {
 
   public FeatureGate features() {
     return features;
+  }
+
+  public ClusterLimits limits() {
+    return limits;
   }
 
   public LockResolver resolver() {
@@ -132,29 +138,18 @@ public final class RegionClient {
     if (config.tracer() != RequestTracer.NONE) {
       call.trace(config.tracer());
     }
-    if (operation.sizeBytes() > config.maxRequestBytes()) {
-      reject(
-          call,
-          new RefusedException(
-              RefusalCode.REQUEST_TOO_LARGE,
-              "the request has " + operation.sizeBytes() + " bytes, the limit is "
-                  + config.maxRequestBytes()));
-    } else if (features.has(operation.featureLevel())) {
+    if (limits.admits(operation)) {
       startUnlessClosed(call);
     } else {
-      var unused = features
-          .await(operation.featureLevel(), deadlineNanos)
-          .whenComplete((open, failure) -> {
-            if (failure == null) {
-              startUnlessClosed(call);
-            } else {
-              reject(
-                  call,
-                  CallResults.unwrap(failure) instanceof QuorateException cause
-                      ? cause
-                      : closedNow());
-            }
-          });
+      var unused = limits.admit(operation, deadlineNanos).whenComplete((open, failure) -> {
+        if (failure == null) {
+          startUnlessClosed(call);
+        } else {
+          reject(
+              call,
+              CallResults.unwrap(failure) instanceof QuorateException cause ? cause : closedNow());
+        }
+      });
     }
     return call.future();
   }

@@ -24,6 +24,7 @@ import io.quorate.client.txn.TransactionId;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.model.Wire;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.CommitRequest;
@@ -84,6 +85,11 @@ public final class RegionTxnCalls implements CommitRequests, LockRequests {
   @Override
   public CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
     return regions.features().await(level, deadlineNanos);
+  }
+
+  @Override
+  public CompletableFuture<RequestLimits> limits(RequestLimits needed, long deadlineNanos) {
+    return regions.limits().get(needed, deadlineNanos);
   }
 
   @Override

@@ -14,7 +14,7 @@ import io.quorate.client.call.RegionOperation;
 import io.quorate.client.route.Route;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,11 +89,13 @@ final class BulkPut {
     KeyRange region =
         route == null ? KeyRange.single(left.firstKey()) : route.region().range();
     SortedMap<Bytes, Bytes> chunk = new TreeMap<>();
+    RequestLimits limits = regions.limits().known().min(RequestLimits.DEFAULT);
+    int maxBytes = Math.min(CHUNK_BYTES, limits.bytes() / 2);
     int bytes = 0;
-    while (!left.isEmpty() && chunk.size() < Protocol.MAX_TXN_OPERATIONS) {
+    while (!left.isEmpty() && chunk.size() < limits.txnOperations()) {
       Map.Entry<Bytes, Bytes> next = left.firstEntry();
       bytes += 32 + next.getKey().length() + next.getValue().length();
-      if (!chunk.isEmpty() && (bytes > CHUNK_BYTES || !region.contains(next.getKey()))) {
+      if (!chunk.isEmpty() && (bytes > maxBytes || !region.contains(next.getKey()))) {
         break;
       }
       chunk.put(next.getKey(), next.getValue());

@@ -1,5 +1,6 @@
 package io.quorate.client.placement;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.Api;
 import io.quorate.client.transport.ChannelFactory;
@@ -8,6 +9,7 @@ import io.quorate.model.KeepAlive;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
+import io.quorate.model.RequestLimits;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.Wire;
 import io.quorate.proto.AllocateIdsRequest;
@@ -36,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -63,6 +66,7 @@ public final class PlacementClient implements AutoCloseable {
   private final LeaderFinder finder;
   private final OracleClient oracle;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile RequestLimits knownLimits = RequestLimits.DEFAULT;
 
   // Confined to the loop.
   private final Set<LeaderCall<?, ?>> open = new HashSet<>();
@@ -351,11 +355,44 @@ public final class PlacementClient implements AutoCloseable {
     finder.close();
   }
 
-  private CompletableFuture<RegionListing> lookup(LookupRegionsRequest.Builder request) {
+  /**
+   * Returns the cluster's limits as of the last lookup.
+   *
+   * @hidden
+   */
+  public RequestLimits knownLimits() {
+    return knownLimits;
+  }
+
+  /**
+   * Requests the cluster's limits; empty if no store has reported to PD's leader yet.
+   *
+   * @hidden
+   */
+  public CompletableFuture<Optional<RequestLimits>> currentLimits() {
+    return send(LookupRegionsRequest.newBuilder().setKey(ByteString.EMPTY).setLimit(1))
+        .thenApply(PlacementClient::limits);
+  }
+
+  private static Optional<RequestLimits> limits(LookupRegionsResponse response) {
+    return response.getLimitsUnknown()
+        ? Optional.empty()
+        : Optional.of(RequestLimits.of(response.getLimits()));
+  }
+
+  private CompletableFuture<LookupRegionsResponse> send(LookupRegionsRequest.Builder request) {
     return request(
             PlacementServiceGrpc.getLookupRegionsMethod(),
             () -> request.setEnvelope(finder.identity().envelope()).build(),
             LookupRegionsResponse::getError)
+        .thenApply(response -> {
+          limits(response).ifPresent(reported -> knownLimits = reported);
+          return response;
+        });
+  }
+
+  private CompletableFuture<RegionListing> lookup(LookupRegionsRequest.Builder request) {
+    return send(request)
         .thenApply(response -> new RegionListing(
             response.getRegionsList().stream().map(Located::of).toList(),
             response.getStoresList().stream().map(Wire::store).toList(),

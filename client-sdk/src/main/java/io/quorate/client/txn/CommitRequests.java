@@ -7,6 +7,7 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.route.RoutingTable;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestLimits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,6 +46,11 @@ public interface CommitRequests {
   /** Returns a future that fails unless the cluster has a feature level. */
   default CompletableFuture<Void> requireLevel(int level, long deadlineNanos) {
     return CompletableFuture.allOf();
+  }
+
+  /** Returns the cluster's limits. They are current if they do not cover the needed ones. */
+  default CompletableFuture<RequestLimits> limits(RequestLimits needed, long deadlineNanos) {
+    return CompletableFuture.completedFuture(RequestLimits.DEFAULT);
   }
 
   /** Returns a new revision from PD. */

@@ -10,6 +10,7 @@ import io.quorate.client.txn.CommitStep.Verdict;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
@@ -47,12 +48,6 @@ final class Committer {
       if (appends > 1) {
         return TxnRules.refusal(
             RefusalCode.INVALID_ARGUMENT, "quorate: a transaction may append only one key");
-      }
-      // The commit names the placeholder three more times.
-      if (write.isAppend()
-          && write.weight() + 3 * write.key().length() + COMMIT_BYTES
-              > Protocol.MAX_REQUEST_BYTES) {
-        return TxnRules.refusal(RefusalCode.REQUEST_TOO_LARGE, "etcdserver: request is too large");
       }
     }
     return writes.size() > limits.maxKeys() || bytes > limits.maxBytes()
@@ -102,7 +97,8 @@ final class Committer {
     KeyWrite primary = primary(writes);
     return requests
         .requireLevel(level, deadlineNanos)
-        .thenCompose(supported -> new RegionPartitioner(
+        .thenCompose(supported -> requireCommitFits(primary, deadlineNanos))
+        .thenCompose(fits -> new RegionPartitioner(
                 requests, limits.partBytes(), writes, reads, deadlineNanos)
             .partition())
         .thenCompose(parts -> {
@@ -114,6 +110,18 @@ final class Committer {
                   .run(parts)
                   .thenCompose(verdict -> Verdicts.revision(requests, id, verdict, writes));
         });
+  }
+
+  /** Refuses an append whose prewrite would fit into a request, but not its commit. That names the placeholder three more times. */
+  private CompletableFuture<Void> requireCommitFits(KeyWrite primary, long deadlineNanos) {
+    RequestLimits needed = RequestLimits.forBytes(
+        primary.isAppend() ? primary.weight() + 3 * primary.key().length() + COMMIT_BYTES : 0);
+    return requests.limits(needed, deadlineNanos).thenAccept(allowed -> {
+      if (!allowed.covers(needed)) {
+        throw TxnRules.refusal(RefusalCode.REQUEST_TOO_LARGE, "etcdserver: request is too large")
+            .orElseThrow();
+      }
+    });
   }
 
   /** Returns the write of the primary key. An append must be it. A blind write costs its region a dedupe record. */

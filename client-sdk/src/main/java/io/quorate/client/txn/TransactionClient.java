@@ -15,6 +15,7 @@ import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -243,10 +244,15 @@ public final class TransactionClient {
    * @param memory receives the size of everything that is read; if it throws, nothing is written
    */
   public CompletableFuture<TxnResult> commit(Txn txn, long deadlineNanos, AnswerMemory memory) {
-    Optional<RefusedException> refused = TxnRules.check(txn);
-    return refused.isPresent()
-        ? CompletableFuture.failedFuture(refused.get())
-        : admit(deadlineNanos).thenCompose(first -> attempt(txn, first, deadlineNanos, memory));
+    return requests
+        .limits(RequestLimits.forOperations(TxnRules.operations(txn)), deadlineNanos)
+        .thenCompose(allowed -> {
+          Optional<RefusedException> refused = TxnRules.check(txn, allowed.txnOperations());
+          return refused.isPresent()
+              ? CompletableFuture.failedFuture(refused.get())
+              : admit(deadlineNanos)
+                  .thenCompose(first -> attempt(txn, first, deadlineNanos, memory));
+        });
   }
 
   private CompletableFuture<TxnResult> attempt(

@@ -26,8 +26,13 @@ final class TxnRules {
   private TxnRules() {}
 
   /** Returns the error if the transaction is invalid. */
-  static Optional<RefusedException> check(Txn txn) {
-    return new Rules().check(txn);
+  static Optional<RefusedException> check(Txn txn, int maxOperations) {
+    return new Rules().check(txn, maxOperations);
+  }
+
+  /** Returns the number of operations that count against the limit. */
+  static int operations(Txn txn) {
+    return new Rules().operations(txn);
   }
 
   /** Creates an error with etcd's message. */

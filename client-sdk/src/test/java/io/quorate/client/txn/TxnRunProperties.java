@@ -17,6 +17,7 @@ import io.quorate.client.TxnResult;
 import io.quorate.client.sim.SimKeyspace;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.proto.PutRequest;
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class TxnRunProperties {
           keyspace.nextRevisions(1));
     }
     Txn txn = txn(random, 2);
-    if (TxnRules.check(txn).isPresent()) {
+    if (TxnRules.check(txn, Protocol.MAX_TXN_OPERATIONS).isPresent()) {
       return;
     }
     long start = keyspace.revision();

@@ -3,6 +3,7 @@ package io.quorate.datamove.mirror;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.transfer.Batcher;
 import io.quorate.model.Bytes;
+import io.quorate.model.RequestLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,13 @@ final class Chunks {
 
   /** Returns the writes in chunks of limited size. One write that exceeds the limit alone is a chunk of its own. */
   static List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> of(
-      Map<Bytes, Optional<MirrorTarget.Value>> writes) {
+      Map<Bytes, Optional<MirrorTarget.Value>> writes, RequestLimits target) {
     List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> chunks = new ArrayList<>();
-    Batcher<Map.Entry<Bytes, Optional<MirrorTarget.Value>>> batcher =
-        new Batcher<>(MAX_WRITES, MAX_BYTES, Chunks::bytes, chunks::add);
+    Batcher<Map.Entry<Bytes, Optional<MirrorTarget.Value>>> batcher = new Batcher<>(
+        Math.min(MAX_WRITES, target.txnOperations()),
+        Math.min(MAX_BYTES, target.bytes() / 2),
+        Chunks::bytes,
+        chunks::add);
     writes.entrySet().forEach(batcher::add);
     batcher.flush();
     return chunks;

@@ -94,7 +94,8 @@ public final class ClusterTarget implements MirrorTarget {
 
   @Override
   public void write(Map<Bytes, Optional<Value>> keys) throws IOException, InterruptedException {
-    List<List<Map.Entry<Bytes, Optional<Value>>>> chunks = Chunks.of(keys);
+    List<List<Map.Entry<Bytes, Optional<Value>>>> chunks =
+        Chunks.of(keys, client.placement().knownLimits());
     Semaphore free = new Semaphore(TRANSACTIONS_AT_ONCE);
     List<CompletableFuture<TxnResult>> writes = new ArrayList<>();
     AtomicBoolean failed = new AtomicBoolean();

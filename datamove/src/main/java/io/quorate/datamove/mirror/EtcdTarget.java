@@ -10,6 +10,7 @@ import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.datamove.etcd.EtcdFailures;
 import io.quorate.datamove.etcd.EtcdUnavailableException;
 import io.quorate.model.Bytes;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;
@@ -190,7 +191,7 @@ public final class EtcdTarget implements MirrorTarget {
 
   @Override
   public void write(Map<Bytes, Optional<Value>> keys) throws IOException {
-    for (List<Map.Entry<Bytes, Optional<Value>>> chunk : Chunks.of(keys)) {
+    for (List<Map.Entry<Bytes, Optional<Value>>> chunk : Chunks.of(keys, RequestLimits.DEFAULT)) {
       try {
         requireLock(commit(chunk));
       } catch (BackupException e) {

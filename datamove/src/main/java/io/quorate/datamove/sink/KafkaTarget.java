@@ -2,7 +2,7 @@ package io.quorate.datamove.sink;
 
 import io.quorate.client.changes.ChangeSink;
 import io.quorate.client.changes.ChangeSinkException;
-import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class KafkaTarget implements ChangeTarget {
   private static final int TIMEOUT_MILLIS = 15_000;
 
   /** Holds the largest key with its value, and a checkpoint that contains the largest key as text. */
-  private static final int MESSAGE_BYTES = 2 * Protocol.MAX_REQUEST_BYTES;
+  private static final int MESSAGE_BYTES = 2 * RequestLimits.HIGHEST.bytes();
 
   /** Small, because only full segments are compacted, and every start reads the topic. */
   private static final int SEGMENT_BYTES = 16 << 20;

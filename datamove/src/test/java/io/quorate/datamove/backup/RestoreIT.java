@@ -12,7 +12,6 @@ import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.FreePorts;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.testing.AwkwardData;
@@ -45,7 +44,7 @@ class RestoreIT {
     try (TestCluster source = TestCluster.start()) {
       expected = source
           .data
-          .write(Protocol.MAX_REQUEST_BYTES)
+          .write(TestCluster.REQUEST_BYTES)
           .addUsers()
           .addRoles()
           .enableAuth()
@@ -133,7 +132,7 @@ class RestoreIT {
 
   @Test
   void aClusterThatCannotBeClosedIsRefusedUnlessTheOperatorAcceptsIt() {
-    try (EmbeddedCluster withoutKey = EmbeddedCluster.builder().stores(1).start()) {
+    try (EmbeddedCluster withoutKey = TestCluster.oneStore().start()) {
       QuorateClient client = withoutKey.client();
       BackupSource source = RestoreLoop.source(backup);
       Bytes prefix = Bytes.utf8("leased/");
@@ -184,9 +183,12 @@ class RestoreIT {
     Path file = data.resolve("snapshot.db");
     AwkwardData.Content inEtcd;
     long last;
-    try (EtcdProcess etcd =
-        EtcdProcess.start(EtcdProcess.installed().orElseThrow(), data, FreePorts.take(2))) {
-      AwkwardData source = new AwkwardData(etcd.channel()).write(Protocol.MAX_REQUEST_BYTES - 100);
+    try (EtcdProcess etcd = EtcdProcess.start(
+        EtcdProcess.installed().orElseThrow(),
+        data,
+        FreePorts.take(2),
+        "--max-request-bytes=" + TestCluster.REQUEST_BYTES)) {
+      AwkwardData source = new AwkwardData(etcd.channel()).write(TestCluster.REQUEST_BYTES - 100);
       source.writeMany(3_000);
       last = source.deleteMany();
       // Only the compacted revision remains of the last write.

@@ -34,7 +34,6 @@ import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;
@@ -346,7 +345,11 @@ class MigrationIT {
   }
 
   private EtcdProcess startEtcd() throws IOException {
-    return EtcdProcess.start(EtcdProcess.installed().orElseThrow(), directory, FreePorts.take(2));
+    return EtcdProcess.start(
+        EtcdProcess.installed().orElseThrow(),
+        directory,
+        FreePorts.take(2),
+        "--max-request-bytes=" + TestCluster.REQUEST_BYTES);
   }
 
   @Test
@@ -354,10 +357,10 @@ class MigrationIT {
     try (EtcdProcess etcd = startEtcd();
         TestCluster target = TestCluster.start();
         // The two largest values do not fit into one message together.
-        FaultyEtcd channel = new FaultyEtcd(etcd, 2_500_000);
+        FaultyEtcd channel = new FaultyEtcd(etcd, TestCluster.REQUEST_BYTES * 3 / 2);
         EtcdClient client = new EtcdClient(
             channel, Optional.of(new EtcdClient.Login("root", AwkwardData.ROOT_PASSWORD)))) {
-      AwkwardData source = new AwkwardData(etcd.channel()).write(Protocol.MAX_REQUEST_BYTES - 100);
+      AwkwardData source = new AwkwardData(etcd.channel()).write(TestCluster.REQUEST_BYTES - 100);
       source.writeMany(5_000);
       source.addUsers().addRoles().enableAuth();
       // Every lease is in its last second whenever the migration looks, as a short one often is.

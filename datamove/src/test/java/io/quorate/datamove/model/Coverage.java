@@ -17,6 +17,8 @@ final class Coverage {
     COLLECTED_VERSIONS,
     LARGE_IMPORT,
     LARGE_DELETION,
+    LARGEST_VALUE,
+    LARGEST_TRANSACTION,
     SPLIT,
     MERGE,
     MOVE,

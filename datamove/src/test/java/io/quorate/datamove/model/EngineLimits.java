@@ -15,8 +15,9 @@ import java.util.Random;
 final class EngineLimits {
   private EngineLimits() {}
 
-  static EmbeddedCluster.Builder draw(EmbeddedCluster.Builder cluster, Random random) {
-    StoreEngineConfig usual = StoreEngineConfig.defaults();
+  static EmbeddedCluster.Builder draw(
+      EmbeddedCluster.Builder cluster, int txnOperations, Random random) {
+    StoreEngineConfig usual = StoreEngineConfig.defaults().withMaxTxnOperations(txnOperations);
     return LimitedClusters.with(
         cluster,
         new StoreEngineConfig(

@@ -10,6 +10,8 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
 import io.quorate.region.split.SplitLimits;
@@ -34,6 +36,7 @@ final class ModelCluster implements AutoCloseable {
   private final Map<Integer, QuorateClient> nearClients = new ConcurrentHashMap<>();
   private final QuorateClient client;
   private final Queue<MeterRegistry> meters = new ConcurrentLinkedQueue<>();
+  private final RequestLimits limits;
   private volatile HistoryLimits history;
 
   ModelCluster(Path directory, Set<Feature> features, Random random) {
@@ -47,6 +50,8 @@ final class ModelCluster implements AutoCloseable {
     long splitKeys = oneOf(random, 2_000, 1_000_000);
     long bypassBytes = oneOf(random, 16 << 10, 16 << 20);
     long bufferBytes = oneOf(random, 4 << 20, 32 << 20);
+    this.limits = new RequestLimits(
+        oneOf(random, 1 << 20, Protocol.MAX_REQUEST_BYTES, 2 << 20), oneOf(random, 24, 128, 500));
     EmbeddedCluster.Builder builder = EmbeddedCluster.builder()
         .stores(STORES)
         .dataDir(directory)
@@ -60,7 +65,12 @@ final class ModelCluster implements AutoCloseable {
         .configurePds(config -> config.withHistory(history))
         .configureStores(config -> config
             .withRaft(new StoreConfig.RaftTimings(election, election.dividedBy(5)))
-            .withBounds(cacheBytes, config.limits().withMemory(requestBytes, Duration.ofSeconds(1)))
+            .withBounds(
+                cacheBytes,
+                config
+                    .limits()
+                    .withRequestBytes(limits.bytes())
+                    .withMemory(requestBytes, Duration.ofSeconds(1)))
             .withHeartbeats(Duration.ofMillis(200), Duration.ofSeconds(1))
             .withSplit(config
                 .split()
@@ -69,7 +79,7 @@ final class ModelCluster implements AutoCloseable {
                 .database()
                 .withWalBypassAfterBytes(bypassBytes)
                 .withWriteBufferBytes(bufferBytes, bufferBytes / 4)));
-    this.processes = EngineLimits.draw(builder, random).start();
+    this.processes = EngineLimits.draw(builder, limits.txnOperations(), random).start();
     this.client = processes.client();
   }
 
@@ -88,6 +98,10 @@ final class ModelCluster implements AutoCloseable {
 
   static int oneOf(Random random, int... values) {
     return values[random.nextInt(values.length)];
+  }
+
+  RequestLimits limits() {
+    return limits;
   }
 
   EmbeddedCluster processes() {
@@ -111,6 +125,7 @@ final class ModelCluster implements AutoCloseable {
         store,
         id -> Grpc.newChannelBuilder(
                 processes.storeAddress(id), InsecureChannelCredentials.create())
+            .maxInboundMessageSize(Integer.MAX_VALUE)
             .build());
   }
 

@@ -122,6 +122,9 @@ final class Scenario {
   private void disturbUnderLoad() throws Exception {
     Disturbances disturbances = new Disturbances(run, random, workload);
     List<Background.Task> actions = new ArrayList<>(disturbances.enabled());
+    if (run.has(Feature.LARGE_VALUES)) {
+      actions.add(() -> workload.reachLimits(random));
+    }
     if (run.has(Feature.IMPORTS)) {
       actions.add(() -> workload.importRange(random));
     }

@@ -17,6 +17,7 @@ import io.quorate.datamove.model.Request.Put;
 import io.quorate.datamove.model.Request.Response;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -227,6 +229,42 @@ final class Workload {
             .contains(status.keys().contains(key));
       }
     });
+  }
+
+  /** Sends a value and a transaction at the cluster's limits, and both just above them. */
+  void reachLimits(Random random) {
+    RequestLimits limits = run.cluster().limits();
+    for (Request above : List.of(putOfSize(limits.bytes()), puts(limits.txnOperations() + 1))) {
+      assertThat(send(new SdkDriver(client), above, TIMEOUT))
+          .as("success above %s", limits)
+          .isFalse();
+    }
+    Request value = putOfSize(limits.bytes() - 512);
+    if (send(driver(random, value), value, TIMEOUT)) {
+      run.coverage().reached(Coverage.Path.LARGEST_VALUE);
+    }
+    Request transaction = puts(limits.txnOperations());
+    if (send(driver(random, transaction), transaction, TIMEOUT)) {
+      run.coverage().reached(Coverage.Path.LARGEST_TRANSACTION);
+    }
+  }
+
+  private static Request putOfSize(int bytes) {
+    String unique = UUID.randomUUID().toString();
+    return Request.of(new Put(
+        Bytes.utf8("m/large"), Bytes.utf8(unique + ".".repeat(bytes - unique.length())), 0, 0));
+  }
+
+  /** Returns a transaction over the first and the last region. */
+  private static Request puts(int count) {
+    Bytes unique = Bytes.utf8(UUID.randomUUID().toString());
+    return new Request(
+        Optional.empty(),
+        IntStream.range(0, count)
+            .<Request.Step>mapToObj(i ->
+                new Put(Bytes.utf8((i % 2 == 0 ? "b/" : "m/") + i), unique, 0, 0))
+            .toList(),
+        List.of());
   }
 
   /** Imports a range, sometimes one that is ingested as a file and too large to be deleted by one entry, and often deletes it again. */

@@ -108,7 +108,8 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     } else {
       JsonCall started = new JsonCall(ctx, method.get(), () -> done(ctx));
       call = started;
-      started.start(services, request.headers(), request.body());
+      started.start(
+          services, request.headers(), request.body(), BodyLimits.of(memory).values());
     }
   }
 

@@ -46,9 +46,6 @@ final class JsonCall {
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-  /** Maximum number of values in a request body. Each needs much more memory than its text. */
-  private static final int VALUES_MAX = 100_000;
-
   private static final String RESULT_START = "{\"result\":";
   private static final String RESULT_END = "}\n";
 
@@ -87,12 +84,12 @@ final class JsonCall {
    * @param body one JSON message, or empty for an empty message; if the method accepts a stream, several messages in a
    *     row
    */
-  void start(Channel services, HttpHeaders sent, String body) {
+  void start(Channel services, HttpHeaders sent, String body, int maxValues) {
     List<Message> requests;
     RequestMetadata headers;
     try {
       headers = RequestMetadata.of(sent);
-      requests = read(body);
+      requests = read(body, maxValues);
     } catch (InvalidProtocolBufferException
         | JsonParseException
         | IllegalArgumentException unreadable) {
@@ -111,10 +108,10 @@ final class JsonCall {
     started.halfClose();
   }
 
-  private List<Message> read(String body) throws InvalidProtocolBufferException {
+  private List<Message> read(String body, int maxValues) throws InvalidProtocolBufferException {
     List<Message> requests = new ArrayList<>();
-    if (countValues(body) > VALUES_MAX) {
-      throw new JsonParseException("more than " + VALUES_MAX + " values in the body");
+    if (countValues(body) > maxValues) {
+      throw new JsonParseException("more than " + maxValues + " values in the body");
     }
     // The parser reports an empty body as a truncated value.
     JsonStreamParser values = new JsonStreamParser(body.isBlank() ? "null" : body);

@@ -46,9 +46,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   /** Idle timeout of an HTTP/1.1 connection without a running request. */
   private static final long IDLE_SECONDS_MAX = 300;
 
-  /** Maximum size of a JSON body. It exceeds etcd's request size limit, since base64 adds one third. */
-  private static final int BODY_BYTES_MAX = 4 << 20;
-
   private final ConnectionLimit limit;
   private final Optional<SslContext> tls;
   private final ChannelHandler grpc;
@@ -185,11 +182,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   /** Returns the handlers that both versions of HTTP use, in the order in which they receive a request. */
   private List<ChannelHandler> requestHandlers() {
     ChannelHandler end = http.get();
+    BodyLimits limits =
+        end instanceof HttpConnection served ? BodyLimits.of(served.memory()) : BodyLimits.LEAST;
     return List.of(
         end instanceof HttpConnection served
             ? new HttpMemoryHandler(served.memory())
             : new ChannelDuplexHandler(),
-        new HttpObjectAggregator(BODY_BYTES_MAX),
+        new HttpObjectAggregator(limits.bytes()),
         new CorsHeaders(),
         end);
   }

@@ -15,7 +15,6 @@ import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.EtcdKeys;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Protocol;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
@@ -106,13 +105,21 @@ final class KvRequests {
     return new DeleteOptions(request.getPrevKv(), Optional.empty());
   }
 
-  static Txn txn(TxnRequest request) {
-    int operations = Math.max(
-        request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-    if (operations > Protocol.MAX_TXN_OPERATIONS) {
-      // As etcd, before any key is looked at.
-      throw EtcdErrors.TOO_MANY_OPERATIONS.asRuntimeException();
+  /** Returns the number of operations that count against the limit: the longest list of each nesting level. */
+  static int operationCount(TxnRequest request) {
+    int nested = 0;
+    for (List<RequestOp> branch : List.of(request.getSuccessList(), request.getFailureList())) {
+      for (RequestOp op : branch) {
+        nested = Math.max(nested, op.hasRequestTxn() ? operationCount(op.getRequestTxn()) : 0);
+      }
     }
+    return nested
+        + Math.max(
+            request.getCompareCount(),
+            Math.max(request.getSuccessCount(), request.getFailureCount()));
+  }
+
+  static Txn txn(TxnRequest request) {
     List<Compare> compares = new ArrayList<>(request.getCompareCount());
     for (io.quorate.proto.etcd.Compare compare : request.getCompareList()) {
       compares.add(compare(compare));

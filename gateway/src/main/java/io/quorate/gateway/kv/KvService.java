@@ -34,6 +34,7 @@ import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -305,20 +306,30 @@ public final class KvService extends KVGrpc.KVImplBase {
   private void serveTxn(TxnRequest request, StreamObserver<Object> responseObserver) {
     Optional<Duration> time = CallTime.left();
     CallMemory memory = CallMemory.current();
-    UnaryResponder.send(responseObserver, () -> {
-      Txn txn = KvRequests.txn(request);
-      return write(
-          txn,
-          time,
-          memory,
-          () -> commit(txn, time, memory).thenApply(this::response),
-          () -> commit(TxnSplit.withoutLargeReads(txn), time, memory)
-              .thenCompose(result -> large(
-                  memory,
-                  response -> new LargeTxn(
-                          large, response, result.revision(), KvResponses.writes(result))
-                      .complete(txn, response(result)))));
-    });
+    RequestLimits needed = RequestLimits.forOperations(KvRequests.operationCount(request));
+    UnaryResponder.send(
+        responseObserver,
+        () -> inline.limits(needed, time).thenCompose(limits -> {
+          if (!limits.covers(needed)) {
+            // As etcd, before any key is checked.
+            throw EtcdErrors.TOO_MANY_OPERATIONS.asRuntimeException();
+          }
+          return run(KvRequests.txn(request), time, memory);
+        }));
+  }
+
+  private CompletableFuture<Object> run(Txn txn, Optional<Duration> time, CallMemory memory) {
+    return write(
+        txn,
+        time,
+        memory,
+        () -> commit(txn, time, memory).thenApply(this::response),
+        () -> commit(TxnSplit.withoutLargeReads(txn), time, memory)
+            .thenCompose(result -> large(
+                memory,
+                response -> new LargeTxn(
+                        large, response, result.revision(), KvResponses.writes(result))
+                    .complete(txn, response(result)))));
   }
 
   private TxnResponse response(TxnResult result) {

@@ -1,5 +1,6 @@
 package io.quorate.placement.registry;
 
+import io.quorate.model.RequestLimits;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
@@ -10,6 +11,7 @@ import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Determines the state of stores and regions from the heartbeats that one PD leader has received. Used under the lock
@@ -107,5 +109,15 @@ final class ClusterHealth {
         .setSilenceMs(silence.toMillis());
     heartbeatTracker.stats(store.id()).ifPresent(status::setStats);
     return status.build();
+  }
+
+  /** Returns the lowest limits of the connected stores; empty if there is none. */
+  Optional<RequestLimits> requestLimits() {
+    return image.stores().keySet().stream()
+        .filter(store ->
+            limits.judge(heartbeatTracker.silence(store, nowNanos)) == StoreDescriptor.State.UP)
+        .flatMap(store -> heartbeatTracker.stats(store).stream())
+        .map(stats -> RequestLimits.of(stats.getLimits()))
+        .reduce(RequestLimits::min);
   }
 }

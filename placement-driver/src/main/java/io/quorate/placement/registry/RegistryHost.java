@@ -405,6 +405,11 @@ public final class RegistryHost {
   private LookupRegionsResponse.Builder located(HeartbeatTracker open, List<RegionInfo> regions) {
     ClusterHealth health = health(open);
     LookupRegionsResponse.Builder response = LookupRegionsResponse.newBuilder();
+    health
+        .requestLimits()
+        .ifPresentOrElse(
+            lowest -> response.setLimits(lowest.toMessage()),
+            () -> response.setLimitsUnknown(true));
     Map<StoreId, StoreDescriptor> known = image.get().stores();
     Map<StoreId, StoreDescriptor> named = new LinkedHashMap<>();
     for (RegionInfo region : regions) {

@@ -54,6 +54,11 @@ public final class Validation {
     return new Rules().check(txn);
   }
 
+  /** Returns a refusal if the transaction is invalid or has too many operations. */
+  public static Optional<Refusal> checkTxn(Txn txn, int maxOperations) {
+    return new Rules().check(txn, maxOperations);
+  }
+
   private static final class Rules extends TxnValidation<Txn, Operation, Refusal> {
     @Override
     protected List<KeyRange> compared(Txn txn) {

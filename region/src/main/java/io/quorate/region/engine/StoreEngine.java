@@ -8,6 +8,7 @@ import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.model.RequestLimits;
 import io.quorate.model.StoreId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.host.RaftHost;
@@ -437,6 +438,10 @@ public final class StoreEngine implements AutoCloseable {
     return hosts.values().stream()
         .mapToLong(RegionHost::lastRevision)
         .reduce(services.oracle().newestKnown().revision(), Math::max);
+  }
+
+  public RequestLimits requestLimits() {
+    return services.config().requestLimits();
   }
 
   /** Returns the cluster's feature level, as far as this store knows. */

@@ -1,5 +1,6 @@
 package io.quorate.region.engine;
 
+import io.quorate.model.RequestLimits;
 import io.quorate.region.history.CleaningLimits;
 import io.quorate.region.lease.LeaseConfig;
 import io.quorate.region.membership.MoveLimits;
@@ -53,5 +54,24 @@ public record StoreEngineConfig(
         LeaseConfig.defaults(),
         WatchLimits.defaults(),
         Duration.ofSeconds(1));
+  }
+
+  public StoreEngineConfig withMaxTxnOperations(int operations) {
+    if (operations < 1) {
+      throw new IllegalArgumentException("--max-txn-ops must be at least 1, not " + operations);
+    }
+    return new StoreEngineConfig(
+        region.withRequestLimits(new RequestLimits(region.maxRequestBytes(), operations)),
+        regionThreads,
+        readerThreads,
+        maxQueuedReads,
+        store,
+        tick,
+        moves,
+        cleaning,
+        merges,
+        leases,
+        watch,
+        resolveEvery);
   }
 }

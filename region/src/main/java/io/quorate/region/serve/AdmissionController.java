@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.PutRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -139,7 +140,7 @@ final class AdmissionController {
 
   private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
     Request message = request.message();
-    Parsed parsed = Requests.parse(message);
+    Parsed parsed = Requests.parse(message, config.requestLimits());
     if (parsed instanceof Parsed.Refused refused) {
       Call.reject(request, sink, refused.refusal());
     } else if (parsed instanceof Parsed.Get get) {
@@ -207,7 +208,9 @@ final class AdmissionController {
    * read the log entry.
    */
   private void afterFeatureCheck(Command command, Call call, Runnable next) {
-    int level = command.featureLevel();
+    int level = Math.max(
+        command.featureLevel(),
+        RequestLimits.featureLevel(Protocol.countedBytes(call.request().message())));
     if (level == Protocol.FEATURE_LEVEL || oracle.newestKnown().featureLevel() >= level) {
       next.run();
       return;

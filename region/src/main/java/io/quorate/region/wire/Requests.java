@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.model.Bytes;
 import io.quorate.model.NumberChange;
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import io.quorate.model.Wire;
 import io.quorate.proto.DeleteRangeRequest;
 import io.quorate.proto.KeyValue;
@@ -42,9 +43,14 @@ public final class Requests {
 
   private Requests() {}
 
-  /** Parses the body of a request. Refuses a request that is invalid in every state. */
+  /** Same as {@link #parse(Request, RequestLimits)}, with the default limits. */
   public static Parsed parse(Request request) {
-    if (Protocol.countedBytes(request) > Protocol.MAX_REQUEST_BYTES) {
+    return parse(request, RequestLimits.DEFAULT);
+  }
+
+  /** Parses the body of a request. Refuses a request that is invalid in every state. */
+  public static Parsed parse(Request request, RequestLimits limits) {
+    if (Protocol.countedBytes(request) > limits.bytes()) {
       return new Parsed.Refused(Refusal.REQUEST_TOO_LARGE);
     }
     if (request.getPastTxnsCount() > 0 && !isSound(request.getPastTxnsList())) {
@@ -55,7 +61,10 @@ public final class Requests {
       return switch (request.getBodyCase()) {
         case PUT -> write(put(request.getPut()));
         case DELETE_RANGE -> write(delete(request.getDeleteRange()));
-        case TXN -> write(txn(request.getTxn()));
+        case TXN -> {
+          Txn txn = txn(request.getTxn());
+          yield write(txn, Validation.checkTxn(txn, limits.txnOperations()));
+        }
         case UPDATE -> write(update(request.getUpdate()));
         case APPEND ->
           write(TxnMessages.append(
@@ -100,7 +109,10 @@ public final class Requests {
   }
 
   private static Parsed write(Command command) {
-    Optional<Refusal> refusal = Validation.check(command);
+    return write(command, Validation.check(command));
+  }
+
+  private static Parsed write(Command command, Optional<Refusal> refusal) {
     return refusal.isPresent() ? new Parsed.Refused(refusal.get()) : new Parsed.Write(command);
   }
 

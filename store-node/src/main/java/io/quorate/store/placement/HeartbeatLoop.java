@@ -385,6 +385,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private StoreStats stats(int leaders, Map<RegionId, Long> held) {
     StoreStats.Builder stats = StoreStats.newBuilder()
         .setStopping(stopping)
+        .setLimits(engine.requestLimits().toMessage())
         .setUptimeMs(1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
         .setDiskStalled(!engine.raft().diskStall().isEmpty())
         .setRegionCount(engine.regions().size())

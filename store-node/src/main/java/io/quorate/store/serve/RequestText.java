@@ -2,6 +2,7 @@ package io.quorate.store.serve;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestLimits;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.region.order.Footprint;
@@ -33,11 +34,11 @@ final class RequestText {
 
   /** Whether it may change data. */
   static boolean isWrite(Request request) {
-    return Requests.parse(request) instanceof Parsed.Write;
+    return Requests.parse(request, RequestLimits.HIGHEST) instanceof Parsed.Write;
   }
 
   private static Footprint footprint(Request request) {
-    Parsed parsed = Requests.parse(request);
+    Parsed parsed = Requests.parse(request, RequestLimits.HIGHEST);
     if (parsed instanceof Parsed.Get get) {
       return Footprint.of(get.key());
     } else if (parsed instanceof Parsed.Range range) {

@@ -55,7 +55,8 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
     this.busy = busy;
     this.check = check;
     this.guard = guard;
-    this.limits = limits;
+    this.limits =
+        limits.withRequestBytes(Math.min(limits.requestBytes(), memory.maxRequestBytes()));
     this.queuedBytes = new QueuedBytes(limits.queuedBytes(), memory.pool(Part.REGION_REQUESTS));
     this.memory = memory;
   }

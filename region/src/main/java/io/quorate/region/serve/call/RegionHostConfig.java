@@ -1,6 +1,7 @@
 package io.quorate.region.serve.call;
 
 import io.quorate.model.Protocol;
+import io.quorate.model.RequestLimits;
 import java.time.Duration;
 
 /**
@@ -63,5 +64,28 @@ public record RegionHostConfig(
         Duration.ofSeconds(10),
         Duration.ofSeconds(3),
         Duration.ofMillis(300));
+  }
+
+  public RequestLimits requestLimits() {
+    return new RequestLimits(maxRequestBytes, maxTxnOperations);
+  }
+
+  public RegionHostConfig withRequestLimits(RequestLimits limits) {
+    return new RegionHostConfig(
+        maxQueuedWrites,
+        maxQueuedWriteBytes,
+        maxWaitingReads,
+        maxBatchCommands,
+        maxBatchBytes,
+        groupCommitDelay,
+        maxInFlightEntries,
+        maxReadRounds,
+        maxRevisionRetries,
+        limits.bytes(),
+        limits.txnOperations(),
+        maxPageBytes,
+        defaultTimeout,
+        oracleTimeout,
+        fenceAfter);
   }
 }
