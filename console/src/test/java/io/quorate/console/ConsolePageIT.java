@@ -280,15 +280,15 @@ class ConsolePageIT {
   void heatMapShowsTheBusyRegion() {
     try (Page page = open("heat")) {
       Locator busiest = page.locator("main tbody tr");
-      await().atMost(Duration.ofSeconds(20)).until(() -> {
+      await().atMost(Duration.ofSeconds(60)).until(() -> {
         for (int i = 0; i < 100; i++) {
           var unused = client().get(Bytes.utf8("d" + i)).join();
         }
         page.waitForTimeout(200);
         button(page, "Reads").click();
-        return busiest.count() > 0;
+        // The first samples may still hold the reads of earlier tests, in other regions.
+        return busiest.allTextContents().stream().limit(1).anyMatch(row -> row.contains("c … f"));
       });
-      assertThat(busiest.first()).containsText("c … f");
       Locator map = page.locator("canvas");
       BoundingBox box = Objects.requireNonNull(map.boundingBox());
       double y = box.y + 20;
