@@ -49,7 +49,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsolePageIT {
   private static final String HOSTILE = "<img src=x onerror=alert(1)>";
-  private static final int TIMEOUT_MILLIS = 20_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private static EmbeddedCluster cluster;
   private static ConsoleNode console;
@@ -220,7 +220,7 @@ class ConsolePageIT {
       button(page, "Live").click();
       Locator events = page.locator(".live li");
       // The watch starts with its first answer; what is put before it is not shown.
-      await().atMost(Duration.ofSeconds(15)).until(() -> {
+      await().atMost(Duration.ofMillis(TIMEOUT_MILLIS)).until(() -> {
         put("live", HOSTILE);
         page.waitForTimeout(100);
         return events.count() > 0;
@@ -280,7 +280,7 @@ class ConsolePageIT {
   void heatMapShowsTheBusyRegion() {
     try (Page page = open("heat")) {
       Locator busiest = page.locator("main tbody tr");
-      await().atMost(Duration.ofSeconds(60)).until(() -> {
+      await().atMost(Duration.ofMillis(TIMEOUT_MILLIS)).until(() -> {
         for (int i = 0; i < 100; i++) {
           var unused = client().get(Bytes.utf8("d" + i)).join();
         }

@@ -71,6 +71,7 @@ const SHARE = 10;
 export function poll(work, millis, failed) {
   const control = new AbortController();
   let timer;
+  let lastDuration = 0;
   const turn = async () => {
     clearTimeout(timer);
     const started = performance.now();
@@ -83,7 +84,12 @@ export function poll(work, millis, failed) {
         failed(failure);
       }
     }
-    if (!control.signal.aborted) timer = setTimeout(turn, millis && Math.max(millis, SHARE * (performance.now() - started)));
+    // One slow response, as during an election, must not stop the page for ten times as long.
+    const duration = performance.now() - started;
+    const pause = Math.max(millis, SHARE * Math.min(duration, lastDuration));
+    lastDuration = duration;
+    clearTimeout(timer);
+    if (!control.signal.aborted) timer = setTimeout(turn, millis && pause);
   };
   const seen = () => document.hidden || turn();
   document.addEventListener('visibilitychange', seen);
