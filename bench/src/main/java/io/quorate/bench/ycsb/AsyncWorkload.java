@@ -1,10 +1,7 @@
 package io.quorate.bench.ycsb;
 
-import io.quorate.client.KeyValue;
-import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeOptions;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -16,13 +13,13 @@ import site.ycsb.generator.NumberGenerator;
 import site.ycsb.generator.ScrambledZipfianGenerator;
 import site.ycsb.generator.SkewedLatestGenerator;
 
-/** The operations of a YCSB workload through the asynchronous client, with the keys and records of YCSB's own. Not thread-safe. */
+/** The operations of a YCSB workload through an asynchronous client, with the keys and records of YCSB's own. Not thread-safe. */
 final class AsyncWorkload {
   private static final List<String> KINDS =
       List.of("read", "update", "insert", "scan", "readmodifywrite");
   private static final String FIELD = "field0";
 
-  private final QuorateClient client;
+  private final AsyncStore client;
   private final int fieldBytes;
   private final int maxScan;
   private final SplittableRandom random = new SplittableRandom();
@@ -31,7 +28,7 @@ final class AsyncWorkload {
   private final NumberGenerator keys;
   private long loaded;
 
-  AsyncWorkload(QuorateClient client, YcsbWorkload workload, long records, int fieldBytes) {
+  AsyncWorkload(AsyncStore client, YcsbWorkload workload, long records, int fieldBytes) {
     Properties properties = workload.properties();
     this.client = client;
     this.fieldBytes = fieldBytes;
@@ -60,11 +57,7 @@ final class AsyncWorkload {
       case "read" -> new OpenLoop.Operation("READ", read(existing()));
       case "update" -> new OpenLoop.Operation("UPDATE", client.put(existing(), record()));
       case "scan" ->
-        new OpenLoop.Operation(
-            "SCAN",
-            client.range(
-                KeyRange.of(existing(), Bytes.EMPTY),
-                RangeOptions.DEFAULT.withLimit(1L + random.nextInt(maxScan)).withoutCount()));
+        new OpenLoop.Operation("SCAN", client.scan(existing(), 1 + random.nextInt(maxScan)));
       case "insert" -> {
         long number = inserts.nextValue();
         yield new OpenLoop.Operation(
@@ -74,32 +67,33 @@ final class AsyncWorkload {
                 .whenComplete((done, failure) -> inserts.acknowledge(number)));
       }
       default -> {
-        Bytes key = existing();
-        Bytes record = record();
+        byte[] key = existing();
+        byte[] record = record();
         yield new OpenLoop.Operation(
-            "READ-MODIFY-WRITE", read(key).thenCompose(found -> client.put(key, record)));
+            Timeline.READ_MODIFY_WRITE, read(key).thenCompose(found -> client.put(key, record)));
       }
     };
   }
 
-  private CompletableFuture<KeyValue> read(Bytes key) {
-    return client
-        .get(key)
-        .thenApply(
-            found -> found.orElseThrow(() -> new IllegalStateException(key + " was not loaded")));
+  private CompletableFuture<?> read(byte[] key) {
+    return client.get(key).thenAccept(found -> {
+      if (found == null) {
+        throw new IllegalStateException(Bytes.wrap(key) + " was not loaded");
+      }
+    });
   }
 
-  private Bytes existing() {
+  private byte[] existing() {
     return key(keys.nextValue().longValue());
   }
 
-  private static Bytes key(long number) {
-    return Bytes.utf8("user" + site.ycsb.Utils.hash(number));
+  private static byte[] key(long number) {
+    return ("user" + site.ycsb.Utils.hash(number)).getBytes(StandardCharsets.UTF_8);
   }
 
-  private Bytes record() {
+  private byte[] record() {
     byte[] field = new byte[fieldBytes];
     random.nextBytes(field);
-    return Bytes.wrap(RecordCodec.encode(Map.of(FIELD, field)));
+    return RecordCodec.encode(Map.of(FIELD, field));
   }
 }

@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,21 +19,26 @@ import org.slf4j.LoggerFactory;
  */
 final class OpenLoop {
   private static final Logger LOG = LoggerFactory.getLogger(OpenLoop.class);
+  private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** An operation that has started, with YCSB's name for its kind. */
   record Operation(String kind, CompletableFuture<?> response) {}
 
-  private record Tally(Histogram micros, AtomicLong failed) {}
+  private record Tally(Recorder micros, AtomicLong succeeded, AtomicLong failed) {}
 
   private final long rate;
   private final int maxInFlight;
   private final Map<String, Tally> tallies = new ConcurrentSkipListMap<>();
+  private final Timeline timeline;
+  private long start;
+  private long sampled;
 
   /**
    * @param rate operations per second; 0 starts each as soon as fewer than the maximum are in progress
    * @param maxInFlight maximum number of operations in progress
    */
-  OpenLoop(long rate, int maxInFlight) {
+  OpenLoop(long rate, int maxInFlight, Timeline timeline) {
+    this.timeline = timeline;
     this.rate = rate;
     this.maxInFlight = maxInFlight;
   }
@@ -48,11 +52,12 @@ final class OpenLoop {
    */
   String run(Supplier<Operation> operations, long count, long seconds) throws InterruptedException {
     Semaphore free = new Semaphore(maxInFlight);
-    long start = System.nanoTime();
+    start = System.nanoTime();
+    sampled = start;
     long started = 0;
     while ((count == 0 || started < count)
         && (seconds == 0 || System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds))) {
-      free.acquire();
+      acquire(free, 1);
       long planned = rate == 0 ? System.nanoTime() : start + (long) (started * 1e9 / rate);
       for (long early = planned - System.nanoTime();
           early > 0;
@@ -66,46 +71,47 @@ final class OpenLoop {
         free.release();
       });
     }
-    free.acquire(maxInFlight);
-    return export(started, (System.nanoTime() - start) / 1e9);
+    acquire(free, maxInFlight);
+    sample();
+    return export();
+  }
+
+  /** Waits for responses. Also takes the samples that are due, so that a stall shows in the timeline. */
+  private void acquire(Semaphore free, int permits) throws InterruptedException {
+    do {
+      if (System.nanoTime() - sampled >= SAMPLE_NANOS) {
+        sample();
+      }
+    } while (!free.tryAcquire(
+        permits, sampled + SAMPLE_NANOS - System.nanoTime(), TimeUnit.NANOSECONDS));
+  }
+
+  private void sample() {
+    long now = System.nanoTime();
+    tallies.forEach((kind, tally) -> timeline.add(
+        kind, (sampled - start) / 1e9, (now - start) / 1e9, tally.micros().getIntervalHistogram()));
+    sampled = now;
   }
 
   private void record(String kind, long nanos, @Nullable Throwable failure) {
     Tally tally = tallies.computeIfAbsent(
-        kind, first -> new Tally(new ConcurrentHistogram(3), new AtomicLong()));
+        kind, first -> new Tally(new Recorder(3), new AtomicLong(), new AtomicLong()));
     tally.micros().recordValue(nanos / 1000);
-    if (failure != null && tally.failed().getAndIncrement() == 0) {
+    if (failure == null) {
+      tally.succeeded().incrementAndGet();
+    } else if (tally.failed().getAndIncrement() == 0) {
       LOG.warn("request failed, further failures are only counted: cause={}", failure.toString());
     }
   }
 
-  private String export(long operations, double seconds) {
-    StringBuilder text = new StringBuilder();
-    line(text, "OVERALL", "RunTime(ms)", Math.round(seconds * 1000));
-    line(text, "OVERALL", "Throughput(ops/sec)", operations / seconds);
+  private String export() {
+    StringBuilder text = new StringBuilder(timeline.export(/* withParts= */ false));
     tallies.forEach((kind, tally) -> {
-      Histogram micros = tally.micros();
-      line(text, kind, "Operations", micros.getTotalCount());
-      line(text, kind, "AverageLatency(us)", micros.getMean());
-      line(text, kind, "MaxLatency(us)", micros.getMaxValue());
-      line(text, kind, "50thPercentileLatency(us)", micros.getValueAtPercentile(50));
-      line(text, kind, "99thPercentileLatency(us)", micros.getValueAtPercentile(99));
-      line(text, kind, "99.9PercentileLatency(us)", micros.getValueAtPercentile(99.9));
-      line(text, kind, "Return=OK", micros.getTotalCount() - tally.failed().get());
+      text.append(YcsbText.line(kind, "Return=OK", tally.succeeded()));
       if (tally.failed().get() > 0) {
-        line(text, kind, "Return=ERROR", tally.failed().get());
+        text.append(YcsbText.line(kind, "Return=ERROR", tally.failed()));
       }
     });
     return text.toString();
-  }
-
-  private static void line(StringBuilder text, String kind, String name, Number value) {
-    text.append('[')
-        .append(kind)
-        .append("], ")
-        .append(name)
-        .append(", ")
-        .append(value)
-        .append('\n');
   }
 }

@@ -5,6 +5,8 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.SplitKeys;
+import io.quorate.file.Directories;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,6 +76,20 @@ public final class YcsbCommand implements Callable<Integer> {
   long seconds;
 
   @Option(
+      names = "--warmup",
+      defaultValue = "0",
+      description =
+          "Seconds that the workload runs before the measured --seconds. Needs --operations 0 (default ${DEFAULT-VALUE}).")
+  long warmup;
+
+  @Option(
+      names = "--html",
+      paramLabel = "FILE",
+      description = "Also write the run phase as a page with charts of rate and latency over time.")
+  @Nullable
+  Path html;
+
+  @Option(
       names = "--threads",
       defaultValue = "16",
       description = "Client threads (default ${DEFAULT-VALUE}).")
@@ -137,12 +153,10 @@ public final class YcsbCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     YcsbWorkload chosen = YcsbWorkload.named(workload);
-    if (async && (binding != null || json)) {
-      throw new IllegalArgumentException("--async does not go with --db or --json");
-    }
+    checkOptions();
     if (binding != null) {
-      return run(
-          chosen, "", Map.of(), new YcsbBinding(binding, bindingPath, bindingOptions, properties));
+      YcsbBinding other = new YcsbBinding(binding, bindingPath, bindingOptions, properties);
+      return async ? runAsync(chosen, AsyncStore.of(other)) : run(chosen, "", Map.of(), other);
     }
     Optional<String> named =
         Optional.ofNullable(placement).or(() -> Optional.ofNullable(System.getenv("QUORATE_PD")));
@@ -170,26 +184,68 @@ public final class YcsbCommand implements Callable<Integer> {
     }
   }
 
+  private void checkOptions() {
+    if (json && (async || warmup != 0 || html != null)) {
+      throw new IllegalArgumentException("--json does not go with --async, --warmup or --html");
+    }
+    if (async && binding != null && !bindingOptions.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--async starts no JVM: use QUORATE_JAVA_OPTS instead of --db-jvm-option");
+    }
+    if (warmup < 0 || (warmup > 0 && (seconds <= 0 || operations != 0))) {
+      throw new IllegalArgumentException(
+          "--warmup must not be negative, and needs --seconds and --operations 0");
+    }
+    if (html != null
+        && (Files.isDirectory(html)
+            || !Files.isWritable(html.toAbsolutePath().resolveSibling(".")))) {
+      throw new IllegalArgumentException(
+          "--html must name a file in a writable directory: " + html);
+    }
+  }
+
   private int run(YcsbWorkload chosen, String reachable, Map<String, String> security)
       throws Exception {
     return async
-        ? runAsync(chosen, reachable)
+        ? runAsync(chosen, new AsyncStore.Sdk(open(reachable)))
         : run(chosen, reachable, security, YcsbBinding.quorate(reachable, security));
   }
 
-  private int runAsync(YcsbWorkload chosen, String reachable) throws InterruptedException {
-    try (QuorateClient client =
-        QuorateClient.open(ClientConfig.of(reachable).withTransport(tls.transport()))) {
-      AsyncWorkload work = new AsyncWorkload(client, chosen, records, fieldBytes);
+  private QuorateClient open(String reachable) {
+    return QuorateClient.open(ClientConfig.of(reachable).withTransport(tls.transport()));
+  }
+
+  private int runAsync(YcsbWorkload chosen, AsyncStore store)
+      throws IOException, InterruptedException {
+    try (store) {
+      AsyncWorkload work = new AsyncWorkload(store, chosen, records, fieldBytes);
       if (!skipLoad
-          && print("-- load", new OpenLoop(0, LOAD_IN_FLIGHT).run(work::load, records, 0)) != 0) {
+          && print(
+                  "-- load",
+                  new OpenLoop(0, LOAD_IN_FLIGHT, new Timeline(0)).run(work::load, records, 0))
+              != 0) {
         return 1;
       }
-      return print(
-          "-- run " + chosen,
-          new OpenLoop(rate, rate == 0 ? threads : MAX_IN_FLIGHT)
-              .run(work::next, operations, seconds));
+      Timeline timeline = new Timeline(warmup);
+      OpenLoop loop = new OpenLoop(rate, rate == 0 ? threads : MAX_IN_FLIGHT, timeline);
+      return report(chosen, loop.run(work::next, operations, warmup + seconds), timeline);
     }
+  }
+
+  /** Prints the measurements of the run phase, and writes its page. Returns 1 if operations failed. */
+  private int report(YcsbWorkload chosen, String measured, Timeline timeline) throws IOException {
+    int code = print("-- run " + chosen, measured);
+    if (html != null) {
+      String title = String.format(
+          Locale.ROOT,
+          "YCSB workload %s on %s: %,d records of %,d B",
+          chosen,
+          binding == null ? "Quorate" : binding,
+          records,
+          fieldBytes);
+      Files.writeString(html, ResultPage.of(title, YcsbText.table(measured), timeline));
+    }
+    return code;
   }
 
   /** Prints the measurements of a phase. Returns 1 if operations failed. */
@@ -210,7 +266,15 @@ public final class YcsbCommand implements Callable<Integer> {
       YcsbWorkload chosen, String reachable, Map<String, String> security, YcsbBinding used)
       throws Exception {
     YcsbRun run = new YcsbRun(
-        chosen, records, operations, seconds, threads, rate, fieldBytes, reachable, security);
+        chosen,
+        records,
+        operations,
+        warmup + seconds,
+        threads,
+        rate,
+        fieldBytes,
+        reachable,
+        security);
     if (!skipLoad) {
       int loaded = phase(run, used, YcsbRun.Phase.LOAD);
       if (loaded != 0) {
@@ -221,28 +285,34 @@ public final class YcsbCommand implements Callable<Integer> {
   }
 
   private int phase(YcsbRun run, YcsbBinding used, YcsbRun.Phase phase) throws Exception {
-    Path export = Files.createTempFile("quorate-ycsb", ".out");
+    Path directory = Files.createTempDirectory("quorate-ycsb");
     try {
-      int code = run.run(
-          phase,
-          export,
-          json,
-          used,
-          line ->
-              (raw ? Optional.of(line) : YcsbText.progress(line)).ifPresent(System.err::println));
-      int failed = print(
-          phase == YcsbRun.Phase.LOAD ? "-- load" : "-- run " + run.workload(),
-          Files.readString(export));
-      return code == 0 ? failed : code;
-
+      Path export = Files.createFile(directory.resolve("export"));
+      IntervalLogs logs = new IntervalLogs(directory);
+      boolean overTime = phase == YcsbRun.Phase.RUN && (warmup > 0 || html != null);
+      int code = run.run(phase, export, json, overTime ? logs.enabledIn(used) : used, line -> {
+        logs.onProgress(line);
+        (raw ? Optional.of(line) : YcsbText.progress(line)).ifPresent(System.err::println);
+      });
+      String whole = Files.readString(export);
+      if (code != 0 || !overTime) {
+        int failed =
+            print(phase == YcsbRun.Phase.LOAD ? "-- load" : "-- run " + run.workload(), whole);
+        return code == 0 ? failed : code;
+      }
+      Timeline timeline = new Timeline(warmup);
+      logs.addTo(timeline);
+      return report(
+          run.workload(),
+          warmup == 0 ? whole : timeline.export(/* withParts= */ true) + YcsbText.results(whole),
+          timeline);
     } finally {
-      Files.deleteIfExists(export);
+      Directories.delete(directory);
     }
   }
 
   private boolean responds(String reachable, long seconds) {
-    QuorateClient client =
-        QuorateClient.open(ClientConfig.of(reachable).withTransport(tls.transport()));
+    QuorateClient client = open(reachable);
     try {
       client.placement().members().get(seconds, TimeUnit.SECONDS);
       return true;

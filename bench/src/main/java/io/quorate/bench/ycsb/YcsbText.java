@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Converts the output of YCSB's client into progress lines and a table. Pure. */
 final class YcsbText {
@@ -36,6 +37,20 @@ final class YcsbText {
               status.group(1) + " s: " + status.group(2) + " operations, " + rate + " per second");
     }
     return NOISE.matcher(line.strip()).matches() ? Optional.empty() : Optional.of(line);
+  }
+
+  /** Returns one measurement as YCSB exports it. */
+  static String line(String kind, String name, Number value) {
+    return "[" + kind + "], " + name + ", " + value + "\n";
+  }
+
+  /** Returns the exported lines that count successes and failures. */
+  static String results(String exported) {
+    return exported
+        .lines()
+        .filter(line -> line.contains(", Return="))
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
   }
 
   /** Returns a table of the measurements that YCSB has exported as text. */

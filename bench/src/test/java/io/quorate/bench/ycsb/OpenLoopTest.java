@@ -13,7 +13,7 @@ class OpenLoopTest {
     AtomicInteger started = new AtomicInteger();
     // Only the first response is slow. With one operation in progress, it delays the 19 that are
     // planned within 20 ms.
-    String measured = new OpenLoop(1000, 1)
+    String measured = new OpenLoop(1000, 1, new Timeline(0))
         .run(
             () -> new OpenLoop.Operation(
                 "READ",
@@ -30,7 +30,7 @@ class OpenLoopTest {
 
   @Test
   void failuresAreCounted() throws InterruptedException {
-    String measured = new OpenLoop(0, 4)
+    String measured = new OpenLoop(0, 4, new Timeline(0))
         .run(
             () -> new OpenLoop.Operation(
                 "READ", CompletableFuture.failedFuture(new IllegalStateException())),

@@ -26,7 +26,13 @@ class YcsbRunIT {
     YcsbRun run =
         new YcsbRun(workload, 1000, /* operations= */ 0, /* seconds= */ 2, 2, 0, 8, "", Map.of());
 
-    assertThat(run.run(YcsbRun.Phase.RUN, export, /* json= */ false, binding)).isZero();
+    IntervalLogs logs = new IntervalLogs(directory);
+    assertThat(run.run(YcsbRun.Phase.RUN, export, /* json= */ false, logs.enabledIn(binding)))
+        .isZero();
     assertThat(export).content().containsPattern("Return=OK, [1-9]");
+    Timeline timeline = new Timeline(0);
+    logs.addTo(timeline);
+    assertThat(timeline.export(/* withParts= */ true))
+        .containsPattern("(READ|SCAN|INSERT)], Operations, [1-9]");
   }
 }

@@ -5,7 +5,8 @@ import java.util.List;
 /** YCSB binding of etcd's API. The property {@code etcd.endpoints} contains the addresses of the servers. */
 public final class EtcdYcsb extends PeerYcsb {
   @Override
-  KeyValueClient connect() {
-    return EtcdLoad.connect(List.of(getProperties().getProperty("etcd.endpoints").split(",")));
+  public KeyValueClient connect() {
+    return EtcdLoad.connect(
+        List.of(getProperties().getProperty("etcd.endpoints").split(",")));
   }
 }

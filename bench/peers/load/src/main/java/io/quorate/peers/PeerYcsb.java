@@ -25,8 +25,8 @@ abstract class PeerYcsb extends DB {
 
   private KeyValueClient client;
 
-  /** Connects to the servers that the YCSB properties name. */
-  abstract KeyValueClient connect() throws DBException;
+  /** Connects to the servers that the YCSB properties name. {@code quorate bench ycsb --async} calls it, too. */
+  public abstract KeyValueClient connect() throws DBException;
 
   @Override
   public void init() throws DBException {
@@ -68,8 +68,7 @@ abstract class PeerYcsb extends DB {
       int count,
       Set<String> fields,
       Vector<HashMap<String, ByteIterator>> result) {
-    for (byte[] value :
-        await(client.scan(startKey.getBytes(StandardCharsets.UTF_8), count))) {
+    for (byte[] value : await(client.scan(startKey.getBytes(StandardCharsets.UTF_8), count))) {
       HashMap<String, ByteIterator> record = new HashMap<>();
       record.put(FIELD, new ByteArrayByteIterator(value));
       result.add(record);
@@ -84,8 +83,7 @@ abstract class PeerYcsb extends DB {
 
   @Override
   public Status insert(String table, String key, Map<String, ByteIterator> values) {
-    await(client.put(
-        key.getBytes(StandardCharsets.UTF_8), values.get(FIELD).toArray()));
+    await(client.put(key.getBytes(StandardCharsets.UTF_8), values.get(FIELD).toArray()));
     return Status.OK;
   }
 

@@ -6,7 +6,7 @@ import site.ycsb.DBException;
 /** YCSB binding of RheaKV with one region. The property {@code rheakv.peers} contains the addresses of the servers. */
 public final class RheaYcsb extends PeerYcsb {
   @Override
-  KeyValueClient connect() throws DBException {
+  public KeyValueClient connect() throws DBException {
     RheaCluster cluster = new RheaCluster();
     cluster.regions = 1;
     cluster.peers = getProperties().getProperty("rheakv.peers");
