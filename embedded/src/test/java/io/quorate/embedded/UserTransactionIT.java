@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.TextFormat.ParseException;
 import io.quorate.auth.ClusterKey;
@@ -9,9 +10,14 @@ import io.quorate.client.BulkImport;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.Credentials;
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.DeleteResult;
+import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
+import io.quorate.client.PutResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.TxnOp;
+import io.quorate.client.TxnResult;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.TransactionLimits;
@@ -21,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -121,6 +128,43 @@ class UserTransactionIT {
           .isEqualTo(2);
     }
     assertThat(web.blocking().count(both)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"app/d/", "app/x/"})
+  void aTransactionNeedsNoReadPermissionForItsWrites(String sameOrOtherRegion) {
+    Bytes kept = key(sameOrOtherRegion + "kept");
+    Bytes timed = key(sameOrOtherRegion + "timed");
+    KeyRange gone = KeyRange.prefix(key("app/c/"));
+    web.blocking()
+        .putAll(Map.of(key("app/c/1"), key("1"), key("app/c/2"), key("2"), kept, key("old")));
+    web.blocking().put(timed, key("old"), PutOptions.DEFAULT.withTtl(Duration.ofHours(1)));
+    try (QuorateClient wipe = QuorateClient.open(config("wipe"))) {
+      for (TxnOp reads : List.of(
+          TxnOp.get(kept), TxnOp.put(kept, key("new"), PutOptions.DEFAULT.withPrevious()))) {
+        assertThatThrownBy(() -> wipe.blocking()
+                .txn()
+                .then(TxnOp.delete(gone, DeleteOptions.DEFAULT), reads)
+                .commit())
+            .isInstanceOf(RefusedException.class)
+            .hasMessageContaining("user wipe has no read permission");
+      }
+      TxnResult result = wipe.blocking()
+          .txn()
+          .then(
+              TxnOp.delete(gone, DeleteOptions.DEFAULT),
+              TxnOp.put(kept, Bytes.EMPTY, PutOptions.DEFAULT.ignoringValue()),
+              TxnOp.put(timed, key("new"), PutOptions.DEFAULT.keepingDeadline()))
+          .commit();
+      PutResult put = new PutResult(result.revision(), Optional.empty());
+      assertThat(result.results())
+          .containsExactly(new DeleteResult(result.revision(), 2, List.of()), put, put);
+      assertThat(web.blocking().getAll(List.of(key("app/c/1"), kept, timed)).values())
+          .extracting(KeyValue::value, KeyValue::modRevision, KeyValue::ttlMillis)
+          .containsExactly(
+              tuple(key("old"), result.revision(), 0L),
+              tuple(key("new"), result.revision(), 3_600_000L));
+    }
   }
 
   /** The locks live longer than the test, so that the store's loop does not resolve them. */

@@ -64,6 +64,9 @@ public final class Protocol {
   /** Feature level from which a write may exceed {@link #MAX_REQUEST_BYTES}. Older builds may be unable to receive its log entry. */
   public static final int LARGE_REQUESTS = 10;
 
+  /** Feature level from which a store coordinates a transaction for a client. */
+  public static final int DELEGATED_TXNS = 10;
+
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;
 

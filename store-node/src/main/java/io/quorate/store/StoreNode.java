@@ -30,7 +30,6 @@ import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
-import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.LeaseReaperLoop;
 import io.quorate.store.background.LockReaperLoop;
@@ -56,7 +55,6 @@ import io.quorate.store.serve.AccessGuard;
 import io.quorate.store.serve.DataAudit;
 import io.quorate.store.serve.EngineDispatch;
 import io.quorate.store.serve.EnvelopeCheck;
-import io.quorate.store.serve.ForeignLocks;
 import io.quorate.store.serve.InProcessStoreServer;
 import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.TenantReport;
@@ -379,9 +377,7 @@ public final class StoreNode implements AutoCloseable {
     tenants.include("etcd", gateway.gate());
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
-    guard.findLeaseKeysBy(gateway.client().leases()::keysWithin);
-    guard.handleLocksBy(new ForeignLocks(
-        id -> engine.region(id).map(RegionHost::txns), gateway.client().lockResolver()));
+    guard.start(gateway.client(), engine, memory);
     gateway.services().stream().map(new GrpcMetrics(metrics)::observe).forEach(clients::serve);
     clients.onStop(gateway::endStreams);
     http.serve(gateway::http);

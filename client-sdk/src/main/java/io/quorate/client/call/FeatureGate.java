@@ -32,7 +32,7 @@ public final class FeatureGate {
   }
 
   /** Returns whether the cluster is known to have a level. */
-  boolean has(int needed) {
+  public boolean has(int needed) {
     return level.get() >= needed;
   }
 

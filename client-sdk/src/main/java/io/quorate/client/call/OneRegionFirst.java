@@ -29,7 +29,8 @@ public final class OneRegionFirst {
     var unused = one.whenComplete((value, failure) -> {
       if (failure == null) {
         result.complete(value);
-      } else if (failure instanceof RefusedException refused && reason.test(refused)) {
+      } else if (CallResults.unwrap(failure) instanceof RefusedException refused
+          && reason.test(refused)) {
         var unusedToo = other.apply(refused).whenComplete((found, cause) -> {
           if (cause == null) {
             result.complete(found);

@@ -21,6 +21,7 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.CallbackPool;
+import io.quorate.client.call.DelegatedTxn;
 import io.quorate.client.call.Messages;
 import io.quorate.client.call.OneRegionFirst;
 import io.quorate.client.call.Priority;
@@ -34,6 +35,7 @@ import io.quorate.client.txn.TransactionClient;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.model.SequentialKeys;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
@@ -239,10 +241,18 @@ public final class OperationDispatcher {
       long deadlineNanos = deadline();
       Supplier<CompletableFuture<TxnResult>> overRegions =
           () -> published(transactions.commit(txn, deadlineNanos, memory));
-      return txn.operations().anyMatch(op -> op.kind() == OperationKind.APPEND)
-          ? overRegions.get()
-          : OneRegionFirst.orElse(
-              regions.execute(RegionOperation.Commit.of(txn), deadlineNanos, direct), overRegions);
+      if (txn.operations().anyMatch(op -> op.kind() == OperationKind.APPEND)) {
+        return overRegions.get();
+      }
+      RegionOperation.Commit commit = RegionOperation.Commit.of(txn);
+      return OneRegionFirst.orElse(
+          regions.execute(commit, deadlineNanos, direct),
+          () -> OneRegionFirst.orElse(
+              overRegions.get(),
+              refused -> refused.code() == RefusalCode.PERMISSION_DENIED
+                  && commit.writes()
+                  && regions.features().has(Protocol.DELEGATED_TXNS),
+              refused -> regions.execute(new DelegatedTxn(commit), deadlineNanos, direct)));
     }
 
     private <T> CompletableFuture<Committed<T>> transact(Operation.Transact<T> function) {

@@ -8,7 +8,10 @@ import io.quorate.auth.AuthImage;
 import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.client.InlineClient;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AuthView;
+import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
@@ -19,6 +22,8 @@ import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.WatchRequest;
+import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.serve.RegionHost;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +51,17 @@ public final class AccessGuard {
   /** Null while the store is starting. */
   private volatile @Nullable ForeignLocks foreignLocks;
 
+  /** Null while the store is starting. */
+  private volatile @Nullable TxnDelegate delegate;
+
   public AccessGuard(RegionDispatch regions, Optional<AuthView> view, DataAudit audit) {
-    this.regions = regions;
+    this.regions = (envelope, request, sink) -> {
+      if (request.getDelegated()) {
+        coordinate(request, sink);
+      } else {
+        regions.handle(envelope, request, sink);
+      }
+    };
     this.view = view.orElse(null);
     this.audit = audit;
   }
@@ -57,14 +71,21 @@ public final class AccessGuard {
     this(regions, view, new DataAudit(/* enabled= */ false, line -> {}));
   }
 
-  /** Sets the function that finds the keys of a lease in all regions. */
-  public void findLeaseKeysBy(LeaseAccess.KeyFinder finder) {
-    leaseKeys = finder;
+  /** Receives the store's own client, which finds the keys of leases, resolves locks and coordinates transactions for users. */
+  public void start(QuorateClient client, StoreEngine engine, RequestMemory memory) {
+    leaseKeys = client.leases()::keysWithin;
+    foreignLocks =
+        new ForeignLocks(id -> engine.region(id).map(RegionHost::txns), client.lockResolver());
+    delegate = new TxnDelegate(new InlineClient(client), memory.pool(RequestMemory.Part.RANGES));
   }
 
-  /** Sets the handler of the locks that users meet. */
-  public void handleLocksBy(ForeignLocks handler) {
-    foreignLocks = handler;
+  private void coordinate(Request request, Consumer<Response> sink) {
+    TxnDelegate coordinator = delegate;
+    if (coordinator == null) {
+      sink.accept(unavailable(request, "the store is starting; retry"));
+    } else {
+      var unused = coordinator.commit(request).thenAccept(sink);
+    }
   }
 
   /** Returns the unchecked dispatch for the store's own requests. */

@@ -241,7 +241,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
 
   /** Reserves the memory of a range response before it is read, then passes the request on. */
   private void begin(Envelope from, Request request, Consumer<Response> sink) {
-    if (request.hasTxn() || request.hasDeleteRange()) {
+    if ((request.hasTxn() || request.hasDeleteRange()) && !request.getDelegated()) {
       TouchedRanges touched = new TouchedRanges(unguarded, from, request, ranges);
       if (!touched.isEmpty()) {
         touched.reserve(
