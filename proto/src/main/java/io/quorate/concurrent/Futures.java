@@ -9,6 +9,26 @@ import java.util.function.UnaryOperator;
 public final class Futures {
   private Futures() {}
 
+  /** Has no stack trace and no message of its own. */
+  private static final class Wrapper extends CompletionException {
+    Wrapper(Throwable cause) {
+      super(cause.getMessage(), cause);
+    }
+
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+      return this;
+    }
+  }
+
+  /**
+   * Wraps a failure as a dependent future would, but without a stack trace. For failures that come in masses: under overload, their
+   * traces cost more than the requests that succeed.
+   */
+  public static CompletionException wrapped(Throwable failure) {
+    return new Wrapper(failure);
+  }
+
   /** Returns the failure without the {@link CompletionException}s that dependent futures put around it. */
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure;

@@ -2,10 +2,13 @@ package io.quorate.bench.overload;
 
 import io.quorate.client.QuorateClient;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** Sends one kind of request from the calling thread. Not thread-safe. */
 final class Flood {
@@ -17,8 +20,12 @@ final class Flood {
 
   private static final long DRAIN_SECONDS = 60;
 
-  /** Requests per second in the second half of a run, when the queues are full. */
-  record Rates(double offered, double succeeded) {}
+  /**
+   * Requests per second in the second half of a run, when the queues are full.
+   *
+   * @param cores processor time of this process per second, which servers on the same machine lack
+   */
+  record Rates(double offered, double succeeded, double cores) {}
 
   private final QuorateClient client;
   private final RequestKind kind;
@@ -29,6 +36,16 @@ final class Flood {
   Flood(QuorateClient client, RequestKind kind) {
     this.client = client;
     this.kind = kind;
+  }
+
+  /** Sends a number of requests without overloading the cluster, and waits for them. */
+  static void inGroups(int count, IntFunction<CompletableFuture<?>> request) {
+    for (int first = 0; first < count; first += CLOSED_LOOP) {
+      CompletableFuture.allOf(IntStream.range(first, Math.min(count, first + CLOSED_LOOP))
+              .mapToObj(request)
+              .toArray(CompletableFuture<?>[]::new))
+          .join();
+    }
   }
 
   /** Sends a request whenever one has ended. */
@@ -44,11 +61,23 @@ final class Flood {
   private Rates run(Duration time, double perSecond, int outstanding) {
     sendFor(time.dividedBy(2), perSecond, outstanding);
     long began = System.nanoTime();
+    long processorBefore = processorNanos();
     long sentBefore = sent;
     long succeededBefore = succeeded.sum();
     sendFor(time.dividedBy(2), perSecond, outstanding);
     double seconds = (System.nanoTime() - began) / 1e9;
-    return new Rates((sent - sentBefore) / seconds, (succeeded.sum() - succeededBefore) / seconds);
+    return new Rates(
+        (sent - sentBefore) / seconds,
+        (succeeded.sum() - succeededBefore) / seconds,
+        (processorNanos() - processorBefore) / 1e9 / seconds);
+  }
+
+  private static long processorNanos() {
+    return ProcessHandle.current()
+        .info()
+        .totalCpuDuration()
+        .orElse(Duration.ZERO)
+        .toNanos();
   }
 
   private void sendFor(Duration time, double perSecond, int outstanding) {
@@ -58,9 +87,11 @@ final class Flood {
       if (sent - first < perSecond * (passed + 1) / 1e9
           && MAX_OUTSTANDING - free.availablePermits() < outstanding) {
         free.acquireUninterruptibly();
-        var unused = kind.send(client, sent++).whenComplete((result, failure) -> {
+        // With whenComplete, each failure would cost an exception with a stack trace.
+        var unused = kind.send(client, sent++).handle((result, failure) -> {
           succeeded.add(failure == null ? 1 : 0);
           free.release();
+          return result;
         });
       } else {
         LockSupport.parkNanos(500_000);

@@ -2,6 +2,7 @@ package io.quorate.bench.overload;
 
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
 import java.util.ArrayDeque;
 import java.util.concurrent.Callable;
@@ -18,13 +19,15 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true)
 public final class LightClientCommand implements Callable<Integer> {
   private static final long EVERY_NANOS = 5_000_000;
+  private static final long LEASE_SECONDS = 2;
 
   @Mixin
   private BenchTarget target = new BenchTarget();
 
   @Override
   public Integer call() throws InterruptedException {
-    try (QuorateClient client = target.open()) {
+    try (QuorateClient client = target.open();
+        Session session = client.leases().session(LEASE_SECONDS).join()) {
       ArrayDeque<CompletableFuture<LightSamples.Sample>> running = new ArrayDeque<>();
       long began = System.nanoTime();
       for (long sent = 0; !System.out.checkError(); sent++) {
@@ -33,12 +36,12 @@ public final class LightClientCommand implements Callable<Integer> {
         Bytes key = Bytes.utf8("a/light/" + sent % 101);
         CompletableFuture<?> request =
             sent % 2 == 0 ? client.get(key) : client.put(key, RequestKind.VALUE);
-        running.add(request.handle((result, failure) ->
-            new LightSamples.Sample(due, System.nanoTime() - due, failure == null)));
+        running.add(LightSamples.Sample.of(due, request));
         while (!running.isEmpty() && running.element().isDone()) {
           System.out.println(running.remove().join().line());
         }
       }
+      System.err.println("lease of the light client: " + (session.isLost() ? "lost" : "kept"));
     }
     return 0;
   }

@@ -5,6 +5,7 @@ import java.io.BufferedReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -17,6 +18,11 @@ final class LightSamples {
 
   /** One request. Its latency counts from the time at which it was due. */
   record Sample(long due, long latency, boolean succeeded) {
+    static CompletableFuture<Sample> of(long due, CompletableFuture<?> request) {
+      return request.handle(
+          (result, failure) -> new Sample(due, System.nanoTime() - due, failure == null));
+    }
+
     String line() {
       return due + " " + latency + " " + succeeded;
     }
@@ -29,8 +35,21 @@ final class LightSamples {
   }
 
   /** The requests that were due in some period. */
-  record Summary(double succeededPercent, double p99Millis) {
-    static final Summary NONE = new Summary(Double.NaN, Double.NaN);
+  record Summary(double succeededPercent, double p50Millis, double p99Millis) {
+    static final Summary NONE = new Summary(Double.NaN, Double.NaN, Double.NaN);
+
+    static Summary of(List<Sample> all) {
+      long[] good = all.stream()
+          .filter(Sample::succeeded)
+          .mapToLong(Sample::latency)
+          .sorted()
+          .toArray();
+      return new Summary(100.0 * good.length / all.size(), millis(good, 50), millis(good, 99));
+    }
+
+    private static double millis(long[] sorted, int percentile) {
+      return sorted.length == 0 ? Double.NaN : sorted[sorted.length * percentile / 100] / 1e6;
+    }
   }
 
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -59,15 +78,7 @@ final class LightSamples {
   }
 
   Summary between(long from, long to) throws InterruptedException {
-    List<Sample> all = await(from, to);
-    long[] good = all.stream()
-        .filter(Sample::succeeded)
-        .mapToLong(Sample::latency)
-        .sorted()
-        .toArray();
-    return new Summary(
-        100.0 * good.length / all.size(),
-        good.length == 0 ? Double.NaN : good[good.length * 99 / 100] / 1e6);
+    return Summary.of(await(from, to));
   }
 
   /** Returns the seconds from the start of a period until its last request that failed or took longer than the limit. */
