@@ -3,13 +3,14 @@ package io.quorate.concurrent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 
 /** Handles the results of futures. Stateless. */
 public final class Futures {
   private Futures() {}
 
-  /** Has no stack trace and no message of its own. */
+  /** Has no stack trace. */
   private static final class Wrapper extends CompletionException {
     Wrapper(Throwable cause) {
       super(cause.getMessage(), cause);
@@ -29,6 +30,15 @@ public final class Futures {
     return new Wrapper(failure);
   }
 
+  /** Like {@code whenComplete} without its result, which costs a stack trace for each failure. */
+  public static <T> void onComplete(
+      CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
+    var unused = future.handle((value, failure) -> {
+      action.accept(value, failure);
+      return value;
+    });
+  }
+
   /** Returns the failure without the {@link CompletionException}s that dependent futures put around it. */
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure;
@@ -46,13 +56,15 @@ public final class Futures {
   public static <T> CompletableFuture<T> publish(
       CompletableFuture<T> direct, Executor executor, UnaryOperator<Throwable> unwrap) {
     CompletableFuture<T> published = new CompletableFuture<>();
-    var unused = direct.whenComplete((value, failure) -> executor.execute(() -> {
-      if (failure == null) {
-        published.complete(value);
-      } else {
-        published.completeExceptionally(unwrap.apply(failure));
-      }
-    }));
+    onComplete(
+        direct,
+        (value, failure) -> executor.execute(() -> {
+          if (failure == null) {
+            published.complete(value);
+          } else {
+            published.completeExceptionally(unwrap.apply(failure));
+          }
+        }));
     return published;
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.bench.overload;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.concurrent.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -87,11 +88,9 @@ final class Flood {
       if (sent - first < perSecond * (passed + 1) / 1e9
           && MAX_OUTSTANDING - free.availablePermits() < outstanding) {
         free.acquireUninterruptibly();
-        // With whenComplete, each failure would cost an exception with a stack trace.
-        var unused = kind.send(client, sent++).handle((result, failure) -> {
+        Futures.onComplete(kind.send(client, sent++), (result, failure) -> {
           succeeded.add(failure == null ? 1 : 0);
           free.release();
-          return result;
         });
       } else {
         LockSupport.parkNanos(500_000);

@@ -55,7 +55,7 @@ public final class OverloadCommand implements Callable<Integer> {
       names = "--seconds",
       defaultValue = "4",
       description =
-          "Length of each run. Its second half is counted, and is the flood's timeout (default ${DEFAULT-VALUE}).")
+          "Length of each run. Its second half is counted, and a quarter is the flood's timeout (default ${DEFAULT-VALUE}).")
   int seconds;
 
   @Override
@@ -95,9 +95,9 @@ public final class OverloadCommand implements Callable<Integer> {
       throws InterruptedException {
     Duration run = Duration.ofSeconds(seconds);
     try (QuorateClient client =
-        QuorateClient.open(config.withTimeouts(run.dividedBy(2), run.dividedBy(2)))) {
+        QuorateClient.open(config.withTimeouts(run.dividedBy(4), run.dividedBy(4)))) {
       Flood flood = new Flood(client, kind);
-      Flood.Rates capacity = flood.closedLoop(run.multipliedBy(2));
+      Flood.Rates capacity = flood.closedLoop(run);
       flood.drain();
       double quiet = quietP99(probe);
       new Row(kind.label(), 0, capacity, LightSamples.Summary.NONE, quiet, Double.NaN).print();

@@ -2,8 +2,10 @@ package io.quorate.bench.overload;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TxnOp;
+import io.quorate.client.UnavailableException;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchUpdate;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Locale;
@@ -71,7 +73,12 @@ enum RequestKind {
     Watch watch = client.watch(Bytes.utf8("a/watch/" + number), created::complete);
     var unused = watch.started().thenAccept(first -> watch.requestProgress());
     return created
-        .orTimeout(client.config().requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
-        .whenComplete((update, failure) -> watch.close());
+        .completeOnTimeout(null, client.config().requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
+        .thenAccept(update -> {
+          watch.close();
+          if (update == null) {
+            throw Futures.wrapped(new UnavailableException("the watch was not created in time"));
+          }
+        });
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.client.call;
 
 import io.quorate.client.RefusedException;
+import io.quorate.concurrent.Futures;
 import io.quorate.proto.RefusalCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -26,12 +27,12 @@ public final class OneRegionFirst {
       Predicate<RefusedException> reason,
       Function<RefusedException, CompletableFuture<T>> other) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    var unused = one.whenComplete((value, failure) -> {
+    Futures.onComplete(one, (value, failure) -> {
       if (failure == null) {
         result.complete(value);
       } else if (CallResults.unwrap(failure) instanceof RefusedException refused
           && reason.test(refused)) {
-        var unusedToo = other.apply(refused).whenComplete((found, cause) -> {
+        Futures.onComplete(other.apply(refused), (found, cause) -> {
           if (cause == null) {
             result.complete(found);
           } else {

@@ -14,6 +14,7 @@ import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.route.RoutingTable.Piece;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RangeRequest;
@@ -226,7 +227,12 @@ public final class RangeScan {
             new RegionOperation.RangePart(part, request.build(), respectsLocks),
             deadlineNanos,
             /* direct= */ true)
-        .thenApply(memory::count);
+        .handle((page, failure) -> {
+          if (failure != null) {
+            throw Futures.wrapped(failure);
+          }
+          return memory.count(page);
+        });
   }
 
   /** Runs n steps, a limited number at the same time. Returns the results in the order of the steps. */

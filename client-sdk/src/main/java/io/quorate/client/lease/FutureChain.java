@@ -14,7 +14,7 @@ final class FutureChain {
       Function<A, CompletableFuture<B>> success,
       Function<Throwable, CompletableFuture<B>> failure) {
     CompletableFuture<B> result = new CompletableFuture<>();
-    var unused = first.whenComplete((value, problem) -> {
+    Futures.onComplete(first, (value, problem) -> {
       CompletableFuture<B> next;
       try {
         next = problem == null ? success.apply(value) : failure.apply(Futures.cause(problem));
@@ -24,7 +24,7 @@ final class FutureChain {
         result.completeExceptionally(e);
         return;
       }
-      var ignored = next.whenComplete((end, cause) -> {
+      Futures.onComplete(next, (end, cause) -> {
         if (cause == null) {
           result.complete(end);
         } else {

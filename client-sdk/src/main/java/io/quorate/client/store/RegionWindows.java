@@ -1,5 +1,6 @@
 package io.quorate.client.store;
 
+import io.quorate.admission.QueueLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,12 +22,21 @@ final class RegionWindows {
   static final class Window {
     private final long region;
     private final ArrayDeque<StoreCall> held = new ArrayDeque<>(0);
+
+    /** After a split or an election, all held requests are redirected. None has the time to wait twice. */
+    private final ArrayDeque<StoreCall> retries = new ArrayDeque<>(0);
+
+    private final QueueLimit queueLimit = new QueueLimit();
     private int limit = WINDOW_REQUESTS;
     private int requests;
     private long bytes;
 
     Window(long region) {
       this.region = region;
+    }
+
+    private int waiting() {
+      return retries.size() + held.size();
     }
 
     private boolean hasRoom() {
@@ -43,7 +53,7 @@ final class RegionWindows {
     this.send = send;
   }
 
-  /** Passes the request on, or holds it. Returns whether it is held. */
+  /** Passes the request on, holds it, or gives it up. Returns whether it is held. */
   boolean add(StoreCall call, long now) {
     call.sinceNanos = now;
     call.timeoutNanos = call.attemptDeadlineNanos - now;
@@ -52,18 +62,32 @@ final class RegionWindows {
       return false;
     }
     Window window = windows.computeIfAbsent(call.regionId(), Window::new);
-    if (window.held.isEmpty() && window.hasRoom()) {
+    if (window.waiting() == 0 && window.hasRoom()) {
       admit(window, call);
       return false;
     }
-    window.held.add(call);
+    call.servedBefore = window.queueLimit.served();
+    if (call.hadItsTurn) {
+      window.retries.add(call);
+    } else if (window.queueLimit.admits(window.waiting(), call.deadlineNanos() - now, now)) {
+      window.held.add(call);
+    } else {
+      late.add(call);
+      return false;
+    }
     return true;
+  }
+
+  private void giveUp(Window window, StoreCall call, long now) {
+    window.queueLimit.onLate(call.servedBefore, now - call.sinceNanos, now);
+    late.add(call);
   }
 
   private void admit(Window window, StoreCall call) {
     window.requests++;
     window.bytes += call.bytes;
     call.window = window;
+    call.hadItsTurn = true;
     send.accept(call);
   }
 
@@ -81,18 +105,19 @@ final class RegionWindows {
     window.limit = latency > call.timeoutNanos / 4
         ? Math.max(MIN_WINDOW_REQUESTS, window.limit - 1)
         : Math.min(WINDOW_REQUESTS, window.limit + 1);
-    while (window.hasRoom() && !window.held.isEmpty()) {
-      StoreCall next = window.held.remove();
+    while (window.hasRoom() && window.waiting() > 0) {
+      StoreCall next = (window.retries.isEmpty() ? window.held : window.retries).remove();
       long waited = now - next.sinceNanos;
       long left = next.deadlineNanos() - now;
       // In a queue that is always full, requests that start at their deadline would all be too
       // late.
       if (left <= Math.min(2 * latency, waited)) {
-        late.add(next);
+        giveUp(window, next, now);
       } else {
         // The timeout of an attempt measures the store, not this queue.
         next.attemptDeadlineNanos = now + Math.min(left, next.timeoutNanos);
         next.sinceNanos = now;
+        window.queueLimit.onServed();
         admit(window, next);
       }
     }
@@ -105,15 +130,22 @@ final class RegionWindows {
   long expire(long now) {
     long next = Long.MAX_VALUE;
     for (Window window : windows.values()) {
-      for (int i = window.held.size(); i > 0; i--) {
-        StoreCall call = window.held.remove();
-        long left = call.deadlineNanos() - now;
-        if (left <= 0) {
-          late.add(call);
-        } else {
-          window.held.add(call);
-          next = Math.min(next, left);
-        }
+      next = Math.min(next, expire(window, window.retries, now));
+      next = Math.min(next, expire(window, window.held, now));
+    }
+    return next;
+  }
+
+  private long expire(Window window, ArrayDeque<StoreCall> queue, long now) {
+    long next = Long.MAX_VALUE;
+    for (int i = queue.size(); i > 0; i--) {
+      StoreCall call = queue.remove();
+      long left = call.deadlineNanos() - now;
+      if (left <= 0) {
+        giveUp(window, call, now);
+      } else {
+        queue.add(call);
+        next = Math.min(next, left);
       }
     }
     return next;
@@ -133,7 +165,9 @@ final class RegionWindows {
   List<StoreCall> takeHeld() {
     List<StoreCall> taken = new ArrayList<>();
     for (Window window : windows.values()) {
+      taken.addAll(window.retries);
       taken.addAll(window.held);
+      window.retries.clear();
       window.held.clear();
     }
     return taken;

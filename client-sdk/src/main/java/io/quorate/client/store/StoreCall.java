@@ -30,6 +30,12 @@ public abstract class StoreCall {
   /** The time that this attempt had when it arrived. */
   long timeoutNanos;
 
+  /** Whether an attempt has left the queue of a window, so that the next one is a retry. */
+  boolean hadItsTurn;
+
+  /** Requests that the window had taken from its queue when this attempt arrived. */
+  long servedBefore;
+
   long requestId;
   long attemptDeadlineNanos;
 

@@ -57,6 +57,7 @@ public final class StoreConnection implements AutoCloseable {
   private final Envelope envelope;
   private final StoreLimits limits;
   private final Executor executor;
+  private final Failure tooLate;
   private final Arrivals arrivals;
   private final AtomicBoolean woken = new AtomicBoolean();
   /**
@@ -114,6 +115,8 @@ public final class StoreConnection implements AutoCloseable {
     this.envelope = envelope;
     this.limits = limits;
     this.executor = executor;
+    this.tooLate = new Failure.Overloaded("requests for store " + store.id()
+        + " run out of time behind earlier ones; send fewer at a time");
     this.deliveries = new Deliveries(executor);
     this.arrivals = new Arrivals(limits.maxInFlight());
     this.inFlight = new InFlight(limits.maxInFlight());
@@ -222,10 +225,7 @@ public final class StoreConnection implements AutoCloseable {
   private void deliver() {
     for (StoreCall call : windows.takeLate()) {
       arrivals.ended(call);
-      call.failed(
-          new Failure.Overloaded(
-              "earlier requests kept store " + store.id() + " busy until the deadline"),
-          deliveries);
+      call.failed(tooLate, deliveries);
     }
     deliveries.flush();
   }

@@ -1,13 +1,17 @@
 package io.quorate.client.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.QueueLimit;
 import io.quorate.client.UnavailableException;
+import io.quorate.concurrent.Futures;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +57,10 @@ final class TransactionAdmission {
   }
 
   private final LongFunction<CompletableFuture<Void>> pause;
+  private final LongSupplier clock;
+
+  @GuardedBy("this")
+  private final QueueLimit queueLimit = new QueueLimit();
 
   @GuardedBy("this")
   private final Map<Ticket, CompletableFuture<Ticket>> waiting = new LinkedHashMap<>();
@@ -66,44 +74,61 @@ final class TransactionAdmission {
 
   /** @param pause see {@link CommitRequests#pause} */
   TransactionAdmission(LongFunction<CompletableFuture<Void>> pause) {
+    this(pause, System::nanoTime);
+  }
+
+  TransactionAdmission(LongFunction<CompletableFuture<Void>> pause, LongSupplier clock) {
     this.pause = pause;
+    this.clock = clock;
   }
 
   /** Returns a ticket when the transaction may start. Fails as busy if too many wait, or if too little of its time remains. */
   CompletableFuture<Ticket> enter(long timeoutNanos) {
     Ticket ticket = new Ticket();
     CompletableFuture<Ticket> admitted = new CompletableFuture<>();
+    long since = clock.getAsLong();
+    long servedBefore;
     synchronized (this) {
       if (running < MAX_RUNNING && waiting.isEmpty()) {
         running++;
         return CompletableFuture.completedFuture(ticket);
       }
-      if (waiting.size() >= MAX_WAITING) {
+      if (waiting.size() >= MAX_WAITING
+          || !queueLimit.admits(waiting.size(), timeoutNanos, since)) {
         return CompletableFuture.failedFuture(
-            busy(MAX_WAITING + " transactions of this client already wait"));
+            busy(waiting.size() + " transactions of this client already wait"));
       }
+      servedBefore = queueLimit.served();
       waiting.put(ticket, admitted);
     }
     CompletableFuture<Void> timer =
         pause.apply(timeoutNanos - Math.min(ENOUGH_NANOS, timeoutNanos / 2));
     var unused = timer.whenComplete((over, closed) -> {
-      if (leave(ticket)) {
+      if (leave(ticket, servedBefore, since)) {
         admitted.completeExceptionally(
             closed == null
                 ? busy("earlier transactions of this client used up its timeout")
                 : closed);
       }
     });
-    return admitted.whenComplete((same, failure) -> timer.cancel(false));
+    return admitted.thenApply(same -> {
+      timer.cancel(false);
+      return same;
+    });
   }
 
-  private static UnavailableException busy(String reason) {
-    return new UnavailableException(
-        "the transaction was not started: " + reason + "; send fewer at once", /* busy= */ true);
+  private static CompletionException busy(String reason) {
+    return Futures.wrapped(new UnavailableException(
+        "the transaction was not started: " + reason + "; send fewer at once", /* busy= */ true));
   }
 
-  private synchronized boolean leave(Ticket ticket) {
-    return waiting.remove(ticket) != null;
+  private synchronized boolean leave(Ticket ticket, long servedBefore, long since) {
+    if (waiting.remove(ticket) == null) {
+      return false;
+    }
+    long now = clock.getAsLong();
+    queueLimit.onLate(servedBefore, now - since, now);
+    return true;
   }
 
   private void admitNext() {
@@ -125,6 +150,7 @@ final class TransactionAdmission {
       return null;
     }
     running++;
+    queueLimit.onServed();
     Ticket first = waiting.keySet().iterator().next();
     return Map.entry(first, waiting.remove(first));
   }

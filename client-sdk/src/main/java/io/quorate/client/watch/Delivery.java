@@ -21,7 +21,7 @@ final class Delivery {
 
   // Guarded by this.
   @GuardedBy("this")
-  private final ArrayDeque<Item> queue = new ArrayDeque<>();
+  private final ArrayDeque<Item> queue = new ArrayDeque<>(1);
 
   @GuardedBy("this")
   private long bytes;
@@ -98,8 +98,9 @@ final class Delivery {
       endDelivered = true;
       queue.clear();
       bytes = 0;
+    } else {
+      wake();
     }
-    wake();
   }
 
   @GuardedBy("this")

@@ -12,6 +12,7 @@ import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class WatchClient implements AutoCloseable {
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
   private final Set<WatchSession> touched = new LinkedHashSet<>();
   private final WatchStarts<WatchSession> starts = new WatchStarts<>();
+  private List<LongConsumer> awaitingRevision = new ArrayList<>();
   private boolean stepping;
   private boolean ticking;
   /** Size of the undelivered updates of all watches in bytes. */
@@ -125,8 +127,17 @@ public final class WatchClient implements AutoCloseable {
     }
   }
 
-  /** Requests PD's current revision, and retries until a response arrives. */
+  /** Requests PD's current revision, and retries until a response arrives. A burst of calls shares one request. */
   void current(LongConsumer then) {
+    awaitingRevision.add(then);
+    if (awaitingRevision.size() == 1) {
+      onLoop(this::requestRevision);
+    }
+  }
+
+  private void requestRevision() {
+    List<LongConsumer> callers = awaitingRevision;
+    awaitingRevision = new ArrayList<>();
     var unused = context
         .placement()
         .oracle()
@@ -136,9 +147,9 @@ public final class WatchClient implements AutoCloseable {
             return;
           }
           if (state != null) {
-            then.accept(state.revision());
+            callers.forEach(then -> then.accept(state.revision()));
           } else {
-            later(ORACLE_PAUSE_MILLIS, () -> current(then));
+            later(ORACLE_PAUSE_MILLIS, () -> callers.forEach(this::current));
           }
         }));
   }

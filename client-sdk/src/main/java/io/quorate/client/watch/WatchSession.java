@@ -7,6 +7,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.retry.Failure;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
 import io.quorate.proto.Refusal;
@@ -338,7 +339,8 @@ final class WatchSession implements Watch {
     delivery.end(cause);
     client.callbacks().execute(() -> {
       if (cause == null) {
-        started.completeExceptionally(new ClientClosedException("the watch was closed"));
+        started.completeExceptionally(
+            Futures.wrapped(new ClientClosedException("the watch was closed")));
         done.complete(null);
       } else {
         started.completeExceptionally(cause);

@@ -2,6 +2,7 @@ package io.quorate.client.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admission.QueueLimit;
 import io.quorate.client.retry.Failure;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -90,6 +91,38 @@ class BurstTest {
     windows.ended(sent.remove(), 8 * SECOND);
     assertThat(sent).isEmpty();
     assertThat(windows.takeLate()).containsExactly(held);
+  }
+
+  @Test
+  void aRetryDoesNotWaitBehindTheBurstAgain() {
+    Call redirected = add(1, FULL, false);
+    add(1, FULL, false);
+    add(1, FULL, false);
+    windows.ended(sent.remove(), 0);
+
+    windows.add(redirected, 0);
+    windows.ended(sent.remove(), 0);
+
+    assertThat(sent).containsExactly(redirected);
+  }
+
+  @Test
+  void lastingOverloadRefusesNewRequestsButNoRetries() {
+    Call retry = add(1, FULL, false);
+    add(1, FULL, false);
+    windows.ended(sent.remove(), 0);
+    Call late = add(1, 1, false);
+    windows.expire(10 * SECOND);
+    for (int i = 0; i < QueueLimit.MIN_LENGTH; i++) {
+      windows.add(new Call(1, 1, false), 10 * SECOND);
+    }
+
+    Call refused = new Call(1, 1, false);
+    windows.add(refused, 10 * SECOND);
+    windows.add(retry, 10 * SECOND);
+
+    assertThat(windows.takeLate()).containsExactly(late, refused);
+    assertThat(windows.takeHeld()).hasSize(QueueLimit.MIN_LENGTH + 1).startsWith(retry);
   }
 
   @Test

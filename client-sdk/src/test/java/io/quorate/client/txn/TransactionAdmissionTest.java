@@ -2,6 +2,9 @@ package io.quorate.client.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admission.QueueLimit;
+import io.quorate.client.UnavailableException;
+import io.quorate.concurrent.Futures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,11 +17,14 @@ import org.junit.jupiter.api.Test;
 class TransactionAdmissionTest {
   private static final long SECOND = 1_000_000_000;
 
+  private long now;
   private final Map<Long, CompletableFuture<Void>> lastTimers = new HashMap<>();
-  private final TransactionAdmission admission = new TransactionAdmission(nanos -> {
-    lastTimers.put(nanos, new CompletableFuture<>());
-    return lastTimers.get(nanos);
-  });
+  private final TransactionAdmission admission = new TransactionAdmission(
+      nanos -> {
+        lastTimers.put(nanos, new CompletableFuture<>());
+        return lastTimers.get(nanos);
+      },
+      () -> now);
   private final List<TransactionAdmission.Ticket> running = IntStream.range(
           0, TransactionAdmission.MAX_RUNNING)
       .mapToObj(i -> admission.enter(SECOND).getNow(null))
@@ -52,6 +58,21 @@ class TransactionAdmissionTest {
     running.get(0).release();
     assertThat(admission.enter(SECOND)).isCompleted();
     assertThat(admission.enter(SECOND)).isNotDone();
+  }
+
+  @Test
+  void theQueueIsShortAfterATransactionWasLate() {
+    CompletableFuture<TransactionAdmission.Ticket> late = admission.enter(10 * SECOND);
+    now += 9 * SECOND;
+    fire(9 * SECOND);
+    assertThat(late).isCompletedExceptionally();
+
+    for (int i = 0; i < QueueLimit.MIN_LENGTH; i++) {
+      assertThat(admission.enter(10 * SECOND)).isNotDone();
+    }
+    assertThat(admission.enter(10 * SECOND).handle((ticket, failure) -> Futures.cause(failure)))
+        .isCompletedWithValueMatching(
+            cause -> cause instanceof UnavailableException refused && refused.isBusy());
   }
 
   @Test

@@ -390,9 +390,11 @@ public final class WatchHub {
       ChangeRevision sent = held ? job.after() : slice.reached();
       out.setFragment(!sent.isEnd()).setResolved(sent.isEnd() ? sent.revision() : 0);
       encode(cursor, held ? List.of() : slice.events(), out, Long.MAX_VALUE);
-      // Send this at once, even without events: it shows the client that the watch makes progress.
+      // Send this even without events: it shows the client that the watch makes progress.
       sink.send(out.build());
-      sink.flush();
+      if (!slice.complete()) {
+        sink.flush();
+      }
     }
 
     synchronized (lock) {
