@@ -5,7 +5,7 @@ import io.quorate.api.Internal;
 /**
  * Tells a burst from lasting overload, for a queue that is served in order. Any number of requests may wait until one of them has run
  * out of time. Then the queue is kept short, as in CoDel: a request that is refused at once costs less than one that waits and fails, and
- * little work is left when the load ends. The time is an argument. Not thread-safe.
+ * little work is left when the load ends. The time is an argument. Not thread-safe, except for {@link #appliesTo}.
  *
  * @hidden
  */
@@ -24,9 +24,9 @@ public final class QueueLimit {
   private long length;
 
   /** The wait of the request that has set the limit; 0 if there is none. */
-  private long lateAfterNanos;
+  private volatile long lateAfterNanos;
 
-  private long lastFailureNanos;
+  private volatile long lastFailureNanos;
 
   /** Returns how many requests have left the queue to be served. */
   public long served() {
@@ -53,11 +53,16 @@ public final class QueueLimit {
 
   /** Returns whether a new request may wait behind the others. Each refusal prolongs the limit. */
   public boolean admits(int waiting, long timeoutNanos, long now) {
-    if (!isLimited(now) || waiting < length || timeoutNanos / MORE_TIME > lateAfterNanos) {
+    if (waiting < length || !appliesTo(timeoutNanos, now)) {
       return true;
     }
     lastFailureNanos = now;
     return false;
+  }
+
+  /** Returns whether the queue is overloaded for requests with this timeout. */
+  public boolean appliesTo(long timeoutNanos, long now) {
+    return isLimited(now) && timeoutNanos / MORE_TIME <= lateAfterNanos;
   }
 
   /** The limit ends when no request has failed for twice the time of the short queue. */

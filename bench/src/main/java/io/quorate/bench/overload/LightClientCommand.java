@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true)
 public final class LightClientCommand implements Callable<Integer> {
   private static final long EVERY_NANOS = 5_000_000;
-  private static final long LEASE_SECONDS = 2;
+  private static final long LEASE_SECONDS = 3;
 
   @Mixin
   private BenchTarget target = new BenchTarget();
@@ -27,7 +27,7 @@ public final class LightClientCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     try (QuorateClient client = target.open();
-        Session session = client.leases().session(LEASE_SECONDS).join()) {
+        Session session = openSession(client)) {
       ArrayDeque<CompletableFuture<LightSamples.Sample>> running = new ArrayDeque<>();
       long began = System.nanoTime();
       for (long sent = 0; !System.out.checkError(); sent++) {
@@ -41,8 +41,15 @@ public final class LightClientCommand implements Callable<Integer> {
           System.out.println(running.remove().join().line());
         }
       }
-      System.err.println("lease of the light client: " + (session.isLost() ? "lost" : "kept"));
+      System.err.println(
+          "lease of the light client: " + (session.isLost() ? session.lost().join() : "kept"));
     }
     return 0;
+  }
+
+  private static Session openSession(QuorateClient client) {
+    // The first request of a process may take longer than the lease lives.
+    client.put(Bytes.utf8("a/light/0"), RequestKind.VALUE).join();
+    return client.leases().session(LEASE_SECONDS).join();
   }
 }

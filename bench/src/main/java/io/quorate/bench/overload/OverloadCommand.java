@@ -97,6 +97,7 @@ public final class OverloadCommand implements Callable<Integer> {
     try (QuorateClient client =
         QuorateClient.open(config.withTimeouts(run.dividedBy(4), run.dividedBy(4)))) {
       Flood flood = new Flood(client, kind);
+      var unusedWarmUp = flood.closedLoop(run.dividedBy(2));
       Flood.Rates capacity = flood.closedLoop(run);
       flood.drain();
       double quiet = quietP99(probe);

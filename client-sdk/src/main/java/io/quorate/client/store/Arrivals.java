@@ -39,8 +39,15 @@ final class Arrivals {
     do {
       head = newest.get();
       call.next = head;
+      call.arrivalsBefore = head == null ? 0 : head.arrivalsBefore + 1;
     } while (!newest.compareAndSet(head, call));
     return true;
+  }
+
+  /** Returns whether many requests have arrived since the last {@link #drain}. */
+  boolean isLoopBehind() {
+    StoreCall head = newest.get();
+    return head != null && head.arrivalsBefore >= RegionWindows.WINDOW_REQUESTS;
   }
 
   /** Removes the new requests, and passes them on in the order of their arrival. */

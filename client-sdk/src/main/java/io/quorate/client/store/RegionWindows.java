@@ -1,21 +1,21 @@
 package io.quorate.client.store;
 
+import io.quorate.admission.ConcurrencyLimit;
 import io.quorate.admission.QueueLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
  * Holds back the requests of a burst, so that a store receives only as many as it can finish soon. Each region has its
  * own window: one without a leader does not hold up the others. The time is an argument. Confined to the connection's
- * loop.
+ * loop, except for {@link #isOverloaded}.
  */
 final class RegionWindows {
   static final int WINDOW_REQUESTS = 1024;
-  static final int MIN_WINDOW_REQUESTS = 32;
   static final long WINDOW_BYTES = 4 << 20;
 
   /** The requests of one region. */
@@ -27,7 +27,7 @@ final class RegionWindows {
     private final ArrayDeque<StoreCall> retries = new ArrayDeque<>(0);
 
     private final QueueLimit queueLimit = new QueueLimit();
-    private int limit = WINDOW_REQUESTS;
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(WINDOW_REQUESTS);
     private int requests;
     private long bytes;
 
@@ -40,11 +40,11 @@ final class RegionWindows {
     }
 
     private boolean hasRoom() {
-      return requests < limit && bytes < WINDOW_BYTES;
+      return limit.admits(requests) && bytes < WINDOW_BYTES;
     }
   }
 
-  private final Map<Long, Window> windows = new HashMap<>();
+  private final Map<Long, Window> windows = new ConcurrentHashMap<>();
   private final Consumer<StoreCall> send;
   private final List<StoreCall> late = new ArrayList<>();
 
@@ -78,6 +78,15 @@ final class RegionWindows {
     return true;
   }
 
+  /** Returns whether the request is a new one for a region whose queue is kept short. Thread-safe. */
+  boolean isOverloaded(StoreCall call, long now) {
+    Window window = windows.get(call.regionId());
+    return window != null
+        && !call.hadItsTurn
+        && window.queueLimit.appliesTo(call.deadlineNanos() - now, now)
+        && !call.isUrgent();
+  }
+
   private void giveUp(Window window, StoreCall call, long now) {
     window.queueLimit.onLate(call.servedBefore, now - call.sinceNanos, now);
     late.add(call);
@@ -101,17 +110,15 @@ final class RegionWindows {
     window.requests--;
     window.bytes -= call.bytes;
     long latency = now - call.sinceNanos;
-    // The window follows the speed of the region, so that attempts need a quarter of their time.
-    window.limit = latency > call.timeoutNanos / 4
-        ? Math.max(MIN_WINDOW_REQUESTS, window.limit - 1)
-        : Math.min(WINDOW_REQUESTS, window.limit + 1);
+    window.limit.onEnded(latency, call.timeoutNanos);
     while (window.hasRoom() && window.waiting() > 0) {
       StoreCall next = (window.retries.isEmpty() ? window.held : window.retries).remove();
       long waited = now - next.sinceNanos;
       long left = next.deadlineNanos() - now;
       // In a queue that is always full, requests that start at their deadline would all be too
       // late.
-      if (left <= Math.min(2 * latency, waited)) {
+      if (left <= waited
+          && (left <= 2 * latency || window.queueLimit.appliesTo(left + waited, now))) {
         giveUp(window, next, now);
       } else {
         // The timeout of an attempt measures the store, not this queue.

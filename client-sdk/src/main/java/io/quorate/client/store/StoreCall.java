@@ -18,6 +18,9 @@ public abstract class StoreCall {
   @Nullable
   StoreCall next;
 
+  /** Number of new requests that waited for the loop when this one arrived. */
+  int arrivalsBefore;
+
   /** Kind and estimated size, fixed for one submission. */
   RequestKind kind = RequestKind.OTHER;
 

@@ -135,26 +135,31 @@ public final class StoreConnection implements AutoCloseable {
   }
 
   /**
-   * Submits a request. Its response or failure is handled on the loop. Only a request above the limit fails
+   * Submits a request. Its response or failure is handled on the loop. Only a request above a limit fails
    * immediately, on the caller's thread.
    */
   public void submit(StoreCall call) {
-    if (!arrivals.offer(call)) {
-      Deliveries own = new Deliveries(executor);
-      call.failed(
+    if (arrivals.isLoopBehind() && windows.isOverloaded(call, System.nanoTime())) {
+      // A loop that cannot keep up with refusing would serve nothing.
+      refuse(call, tooLate);
+    } else if (!arrivals.offer(call)) {
+      refuse(
+          call,
           new Failure.Overloaded("more than " + (Arrivals.MAX_BYTES >> 20)
-              + " MiB of requests wait for store " + store.id() + "; send fewer at a time"),
-          own);
-      own.flush();
-      return;
-    }
-    if (!woken.get() && woken.compareAndSet(false, true)) {
+              + " MiB of requests wait for store " + store.id() + "; send fewer at a time"));
+    } else if (!woken.get() && woken.compareAndSet(false, true)) {
       try {
         loop.execute(flush);
       } catch (RejectedExecutionException loopEnded) {
         rejectArrivals();
       }
     }
+  }
+
+  private void refuse(StoreCall call, Failure failure) {
+    Deliveries own = new Deliveries(executor);
+    call.failed(failure, own);
+    own.flush();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.client.txn;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.admission.ConcurrencyLimit;
 import io.quorate.admission.QueueLimit;
 import io.quorate.client.UnavailableException;
 import io.quorate.concurrent.Futures;
@@ -33,6 +34,12 @@ final class TransactionAdmission {
   final class Ticket {
     private final AtomicBoolean held = new AtomicBoolean(true);
     private volatile @Nullable CompletableFuture<Void> slow;
+    private final long timeoutNanos;
+    private volatile long startNanos = clock.getAsLong();
+
+    private Ticket(long timeoutNanos) {
+      this.timeoutNanos = timeoutNanos;
+    }
 
     void onFunctionStarted() {
       CompletableFuture<Void> timer = pause.apply(SLOW_FUNCTION_NANOS);
@@ -51,7 +58,7 @@ final class TransactionAdmission {
     void release() {
       onFunctionEnded();
       if (held.getAndSet(false)) {
-        admitNext();
+        admitAfter(this);
       }
     }
   }
@@ -61,6 +68,9 @@ final class TransactionAdmission {
 
   @GuardedBy("this")
   private final QueueLimit queueLimit = new QueueLimit();
+
+  @GuardedBy("this")
+  private final ConcurrencyLimit limit = new ConcurrencyLimit(MAX_RUNNING);
 
   @GuardedBy("this")
   private final Map<Ticket, CompletableFuture<Ticket>> waiting = new LinkedHashMap<>();
@@ -84,12 +94,12 @@ final class TransactionAdmission {
 
   /** Returns a ticket when the transaction may start. Fails as busy if too many wait, or if too little of its time remains. */
   CompletableFuture<Ticket> enter(long timeoutNanos) {
-    Ticket ticket = new Ticket();
+    Ticket ticket = new Ticket(timeoutNanos);
     CompletableFuture<Ticket> admitted = new CompletableFuture<>();
-    long since = clock.getAsLong();
+    long since = ticket.startNanos;
     long servedBefore;
     synchronized (this) {
-      if (running < MAX_RUNNING && waiting.isEmpty()) {
+      if (limit.admits(running) && waiting.isEmpty()) {
         running++;
         return CompletableFuture.completedFuture(ticket);
       }
@@ -131,9 +141,10 @@ final class TransactionAdmission {
     return true;
   }
 
-  private void admitNext() {
+  private void admitAfter(Ticket ended) {
     synchronized (this) {
       running--;
+      limit.onEnded(clock.getAsLong() - ended.startNanos, ended.timeoutNanos);
       if (admitting) {
         return;
       }
@@ -145,13 +156,14 @@ final class TransactionAdmission {
   }
 
   private synchronized Map.@Nullable Entry<Ticket, CompletableFuture<Ticket>> takeNext() {
-    if (running >= MAX_RUNNING || waiting.isEmpty()) {
+    if (!limit.admits(running) || waiting.isEmpty()) {
       admitting = false;
       return null;
     }
     running++;
     queueLimit.onServed();
     Ticket first = waiting.keySet().iterator().next();
+    first.startNanos = clock.getAsLong();
     return Map.entry(first, waiting.remove(first));
   }
 }

@@ -12,17 +12,19 @@ import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages all watches of one client. They share one stream per store, and one loop to which this class is confined
@@ -57,8 +59,12 @@ public final class WatchClient implements AutoCloseable {
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
   private final Set<WatchSession> touched = new LinkedHashSet<>();
-  private final WatchStarts<WatchSession> starts = new WatchStarts<>();
-  private List<LongConsumer> awaitingRevision = new ArrayList<>();
+  private final WatchStarts<WatchSession> starts = new WatchStarts<>(this::onLoop);
+
+  /** The request to PD that the loop sends next. Thread-safe. */
+  private final AtomicReference<@Nullable CompletableFuture<Long>> nextRevision =
+      new AtomicReference<>();
+
   private boolean stepping;
   private boolean ticking;
   /** Size of the undelivered updates of all watches in bytes. */
@@ -83,8 +89,11 @@ public final class WatchClient implements AutoCloseable {
       throw new IllegalArgumentException("the range contains no key: " + range);
     }
     WatchSession session = new WatchSession(this, range, options, listener, demand);
-    if (!onLoop(() -> begin(session))) {
-      session.end(closedNow());
+    // The revision is requested now, so that a watch that waits for its turn misses no events.
+    CompletableFuture<Long> before =
+        options.start() > 0 ? CompletableFuture.completedFuture(options.start() - 1) : current();
+    if (!starts.add(session, () -> begin(session, before))) {
+      session.reportEnd(closedNow());
     }
     return new WatchSubscription(session, session::request);
   }
@@ -96,7 +105,7 @@ public final class WatchClient implements AutoCloseable {
    */
   public record WatchSubscription(Watch watch, LongConsumer request) {}
 
-  private void begin(WatchSession session) {
+  private void begin(WatchSession session, CompletableFuture<Long> before) {
     if (closed) {
       session.end(closedNow());
       return;
@@ -106,38 +115,37 @@ public final class WatchClient implements AutoCloseable {
       ticking = true;
       later(TICK_MILLIS, this::tick);
     }
-    long start = session.options().start();
-    if (start > 0) {
-      beginInTurn(session, start);
-    } else {
-      current(now -> beginInTurn(session, now + 1));
-    }
+    var unused = before.thenAccept(revision -> session.begin(revision + 1));
   }
 
-  private void beginInTurn(WatchSession session, long first) {
-    if (!session.ended()) {
-      starts.add(session, () -> session.begin(first));
-    }
+  /** Removes a watch that waits for its turn. Returns false if it does not wait. Thread-safe. */
+  boolean withdraw(WatchSession session) {
+    return starts.withdraw(session);
   }
 
   /** Called when a store has responded to the session, or it has ended. */
   void endTurn(WatchSession session) {
-    if (starts.remove(session)) {
-      onLoop(starts::startWaiting);
-    }
+    starts.endTurn(session);
   }
 
-  /** Requests PD's current revision, and retries until a response arrives. A burst of calls shares one request. */
-  void current(LongConsumer then) {
-    awaitingRevision.add(then);
-    if (awaitingRevision.size() == 1) {
-      onLoop(this::requestRevision);
+  /**
+   * Requests PD's current revision, and retries until a response arrives. A burst of calls shares one request, which is sent after all
+   * of them. Thread-safe. The future completes on the loop, or never if the client is closed.
+   */
+  CompletableFuture<Long> current() {
+    CompletableFuture<Long> fresh = new CompletableFuture<>();
+    CompletableFuture<Long> shared = nextRevision.compareAndExchange(null, fresh);
+    if (shared != null) {
+      return shared;
     }
+    onLoop(() -> {
+      nextRevision.set(null);
+      requestRevision(fresh);
+    });
+    return fresh;
   }
 
-  private void requestRevision() {
-    List<LongConsumer> callers = awaitingRevision;
-    awaitingRevision = new ArrayList<>();
+  private void requestRevision(CompletableFuture<Long> revision) {
     var unused = context
         .placement()
         .oracle()
@@ -147,9 +155,9 @@ public final class WatchClient implements AutoCloseable {
             return;
           }
           if (state != null) {
-            callers.forEach(then -> then.accept(state.revision()));
+            revision.complete(state.revision());
           } else {
-            later(ORACLE_PAUSE_MILLIS, () -> callers.forEach(this::current));
+            later(ORACLE_PAUSE_MILLIS, () -> requestRevision(revision));
           }
         }));
   }
@@ -272,6 +280,7 @@ public final class WatchClient implements AutoCloseable {
   /** Ends all watches. Thread-safe. */
   @Override
   public void close() {
+    starts.close().forEach(session -> session.reportEnd(closedNow()));
     onLoop(() -> {
       closed = true;
       for (WatchSession session : List.copyOf(sessions)) {

@@ -136,7 +136,9 @@ final class WatchSession implements Watch {
   @Override
   public void close() {
     delivery.end(null);
-    if (!client.onLoop(() -> end(null))) {
+    if (client.withdraw(this)) {
+      reportEnd(null);
+    } else if (!client.onLoop(() -> end(null))) {
       end(null);
     }
   }
@@ -279,7 +281,7 @@ final class WatchSession implements Watch {
     if (progressWanted && !awaitsOracle && !progress.isPending()) {
       progressWanted = false;
       awaitsOracle = true;
-      client.current(current -> {
+      var unused = client.current().thenAccept(current -> {
         awaitsOracle = false;
         progress.request(current);
         client.touch(this);
@@ -336,6 +338,11 @@ final class WatchSession implements Watch {
     regionWatches.values().forEach(RegionWatch::leave);
     regionWatches.clear();
     client.forget(this, counted);
+    reportEnd(cause);
+  }
+
+  /** Reports the end to the user. This is all that a watch needs which has never had its turn. Thread-safe. */
+  void reportEnd(@Nullable Throwable cause) {
     delivery.end(cause);
     client.callbacks().execute(() -> {
       if (cause == null) {

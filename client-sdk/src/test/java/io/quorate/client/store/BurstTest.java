@@ -2,11 +2,13 @@ package io.quorate.client.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admission.ConcurrencyLimit;
 import io.quorate.admission.QueueLimit;
 import io.quorate.client.retry.Failure;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BurstTest {
@@ -121,6 +123,9 @@ class BurstTest {
     windows.add(refused, 10 * SECOND);
     windows.add(retry, 10 * SECOND);
 
+    assertThat(List.of(refused, retry, new Call(1, 1, true), new Call(2, 1, false)))
+        .filteredOn(call -> windows.isOverloaded(call, 10 * SECOND))
+        .containsExactly(refused);
     assertThat(windows.takeLate()).containsExactly(late, refused);
     assertThat(windows.takeHeld()).hasSize(QueueLimit.MIN_LENGTH + 1).startsWith(retry);
   }
@@ -133,7 +138,7 @@ class BurstTest {
     for (int i = 0; i < RegionWindows.WINDOW_REQUESTS; i++) {
       windows.ended(sent.remove(), SECOND / 2);
     }
-    assertThat(sent).hasSize(RegionWindows.MIN_WINDOW_REQUESTS);
+    assertThat(sent).hasSize(ConcurrencyLimit.MIN);
   }
 
   @Test
@@ -155,6 +160,20 @@ class BurstTest {
     assertThat(arrivals.offer(new Call(1, 1, true))).isTrue();
     arrivals.ended(huge);
     assertThat(arrivals.offer(new Call(1, 1, false))).isTrue();
+  }
+
+  @Test
+  void callersSeeWhenTheLoopIsBehind() {
+    Arrivals arrivals = new Arrivals(1);
+    for (int i = 0; i <= RegionWindows.WINDOW_REQUESTS; i++) {
+      assertThat(arrivals.isLoopBehind()).isFalse();
+      arrivals.offer(new Call(1, 1, false));
+    }
+    assertThat(arrivals.isLoopBehind()).isTrue();
+
+    arrivals.drain(sent::add);
+    arrivals.offer(sent.getLast());
+    assertThat(arrivals.isLoopBehind()).isFalse();
   }
 
   @Test

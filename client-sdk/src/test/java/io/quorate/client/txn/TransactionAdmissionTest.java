@@ -2,6 +2,7 @@ package io.quorate.client.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.admission.ConcurrencyLimit;
 import io.quorate.admission.QueueLimit;
 import io.quorate.client.UnavailableException;
 import io.quorate.concurrent.Futures;
@@ -73,6 +74,19 @@ class TransactionAdmissionTest {
     assertThat(admission.enter(10 * SECOND).handle((ticket, failure) -> Futures.cause(failure)))
         .isCompletedWithValueMatching(
             cause -> cause instanceof UnavailableException refused && refused.isBusy());
+  }
+
+  @Test
+  void fewerRunAfterTheyNeededMuchOfTheirTimeout() {
+    now += SECOND / 2;
+    running.forEach(TransactionAdmission.Ticket::release);
+
+    List<CompletableFuture<TransactionAdmission.Ticket>> next =
+        running.stream().map(any -> admission.enter(SECOND)).toList();
+    assertThat(next).filteredOn(CompletableFuture::isDone).hasSize(ConcurrencyLimit.MIN);
+
+    next.get(0).join().release();
+    assertThat(next).filteredOn(CompletableFuture::isDone).hasSize(ConcurrencyLimit.MIN + 2);
   }
 
   @Test

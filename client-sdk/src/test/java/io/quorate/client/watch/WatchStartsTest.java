@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class WatchStartsTest {
   private static final int WINDOW = WatchStarts.WINDOW;
 
-  private final WatchStarts<Integer> starts = new WatchStarts<>();
+  private final WatchStarts<Integer> starts = new WatchStarts<>(Runnable::run);
   private final List<Integer> begun = new ArrayList<>();
 
   private void add(int watches) {
@@ -20,10 +20,34 @@ class WatchStartsTest {
   @Test
   void aResponseStartsTheNextWatchThatIsStillOpen() {
     add(WINDOW + 3);
-    assertThat(starts.remove(WINDOW)).isFalse();
-    assertThat(starts.remove(0)).isTrue();
-    starts.startWaiting();
+    assertThat(starts.withdraw(WINDOW)).isTrue();
+    assertThat(starts.withdraw(0)).isFalse();
+    starts.endTurn(0);
+
     assertThat(begun).hasSize(WINDOW + 1).endsWith(WINDOW + 1);
+  }
+
+  @Test
+  void aFloodCostsTheLoopOneTask() {
+    List<Runnable> tasks = new ArrayList<>();
+    WatchStarts<Integer> flooded = new WatchStarts<>(tasks::add);
+    IntStream.range(0, WINDOW).forEach(i -> flooded.add(i, () -> begun.add(i)));
+    tasks.remove(0).run();
+    flooded.add(WINDOW, () -> begun.add(WINDOW));
+    flooded.withdraw(WINDOW);
+
+    assertThat(tasks).isEmpty();
+    assertThat(begun).hasSize(WINDOW);
+  }
+
+  @Test
+  void noWatchWaitsOrBeginsAfterTheClose() {
+    add(WINDOW + 1);
+
+    assertThat(starts.close()).containsExactly(WINDOW);
+    assertThat(starts.add(-1, () -> begun.add(-1))).isFalse();
+    starts.tick();
+    assertThat(begun).hasSize(WINDOW);
   }
 
   @Test
