@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  */
 final class RegionWindows {
   static final int WINDOW_REQUESTS = 1024;
+  static final int STORE_REQUESTS = 2048;
   static final long WINDOW_BYTES = 4 << 20;
 
   /** The requests of one region. */
@@ -38,15 +39,16 @@ final class RegionWindows {
     private int waiting() {
       return retries.size() + held.size();
     }
-
-    private boolean hasRoom() {
-      return limit.admits(requests) && bytes < WINDOW_BYTES;
-    }
   }
 
   private final Map<Long, Window> windows = new ConcurrentHashMap<>();
   private final Consumer<StoreCall> send;
   private final List<StoreCall> late = new ArrayList<>();
+
+  /** All regions of a store share its queue, so their windows also have a common limit. */
+  private final ConcurrencyLimit storeLimit = new ConcurrencyLimit(STORE_REQUESTS);
+
+  private int storeRequests;
 
   /** @param send receives each request when it may be sent */
   RegionWindows(Consumer<StoreCall> send) {
@@ -62,7 +64,7 @@ final class RegionWindows {
       return false;
     }
     Window window = windows.computeIfAbsent(call.regionId(), Window::new);
-    if (window.waiting() == 0 && window.hasRoom()) {
+    if (window.waiting() == 0 && hasRoom(window)) {
       admit(window, call);
       return false;
     }
@@ -87,12 +89,19 @@ final class RegionWindows {
         && !call.isUrgent();
   }
 
+  private boolean hasRoom(Window window) {
+    return window.bytes < WINDOW_BYTES
+        && window.limit.admits(window.requests)
+        && (window.requests < ConcurrencyLimit.MIN || storeLimit.admits(storeRequests));
+  }
+
   private void giveUp(Window window, StoreCall call, long now) {
     window.queueLimit.onLate(call.servedBefore, now - call.sinceNanos, now);
     late.add(call);
   }
 
   private void admit(Window window, StoreCall call) {
+    storeRequests++;
     window.requests++;
     window.bytes += call.bytes;
     call.window = window;
@@ -107,11 +116,13 @@ final class RegionWindows {
       return;
     }
     call.window = null;
+    storeRequests--;
     window.requests--;
     window.bytes -= call.bytes;
     long latency = now - call.sinceNanos;
+    storeLimit.onEnded(latency, call.timeoutNanos);
     window.limit.onEnded(latency, call.timeoutNanos);
-    while (window.hasRoom() && window.waiting() > 0) {
+    while (hasRoom(window) && window.waiting() > 0) {
       StoreCall next = (window.retries.isEmpty() ? window.held : window.retries).remove();
       long waited = now - next.sinceNanos;
       long left = next.deadlineNanos() - now;

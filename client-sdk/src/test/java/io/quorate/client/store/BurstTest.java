@@ -142,6 +142,20 @@ class BurstTest {
   }
 
   @Test
+  void regionsShareTheWindowOfTheirStoreAndEachKeepsAMinimum() {
+    int requests = 3 * RegionWindows.WINDOW_REQUESTS;
+    for (int i = 0; i < requests; i++) {
+      add(i / RegionWindows.WINDOW_REQUESTS, 1, false);
+    }
+    assertThat(sent).hasSize(RegionWindows.STORE_REQUESTS + ConcurrencyLimit.MIN);
+
+    for (int i = 0; i < requests; i++) {
+      windows.ended(sent.remove(), 0);
+    }
+    assertThat(windows.takeHeld()).isEmpty();
+  }
+
+  @Test
   void aHeldRequestEndsAtItsDeadline() {
     add(1, FULL, false);
     Call held = add(1, 1, false);

@@ -1,8 +1,12 @@
 package io.quorate.store.serve;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.admission.FairGate;
 import io.quorate.admission.Ticket;
 import io.quorate.proto.Request;
+import io.quorate.raft.mailbox.LocalRunQueue;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,12 @@ final class StreamAdmission {
 
   /** Requests that wait in the gate or for the event loop. Later ones must not pass them. */
   private final AtomicInteger deferred = new AtomicInteger();
+
+  private record Deferred(Request request, long since, Next next) {}
+
+  /** Requests that have passed the gate. They start together, so that they share log entries and rounds of reads. */
+  @GuardedBy("this")
+  private List<Deferred> admitted = new ArrayList<>();
 
   StreamAdmission(FairGate gate, Executor loop, LongSupplier clock) {
     this.clock = clock;
@@ -62,15 +72,34 @@ final class StreamAdmission {
   }
 
   void defer(Ticket ticket, Request request, Next next) {
-    long since = clock.getAsLong();
+    Deferred waiting = new Deferred(request, clock.getAsLong(), next);
     deferred.incrementAndGet();
-    gate.enqueue(ticket, () -> {
-      try {
-        loop.execute(() -> resume(request, since, next));
-      } catch (RejectedExecutionException connectionClosed) {
-        next.drop();
+    gate.enqueue(ticket, () -> onAdmitted(waiting));
+  }
+
+  /** Runs on any thread. */
+  private void onAdmitted(Deferred request) {
+    synchronized (this) {
+      admitted.add(request);
+      if (admitted.size() > 1) {
+        return;
       }
-    });
+    }
+    try {
+      loop.execute(() -> LocalRunQueue.handle(this::resumeAdmitted));
+    } catch (RejectedExecutionException connectionClosed) {
+      takeAdmitted().forEach(each -> each.next().drop());
+    }
+  }
+
+  private synchronized List<Deferred> takeAdmitted() {
+    List<Deferred> taken = admitted;
+    admitted = new ArrayList<>();
+    return taken;
+  }
+
+  private void resumeAdmitted() {
+    takeAdmitted().forEach(each -> resume(each.request(), each.since(), each.next()));
   }
 
   private void resume(Request request, long since, Next next) {

@@ -22,6 +22,12 @@ class StreamAdmissionTest {
   private void waitFor(long millis) {
     Ticket full = new Ticket("a", 4096);
     assertThat(admission.tryEnter(full)).isTrue();
+    defer();
+    now += TimeUnit.MILLISECONDS.toNanos(millis);
+    gate.leave(full, 0);
+  }
+
+  private void defer() {
     Request request = Request.newBuilder().setTimeoutMs(800).build();
     admission.defer(new Ticket("a", 0), request, new StreamAdmission.Next() {
       @Override
@@ -34,8 +40,16 @@ class StreamAdmissionTest {
         outcome = "dropped";
       }
     });
-    now += TimeUnit.MILLISECONDS.toNanos(millis);
-    gate.leave(full, 0);
+  }
+
+  @Test
+  void admittedRequestsStartTogetherAndInOrder() {
+    waitFor(300);
+    defer();
+    loop.remove().run();
+
+    assertThat(loop).isEmpty();
+    assertThat(outcome).isEqualTo("800 ms left");
   }
 
   @Test
