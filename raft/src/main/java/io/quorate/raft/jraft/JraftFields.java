@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.storage.impl.LogManagerImpl;
 import com.alipay.sofa.jraft.util.RepeatedTimer;
+import com.alipay.sofa.jraft.util.SignalHelper;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.alipay.sofa.jraft.util.Utils;
@@ -63,6 +64,8 @@ public final class JraftFields {
       field(ReplicatorGroupImpl.class, "commonOptions", ReplicatorOptions.class);
   private static final Field HAS_SUCCEEDED = field(Replicator.class, "hasSucceeded", boolean.class);
   private static final Field REPLICATOR_LOCK = field(ThreadId.class, "lock", ReentrantLock.class);
+  private static final Field SIGNAL_ACCESSOR =
+      field(SignalHelper.class, "SIGNAL_ACCESSOR", Object.class);
   private static final Method REGISTER_CHANGE = method(
       NodeImpl.class,
       "unsafeRegisterConfChange",
@@ -175,6 +178,24 @@ public final class JraftFields {
     return POOLS.stream()
         .map(pool -> (ThreadPoolExecutor) get(pool, pool.getDeclaringClass()))
         .toList();
+  }
+
+  /** Makes jraft assume that the JVM has no signals. The field is static and final, so only {@code Unsafe} can clear it. */
+  static void disableSignals() {
+    if (!SignalHelper.supportSignal()) {
+      return;
+    }
+    Class<?> type = type("sun.misc.Unsafe");
+    Object unsafe = get(field(type, "theUnsafe", type), type);
+    try {
+      Object base = method(type, "staticFieldBase", Field.class).invoke(unsafe, SIGNAL_ACCESSOR);
+      Object offset =
+          method(type, "staticFieldOffset", Field.class).invoke(unsafe, SIGNAL_ACCESSOR);
+      method(type, "putObjectVolatile", Object.class, long.class, Object.class)
+          .invoke(unsafe, base, offset, null);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(SIGNAL_ACCESSOR + " is not accessible", e);
+    }
   }
 
   private static Class<?> type(String name) {

@@ -29,6 +29,8 @@ public final class JraftPatches {
     }
     DisruptorGuard.check();
     try {
+      // The first node would take SIGUSR2, with which the JVM suspends threads for Flight Recorder.
+      JraftFields.disableSignals();
       JraftThreads.adopt();
     } catch (ExceptionInInitializerError e) {
       throw new IllegalStateException("unsupported version of jraft: " + e.getCause(), e);
