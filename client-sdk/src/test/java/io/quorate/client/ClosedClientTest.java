@@ -121,6 +121,7 @@ class ClosedClientTest {
     calls.put("timeToLive", () -> leases.timeToLive(1, true));
     calls.put("keysWithin", () -> leases.keysWithin(1, List.of(RANGE)));
     calls.put("list", leases::list);
+    calls.put("listByExpiry", leases::listByExpiry);
     calls.put("keepAliveOnce", () -> leases.keepAliveOnce(1));
     calls.put("keepAlive", () -> leases.keepAlive(1));
     calls.put("hold", () -> leases.hold(1, TIMEOUT));

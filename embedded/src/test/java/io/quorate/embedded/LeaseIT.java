@@ -3,6 +3,9 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.quorate.client.Compare;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.PutOptions;
@@ -16,6 +19,9 @@ import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
+import io.quorate.proto.etcd.LeaseGrantRequest;
+import io.quorate.proto.etcd.LeaseGrpc;
+import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.RegionHost;
 import java.time.Duration;
@@ -137,6 +143,30 @@ class LeaseIT {
         "etcdserver: requested lease not found",
         client.put(key("whole", 1), VALUE, PutOptions.DEFAULT.withLease(lease.id())));
     assertThat(alive("whole")).isZero();
+  }
+
+  @Test
+  void etcdsApiListsLeasesByExpiry() {
+    // In three regions, and in neither the order of their ids nor that of their grants.
+    List<Long> byExpiry = List.of(0x7eL << 56, 902L, 0x20L << 56, 901L);
+    ManagedChannel channel = Grpc.newChannelBuilder(
+            cluster.storeAddress(1), InsecureChannelCredentials.create())
+        .build();
+    try {
+      LeaseGrpc.LeaseBlockingStub etcd = LeaseGrpc.newBlockingStub(channel);
+      for (int i : List.of(2, 0, 3, 1)) {
+        var unused = etcd.leaseGrant(LeaseGrantRequest.newBuilder()
+            .setID(byExpiry.get(i))
+            .setTTL(1_000L * (i + 1))
+            .build());
+      }
+      assertThat(etcd.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
+          .extracting(lease -> lease.getID())
+          .containsSubsequence(byExpiry);
+      byExpiry.forEach(id -> client.leases().revoke(id).join());
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -222,10 +223,18 @@ public final class LeaseClient {
 
   /** Returns the ids of all leases in unsigned order, including those that are being revoked. */
   public CompletableFuture<List<Long>> list() {
-    return publish(pages(LeaseKeys.ALL, this::listPage));
+    return publish(pages(LeaseKeys.ALL, this::listPage)
+        .thenApply(all -> all.stream().map(ListedLease::id).toList()));
   }
 
-  private LeaseCalls.Ask<Page<Long>> listPage(KeyRange part) {
+  /** Same as {@link #list}, but the lease that expires next is the first. */
+  public CompletableFuture<List<Long>> listByExpiry() {
+    return publish(pages(LeaseKeys.ALL, this::listPage)
+        .thenApply(all ->
+            all.stream().sorted(ListedLease.BY_EXPIRY).map(ListedLease::id).toList()));
+  }
+
+  private LeaseCalls.Ask<Page<ListedLease>> listPage(KeyRange part) {
     LeaseListRequest body =
         LeaseListRequest.newBuilder().setRange(Wire.range(part)).setLimit(PAGE).build();
     return new LeaseCalls.Ask<>(
@@ -238,7 +247,8 @@ public final class LeaseClient {
         response -> {
           List<Long> ids = response.getLeaseList().getIdsList();
           return new Page<>(
-              ids,
+              ListedLease.of(
+                  response.getLeaseList(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime())),
               response.getLeaseList().getMore()
                   ? LeaseKeys.of(ids.get(ids.size() - 1)).next()
                   : Bytes.EMPTY);

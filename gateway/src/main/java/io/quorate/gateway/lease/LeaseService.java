@@ -115,7 +115,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> responseObserver) {
     UnaryResponder.send(
         responseObserver,
-        () -> client.leases().list().thenCombine(now(), (ids, now) -> {
+        () -> client.leases().listByExpiry().thenCombine(now(), (ids, now) -> {
           LeaseLeasesResponse.Builder response =
               LeaseLeasesResponse.newBuilder().setHeader(headers.at(now.revision()));
           ids.forEach(id -> response.addLeasesBuilder().setID(id));

@@ -342,11 +342,15 @@ public final class LeaseExpiryTracker {
    * lease does not exist.
    */
   public long secondsLeft(long id, long now) {
+    return leases.containsKey(id) ? millisLeft(id, now) / 1000 : -1;
+  }
+
+  /** Returns the remaining milliseconds, rounded down; 0 if the lease has ended. */
+  long millisLeft(long id, long now) {
     Entry entry = leases.get(id);
-    if (entry == null) {
-      return -1;
-    }
-    return entry.state == State.REVOKING ? 0 : Math.max(0, (entry.deadline - ceil(now)) / 1000);
+    return entry == null || entry.state == State.REVOKING
+        ? 0
+        : Math.max(0, entry.deadline - ceil(now));
   }
 
   /** Returns the record of the lease in the log; null if this region does not own the lease. */

@@ -354,7 +354,7 @@ public final class LeaseLoop {
         response.setLeaseTimeToLive(
             LeaseMessages.timeToLive(led.lease(id), led.secondsLeft(id, context.now())));
       }
-      case LEASE_LIST -> response.setLeaseList(list(message));
+      case LEASE_LIST -> response.setLeaseList(list(led, message));
       case LEASE_KEYS ->
         response = LeaseKeyListing.read(
             store,
@@ -449,13 +449,17 @@ public final class LeaseLoop {
     }
   }
 
-  private LeaseListResponse list(Request message) {
+  private LeaseListResponse list(LeaseExpiryTracker led, Request message) {
     int limit = limit(message.getLeaseList().getLimit());
     KeyRange range = Wire.range(message.getLeaseList().getRange());
     List<LeaseRecord> found = store.ownedLeases(range, limit + 1);
     LeaseListResponse.Builder response =
         LeaseListResponse.newBuilder().setMore(found.size() > limit);
-    found.stream().limit(limit).forEach(lease -> response.addIds(lease.id()));
+    long now = context.now();
+    for (LeaseRecord lease : found.subList(0, Math.min(limit, found.size()))) {
+      response.addIds(lease.id()).addGrantRevisions(lease.grantRevision());
+      response.addRemainingMs(led.millisLeft(lease.id(), now));
+    }
     return response.build();
   }
 
