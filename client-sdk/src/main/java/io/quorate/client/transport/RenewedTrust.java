@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +22,16 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * restart. Existing connections stay open. Server names are verified as usual. Owned by its credentials. Thread-safe.
  */
 final class RenewedTrust extends X509ExtendedTrustManager {
+  /** Type of a subject alternative name (RFC 5280). */
+  private static final int DNS_NAME = 2;
+
   private final Path file;
   private final Optional<Path> alsoTrusted;
   private final AdvancedTlsX509TrustManager current =
       AdvancedTlsX509TrustManager.newBuilder().build();
+  private final AdvancedTlsX509TrustManager withoutName = AdvancedTlsX509TrustManager.newBuilder()
+      .setVerification(AdvancedTlsX509TrustManager.Verification.CERTIFICATE_ONLY_VERIFICATION)
+      .build();
   private final RenewedFiles renewed;
 
   /**
@@ -50,6 +57,7 @@ final class RenewedTrust extends X509ExtendedTrustManager {
       }
     }
     current.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
+    withoutName.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
   }
 
   @Override
@@ -63,7 +71,25 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
     renewed.check();
-    current.checkServerTrusted(chain, authType, engine);
+    String host = engine == null ? null : engine.getPeerHost();
+    if (host != null && host.contains("_")) {
+      // The JDK refuses such a name, whatever the certificate contains.
+      requireName(chain[0], host);
+      withoutName.checkServerTrusted(chain, authType, engine);
+    } else {
+      current.checkServerTrusted(chain, authType, engine);
+    }
+  }
+
+  private static void requireName(X509Certificate certificate, String host)
+      throws CertificateException {
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    if (names == null
+        || names.stream()
+            .noneMatch(name -> name.get(0).equals(DNS_NAME)
+                && host.equalsIgnoreCase(name.get(1).toString()))) {
+      throw new CertificateException("No subject alternative DNS name matching " + host + " found");
+    }
   }
 
   @Override

@@ -7,6 +7,8 @@ import static io.quorate.client.transport.TlsSamples.sample;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Grpc;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.quorate.proto.PlacementServiceGrpc;
 import java.nio.charset.StandardCharsets;
@@ -107,5 +109,29 @@ class TlsFilesTest {
     Status status = Status.UNIMPLEMENTED.withDescription(
         "Method not found: " + PlacementServiceGrpc.getMembersMethod().getFullMethodName());
     assertThat(ConnectionHints.explain(status, /* tls= */ false)).contains("port of a store");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "app_store_1, underscore, true",
+    "app_store_2, underscore, false",
+    "app_store_1, rsa, false"
+  })
+  void aNameWithAnUnderscoreIsVerified(String host, String trusted, boolean accepted)
+      throws Exception {
+    TlsConfig.Identity named = new TlsConfig.Identity(sample("underscore.crt"), sample("ec.key"));
+    Server server = TlsSamples.listen(
+        new ListenerTls(named, Optional.empty(), /* demanding= */ false).credentials());
+    try {
+      assertThat(connects(Grpc.newChannelBuilderForAddress(
+                  "127.0.0.1",
+                  server.getPort(),
+                  new TlsConfig(authority(trusted), Optional.empty()).credentials())
+              .overrideAuthority(host)
+              .build()))
+          .isEqualTo(accepted);
+    } finally {
+      server.shutdownNow();
+    }
   }
 }
