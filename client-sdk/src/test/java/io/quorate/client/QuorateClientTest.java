@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -493,5 +494,16 @@ class QuorateClientTest {
     Awaitility.await()
         .until(() -> Thread.getAllStackTraces().keySet().stream()
             .noneMatch(thread -> thread.getName().startsWith("quorate-client")));
+  }
+
+  @Test
+  void anExceptionOnTheEventLoopFailsItsRequest() {
+    // The address is parsed when the route has arrived.
+    cluster.leaderOf("a").announce(70_000);
+    assertThat(client.put(key("a"), key("1")))
+        .failsWithin(Duration.ofSeconds(50))
+        .withThrowableOfType(ExecutionException.class)
+        .withCauseInstanceOf(UnavailableException.class)
+        .withMessageContaining("70000");
   }
 }

@@ -47,4 +47,12 @@ final class CallFailures {
         .setMessage(error.text())
         .build());
   }
+
+  /** Returns the failure of a request whose processing in the client threw an exception. */
+  static QuorateException unexpected(RuntimeException thrown) {
+    QuorateException failure =
+        new UnavailableException("the request failed in the client: " + thrown);
+    failure.addSuppressed(thrown);
+    return failure;
+  }
 }

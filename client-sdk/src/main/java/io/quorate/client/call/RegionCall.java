@@ -252,6 +252,23 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected void answered(Response response, Deliveries deliveries) {
+    try {
+      handle(response, deliveries);
+    } catch (RuntimeException e) {
+      abort(e, deliveries);
+    }
+  }
+
+  /** Ends the call after an exception. Its connection has released it, and must go on with the other calls. */
+  private void abort(RuntimeException thrown, Deliveries deliveries) {
+    fail(
+        operation.writes()
+            ? new OutcomeUnknownException("the outcome of the write is unknown: " + thrown)
+            : CallFailures.unexpected(thrown),
+        deliveries);
+  }
+
+  private void handle(Response response, Deliveries deliveries) {
     Response.BodyCase body = response.getBodyCase();
     client.observeRevision(response.getRevision());
     if (body == operation.responseType()) {
@@ -297,7 +314,11 @@ final class RegionCall<T> extends StoreCall implements Runnable {
 
   @Override
   protected void failed(Failure failure, Deliveries deliveries) {
-    client.failed(this, failure, deliveries);
+    try {
+      client.failed(this, failure, deliveries);
+    } catch (RuntimeException e) {
+      abort(e, deliveries);
+    }
   }
 
   private void finish(Deliveries deliveries) {

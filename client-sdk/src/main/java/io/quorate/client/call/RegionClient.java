@@ -139,11 +139,11 @@ public final class RegionClient {
       call.trace(config.tracer());
     }
     if (limits.admits(operation)) {
-      startUnlessClosed(call);
+      start(call);
     } else {
       var unused = limits.admit(operation, deadlineNanos).whenComplete((open, failure) -> {
         if (failure == null) {
-          startUnlessClosed(call);
+          start(call);
         } else {
           reject(
               call,
@@ -152,15 +152,6 @@ public final class RegionClient {
       });
     }
     return call.future();
-  }
-
-  private void startUnlessClosed(RegionCall<?> call) {
-    try {
-      start(call);
-    } catch (RejectedExecutionException loopHasEnded) {
-      parked.remove(call);
-      reject(call, closedNow());
-    }
   }
 
   /** Splits a range into one piece per region. Loads missing routes first. */
@@ -209,8 +200,18 @@ public final class RegionClient {
     return bounded;
   }
 
-  /** Sends the next attempt of a call. */
+  /** Sends the next attempt of a call. Never throws: the call has no timer yet that would end it. */
   public void start(RegionCall<?> call) {
+    try {
+      send(call);
+    } catch (RuntimeException e) {
+      parked.remove(call);
+      reject(
+          call, e instanceof RejectedExecutionException ? closedNow() : CallFailures.unexpected(e));
+    }
+  }
+
+  private void send(RegionCall<?> call) {
     if (closed) {
       reject(call, closedNow());
       return;

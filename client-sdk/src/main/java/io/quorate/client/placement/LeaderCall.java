@@ -65,7 +65,19 @@ final class LeaderCall<Q, A> {
 
   void start() {
     open.add(this);
-    attempt();
+    guarded(this::attempt);
+  }
+
+  /** Fails the call if a step throws. Between its attempts it has no timer that would end it. */
+  private void guarded(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      fail(new PlacementException(
+          PlacementError.Code.UNAVAILABLE,
+          "the request failed in the client: " + e,
+          outcomeUnknown));
+    }
   }
 
   void fail(PlacementException failure) {
@@ -77,16 +89,18 @@ final class LeaderCall<Q, A> {
     if (result.isDone()) {
       return;
     }
-    var unused = finder.leader().whenComplete((leader, failure) -> {
-      if (failure instanceof PlacementException known
-          && known.code() == PlacementError.Code.WRONG_CLUSTER) {
-        fail(known);
-      } else if (failure != null) {
-        again(String.valueOf(failure.getMessage()));
-      } else {
-        request(leader);
-      }
-    });
+    var unused = finder
+        .leader()
+        .whenComplete((leader, failure) -> guarded(() -> {
+          if (failure instanceof PlacementException known
+              && known.code() == PlacementError.Code.WRONG_CLUSTER) {
+            fail(known);
+          } else if (failure != null) {
+            again(String.valueOf(failure.getMessage()));
+          } else {
+            request(leader);
+          }
+        }));
   }
 
   private void request(Endpoint leader) {
@@ -98,7 +112,7 @@ final class LeaderCall<Q, A> {
     long timeout = config.timeoutNanos(failures);
     var unused = Unary.call(
             finder.channel(leader), method, request.get(), Math.min(remaining, timeout), trace)
-        .whenComplete((response, failure) -> {
+        .whenComplete((response, failure) -> guarded(() -> {
           if (failure != null) {
             Status status = Status.fromThrowable(failure);
             Optional<AuthError> denied = AuthError.of(String.valueOf(status.getDescription()))
@@ -119,7 +133,7 @@ final class LeaderCall<Q, A> {
           } else {
             evaluate(leader, response);
           }
-        });
+        }));
   }
 
   private void evaluate(Endpoint leader, A response) {
@@ -154,7 +168,7 @@ final class LeaderCall<Q, A> {
               + config.requestTimeout().toMillis() + " ms; last: " + lastFailure,
           outcomeUnknown));
     } else if (!result.isDone()) {
-      var unused = loop.schedule(this::attempt, pause, TimeUnit.MILLISECONDS);
+      var unused = loop.schedule(() -> guarded(this::attempt), pause, TimeUnit.MILLISECONDS);
     }
   }
 }
