@@ -41,7 +41,7 @@ final class StoreOptions {
       paramLabel = "TIME",
       defaultValue = "200ms",
       description =
-          "Interval of Raft heartbeats, at most a third of the election timeout. Default: ${DEFAULT-VALUE}.")
+          "Interval of Raft heartbeats, rounded up to a whole fraction of the election timeout, at most a third. Default: ${DEFAULT-VALUE}.")
   private Duration heartbeat = Duration.ZERO;
 
   @Option(
@@ -82,7 +82,7 @@ final class StoreOptions {
       paramLabel = "N",
       defaultValue = "16384",
       description =
-          "Maximum number of concurrent requests per client connection. Further requests are rejected as 'busy'. Default: ${DEFAULT-VALUE}.")
+          "Maximum number of concurrent requests per connection of the SDK. Further requests are rejected as 'busy'. Default: ${DEFAULT-VALUE}.")
   private int maxStreamRequests;
 
   @Option(
@@ -90,7 +90,7 @@ final class StoreOptions {
       paramLabel = "SIZE",
       converter = Quantities.Size.class,
       description =
-          "Maximum total size of concurrent requests. Further requests are rejected as 'busy'. Default: 64MiB, at most a third of the heap.")
+          "Maximum total size of concurrent requests, up to a seventh of --request-memory. Further requests are rejected as 'busy'. Default: 64MiB, at most a third of the heap.")
   private @Nullable Long maxQueuedBytes;
 
   @Mixin

@@ -71,7 +71,7 @@ public enum Setting {
       "64",
       1,
       10_000,
-      "Maximum number of snapshots that a store sends or receives concurrently."),
+      "Maximum number of snapshots that are scheduled for one store. It sends four and receives four at a time."),
   MAX_PENDING_PEER_COUNT(
       "max-pending-peer-count",
       Kind.COUNT,
