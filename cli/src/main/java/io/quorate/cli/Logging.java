@@ -1,10 +1,14 @@
 package io.quorate.cli;
 
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** Configures the logs on stderr: server processes log their work, client commands only errors. */
 final class Logging {
@@ -34,6 +38,10 @@ final class Logging {
   /** Logs a stack trace for each name that does not resolve. The failed connection is reported anyway. */
   private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
+  /** Warns with a stack trace when a client cancels a call or disconnects while a response is written. */
+  private static final Logger STREAMS =
+      Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+
   private Logging() {}
 
   /** Configures the loggers. Must be called before the first one is created. */
@@ -42,6 +50,7 @@ final class Logging {
     CONNECTIONS.setLevel(Level.WARNING);
     CHANNELS.setFilter(
         record -> !String.valueOf(record.getMessage()).contains("Failed to resolve name"));
+    STREAMS.setFilter(record -> !isDisconnection(record.getThrown()));
     CALLS.setFilter(record -> !(record.getThrown() instanceof StatusRuntimeException));
     String wanted = System.getenv("QUORATE_LOG");
     if (wanted != null && !wanted.isBlank()) {
@@ -56,5 +65,12 @@ final class Logging {
         System.setProperty("slf4j.internal.verbosity", "WARN");
       }
     }
+  }
+
+  private static boolean isDisconnection(@Nullable Throwable thrown) {
+    return thrown != null
+        && (thrown instanceof IOException
+            || (thrown instanceof Http2Exception http2 && http2.error() == Http2Error.STREAM_CLOSED)
+            || isDisconnection(thrown.getCause()));
   }
 }

@@ -3,7 +3,10 @@ package io.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Error;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -48,5 +51,23 @@ class LoggingTest {
     assertThat(logged.toString(StandardCharsets.UTF_8))
         .contains(" ERROR Sample region=7 failed", "IllegalStateException: cause")
         .doesNotContain("hidden");
+  }
+
+  @Test
+  void aClientThatDisconnectsLeavesNoStackTrace() throws ClassNotFoundException {
+    Logging.configure(List.of());
+    Logger streams = Logger.getLogger(
+        Class.forName("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler").getName());
+    assertThat(isReported(
+            streams,
+            Http2Exception.streamError(
+                3, Http2Error.STREAM_CLOSED, "Stream closed before write could take place")))
+        .isFalse();
+    assertThat(isReported(
+            streams,
+            Http2Exception.streamError(
+                3, Http2Error.INTERNAL_ERROR, new IOException("Broken pipe"), "write")))
+        .isFalse();
+    assertThat(isReported(streams, new IllegalStateException("a mistake"))).isTrue();
   }
 }

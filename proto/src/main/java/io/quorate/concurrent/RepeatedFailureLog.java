@@ -52,17 +52,29 @@ public final class RepeatedFailureLog {
   }
 
   /** Logs the failure unless it is the last one again and its pause is not over. */
-  public synchronized void failed(Throwable failure) {
+  public void failed(Throwable failure) {
+    failed(place(failure), "cause=" + failure, failure);
+  }
+
+  /**
+   * Same for an expected failure, which needs no stack trace. All such failures count as the same.
+   *
+   * @param details pairs of {@code key=value}
+   */
+  public void failed(String details) {
+    failed(event, details, null);
+  }
+
+  private synchronized void failed(String place, String details, @Nullable Throwable failure) {
     long now = nanoTime.getAsLong();
-    String place = place(failure);
     boolean repeated = place.equals(last) && now - failedAt < FORGOTTEN_AFTER;
     last = place;
     failedAt = now;
     if (!repeated) {
-      log.accept(event, failure);
+      log.accept(failure == null ? event + ": " + details : event, failure);
       pause = PAUSE_MIN;
     } else if (now - loggedAt >= pause) {
-      log.accept(event + ": repeated=" + (unlogged + 1) + " cause=" + failure, null);
+      log.accept(event + ": repeated=" + (unlogged + 1) + " " + details, null);
       pause = Math.min(PAUSE_MAX, 2 * pause);
     } else {
       unlogged++;

@@ -62,4 +62,17 @@ class RepeatedFailureLogTest {
     }
     assertThat(lines).hasSizeBetween(12, 16);
   }
+
+  @Test
+  void aProposalThatFailsAtEachTickTakesFewLines() {
+    for (int tick = 0; tick < 100; tick++) {
+      log.failed("tick=" + tick);
+      pass(Duration.ofMillis(50));
+    }
+    assertThat(lines)
+        .containsExactly(
+            "scan failed: tick=0",
+            "scan failed: repeated=20 tick=20",
+            "scan failed: repeated=40 tick=60");
+  }
 }

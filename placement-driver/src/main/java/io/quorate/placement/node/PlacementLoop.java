@@ -43,6 +43,8 @@ final class PlacementLoop implements AutoCloseable {
   private static final long STOP_MILLIS = 2_000;
 
   private final PlacementConfig config;
+  private final RepeatedFailureLog failedProposals =
+      new RepeatedFailureLog("placement change failed", LOG::info);
   private final PlacementGroup group;
   private final HistoryHost history;
   private final RecoveryHost recovery;
@@ -187,10 +189,8 @@ final class PlacementLoop implements AutoCloseable {
               && error.getCode() == PlacementError.Code.STALE) {
             group.registry().forget(update.regions());
           }
-          LOG.info(
-              "placement change failed: change={} cause={}",
-              record.getClass().getSimpleName(),
-              error.getMessage());
+          failedProposals.failed(
+              "change=" + record.getClass().getSimpleName() + " cause=" + error.getMessage());
         },
         proposalResult -> {
           proposing.set(false);

@@ -1,6 +1,7 @@
 package io.quorate.placement.oracle;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Protocol;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.ExtendRevisions;
@@ -53,6 +54,8 @@ public final class OracleHost {
   private static final Logger LOG = LoggerFactory.getLogger(OracleHost.class);
 
   private final ReplicatedLog<ProposalResult> log;
+  private final RepeatedFailureLog failedProposals =
+      new RepeatedFailureLog("persisting the revision limit failed", LOG::warn);
   private final Supplier<ClusterImage> image;
   private final Supplier<String> leaderAddress;
   private final LongSupplier nanoTime;
@@ -340,11 +343,7 @@ public final class OracleHost {
       }
     }
     if (failure != null) {
-      LOG.warn(
-          "persisting the revision limit failed: term={} limit={} cause={}",
-          term,
-          bound,
-          failure.getMessage());
+      failedProposals.failed("term=" + term + " limit=" + bound + " cause=" + failure.getMessage());
     } else {
       metrics.windowExtended();
     }

@@ -1,6 +1,7 @@
 package io.quorate.placement.node.admin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
@@ -29,6 +30,8 @@ public final class HistoryHost {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryHost.class);
 
   private final PlacementGroup group;
+  private final RepeatedFailureLog failedProposals =
+      new RepeatedFailureLog("history command failed", LOG::info);
   private final HistoryLimits limits;
   private final LongSupplier nanoTime;
   private final LongSupplier wallMillis;
@@ -94,7 +97,7 @@ public final class HistoryHost {
         record,
         error -> {
           done();
-          LOG.info("history command failed: command={} cause={}", record, error.getMessage());
+          failedProposals.failed("command=" + record + " cause=" + error.getMessage());
         },
         proposalResult -> {
           done();

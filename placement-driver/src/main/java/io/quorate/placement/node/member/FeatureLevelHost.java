@@ -1,6 +1,7 @@
 package io.quorate.placement.node.member;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ClusterImage;
@@ -34,6 +35,8 @@ public final class FeatureLevelHost {
   private static final long REPORT_AGE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final PlacementGroup group;
+  private final RepeatedFailureLog failedProposals =
+      new RepeatedFailureLog("raising the feature level failed", LOG::info);
   private final MemberClient client;
   private final LongSupplier nanoTime;
 
@@ -139,8 +142,7 @@ public final class FeatureLevelHost {
   private void raise(long level) {
     group.propose(
         new RaiseFeatureLevel(level),
-        error -> LOG.info(
-            "raising the feature level failed: level={} cause={}", level, error.getMessage()),
+        error -> failedProposals.failed("level=" + level + " cause=" + error.getMessage()),
         done -> LOG.info("feature level raised: level={}", level));
   }
 

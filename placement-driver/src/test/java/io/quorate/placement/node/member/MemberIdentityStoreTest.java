@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementStartException;
+import io.quorate.proto.MembersResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,5 +35,18 @@ class MemberIdentityStoreTest {
     assertThatThrownBy(() -> MemberIdentityStore.open(config, () -> 7, Map::of))
         .isInstanceOf(PlacementStartException.class)
         .hasMessageContaining("photo.jpg");
+  }
+
+  @Test
+  void aJoiningMemberWaitsForAVoter() {
+    PlacementConfig config = PlacementConfig.defaults(directory)
+        .withMember(2, "127.0.0.1:2", "", Map.of(1L, "127.0.0.1:1", 2L, "127.0.0.1:2"))
+        .withRejoin(true);
+    Iterator<Map<Long, MembersResponse>> responses = List.<Map<Long, MembersResponse>>of(
+            Map.of(), Map.of(1L, MembersResponse.getDefaultInstance()))
+        .iterator();
+    try (MemberIdentityStore store = MemberIdentityStore.open(config, () -> 7, responses::next)) {
+      assertThat(store.identity().member()).isEqualTo(2);
+    }
   }
 }
