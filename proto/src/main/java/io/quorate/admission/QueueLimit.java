@@ -65,8 +65,8 @@ public final class QueueLimit {
     return isLimited(now) && timeoutNanos / MORE_TIME <= lateAfterNanos;
   }
 
-  /** The limit ends when no request has failed for twice the time of the short queue. */
-  private boolean isLimited(long now) {
+  /** Returns whether a request has failed within twice the time of the short queue. */
+  public boolean isLimited(long now) {
     return lateAfterNanos > 0 && now - lastFailureNanos < 2 * (lateAfterNanos / SHORTER);
   }
 }

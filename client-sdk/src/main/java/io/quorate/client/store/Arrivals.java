@@ -1,5 +1,6 @@
 package io.quorate.client.store;
 
+import io.quorate.admission.QueueLimit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -47,7 +48,7 @@ final class Arrivals {
   /** Returns whether many requests have arrived since the last {@link #drain}. */
   boolean isLoopBehind() {
     StoreCall head = newest.get();
-    return head != null && head.arrivalsBefore >= RegionWindows.WINDOW_REQUESTS;
+    return head != null && head.arrivalsBefore >= QueueLimit.MIN_LENGTH;
   }
 
   /** Removes the new requests, and passes them on in the order of their arrival. */

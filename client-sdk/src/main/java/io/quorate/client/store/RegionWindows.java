@@ -36,6 +36,11 @@ final class RegionWindows {
       this.region = region;
     }
 
+    /** An overloaded region keeps its limits when all its requests end at once. */
+    private boolean isUnused(long now) {
+      return requests == 0 && !queueLimit.isLimited(now);
+    }
+
     private int waiting() {
       return retries.size() + held.size();
     }
@@ -139,13 +144,14 @@ final class RegionWindows {
         admit(window, next);
       }
     }
-    if (window.requests == 0) {
+    if (window.isUnused(now)) {
       windows.remove(window.region);
     }
   }
 
   /** Gives up the held requests whose deadline has passed. Returns the time until the next deadline, or {@link Long#MAX_VALUE}. */
   long expire(long now) {
+    windows.values().removeIf(window -> window.isUnused(now));
     long next = Long.MAX_VALUE;
     for (Window window : windows.values()) {
       next = Math.min(next, expire(window, window.retries, now));

@@ -93,6 +93,7 @@ class BurstTest {
     windows.ended(sent.remove(), 8 * SECOND);
     assertThat(sent).isEmpty();
     assertThat(windows.takeLate()).containsExactly(held);
+    assertThat(windows.isOverloaded(new Call(1, 1, false), 8 * SECOND)).isTrue();
   }
 
   @Test
@@ -179,7 +180,7 @@ class BurstTest {
   @Test
   void callersSeeWhenTheLoopIsBehind() {
     Arrivals arrivals = new Arrivals(1);
-    for (int i = 0; i <= RegionWindows.WINDOW_REQUESTS; i++) {
+    for (int i = 0; i <= QueueLimit.MIN_LENGTH; i++) {
       assertThat(arrivals.isLoopBehind()).isFalse();
       arrivals.offer(new Call(1, 1, false));
     }
