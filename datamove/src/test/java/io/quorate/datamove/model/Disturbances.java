@@ -67,7 +67,14 @@ final class Disturbances {
     all.put(Feature.ABSENCES, () -> stop(anyStore(), Coverage.Path.STORE_ABSENCE));
     all.put(Feature.CRASHES, () -> stop(anyStore(), Coverage.Path.STORE_CRASH));
     all.put(Feature.PD_RESTARTS, this::restartPd);
-    all.put(Feature.CORRUPT_FILES, () -> corruptFiles(anyStore()));
+    all.put(Feature.CORRUPT_FILES, () -> {
+      if (random.nextBoolean()) {
+        // Otherwise a write usually finds the corruption before a get does.
+        workload.pause(() -> corruptFiles(anyStore(), /* paused= */ true));
+      } else {
+        corruptFiles(anyStore(), /* paused= */ false);
+      }
+    });
     all.put(Feature.FAILING_WRITES, () -> {
       if (random.nextBoolean() && ImmutableFiles.areSupportedIn(run.directory())) {
         failWrites(anyStore());
@@ -209,7 +216,7 @@ final class Disturbances {
   }
 
   /** Starts a store with a changed byte in the first block of each data file of one family. Afterwards the files are mended. */
-  private void corruptFiles(int store) throws IOException {
+  private void corruptFiles(int store, boolean paused) throws IOException {
     run.cluster().assertHealthy(store);
     String family = List.of("heads", "heads", "data", "changes", "lease").get(random.nextInt(5));
     run.history().note("corrupt files of " + family + " on store " + store);
@@ -219,8 +226,11 @@ final class Disturbances {
     flipFirstBlocks(files);
     try {
       processes.startStore(store);
+      transferLeadersTo(store);
       workload.gets(IntStream.range(0, Requests.KEYS).mapToObj(Requests::key).toList());
-      awaitRequests();
+      if (!paused) {
+        awaitRequests();
+      }
       if (run.cluster().store(store).failure().isDone()) {
         run.coverage().reached(Coverage.Path.STOP_BY_CORRUPT_FILE);
       }
@@ -231,6 +241,23 @@ final class Disturbances {
       flipFirstBlocks(files);
       processes.startStore(store);
     }
+  }
+
+  /** Tries to make the store serve the gets of its regions. */
+  private void transferLeadersTo(int store) {
+    StoreId to = new StoreId(store);
+    var unused = awaitOrGiveUp(() -> {
+      List<Located> others = run.cluster().client().placement().listRegions().join().stream()
+          .filter(each -> each.region().peerOn(to).isPresent())
+          .filter(each -> !each.leader().equals(each.region().peerOn(to)))
+          .toList();
+      // PD refuses until it has a heartbeat of the store.
+      others.forEach(each -> admin
+          .transferLeader(each.region().id(), to)
+          .exceptionally(refused -> List.of())
+          .join());
+      return others.isEmpty() || run.cluster().store(store).failure().isDone();
+    });
   }
 
   private List<Path> filesOf(int store, String family) throws IOException {
