@@ -21,6 +21,7 @@ begin() {
   "$quorate" cluster start --dir "$work/cluster" --base-port "$base_port" ${2:+--split-keys "$2"} "${@:3}" >&2
   export QUORATE_PD=127.0.0.1:$((base_port + 2))
   [ ! -e "$work/cluster/pd-3.pid" ] || QUORATE_PD+=,127.0.0.1:$((base_port + 12)),127.0.0.1:$((base_port + 22))
+  [ ! -e "$work/cluster/server-1.pid" ] || QUORATE_PD=$endpoints
 }
 
 # Stops the program. Scripts redefine it if necessary.

@@ -14,7 +14,7 @@ RUN ln -s /opt/quorate/bin/quorate /usr/bin/quorate && quorate --prepare
 USER 10001:10001
 WORKDIR /var/lib/quorate
 VOLUME /var/lib/quorate
-# Clients, other stores, placement drivers, metrics.
+# Clients and peers, which is all that 'server run' needs; separate placement drivers; metrics.
 EXPOSE 2379 2380 2381 2382
 # The launcher becomes the JVM, which receives SIGTERM: a store then transfers its leaderships.
 ENTRYPOINT ["/usr/bin/quorate"]

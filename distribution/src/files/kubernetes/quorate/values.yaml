@@ -7,6 +7,10 @@ imagePullSecrets: []
 
 clusterDomain: cluster.local
 
+# Runs 'quorate server run' in the pods of the stores, and no pods for placement drivers: the first pd.replicas servers contain them.
+# Of the values of pd, only replicas and extraArgs apply then. Do not change it for an existing cluster.
+servers: false
+
 # Placement drivers: 1, 3 or 5. Do not change the number of an existing cluster.
 pd:
   replicas: 3

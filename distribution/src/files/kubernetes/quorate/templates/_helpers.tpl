@@ -19,6 +19,48 @@ app.kubernetes.io/component: {{ .component }}
 {{- join "," $list -}}
 {{- end }}
 
+{{/* options of the processes with a placement driver */}}
+{{- define "quorate.placement" -}}
+{{- if .Values.zones }}
+- --location-labels=zone,host
+{{- end }}
+{{- with .Values.splitKeys }}
+- --split-keys={{ join "," . }}
+{{- end }}
+{{- end }}
+
+{{/* command and addresses of a server */}}
+{{- define "quorate.server" -}}
+{{- if lt (int .Values.store.replicas) (int .Values.pd.replicas) }}
+{{- fail "with servers, store.replicas must be at least pd.replicas" }}
+{{- end }}
+{{- if and (ne .Values.clientCertificates "none") (not .Values.clusterKeySecret) }}
+{{- fail "with servers, clientCertificates needs clusterKeySecret: otherwise a client's certificate could join the cluster" }}
+{{- end }}
+{{- $set := printf "%s-store" (include "quorate.name" .) -}}
+{{- $domain := printf "%s.%s.svc.%s" $set .Release.Namespace .Values.clusterDomain -}}
+{{- $scheme := ternary "http" "https" (empty .Values.tlsSecret) -}}
+{{- $members := list -}}
+{{- range $i := until (int .Values.pd.replicas) -}}
+{{- $members = append $members (printf "%s-%d=%s://%s-%d.%s:2380" $set $i $scheme $set $i $domain) -}}
+{{- end }}
+- server
+- run
+- --name=$(POD_NAME)
+- --initial-cluster={{ join "," $members }}
+- --listen-client-urls={{ $scheme }}://0.0.0.0:2379
+- --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ $domain }}:2379
+- --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
+- --initial-advertise-peer-urls={{ $scheme }}://$(POD_NAME).{{ $domain }}:2380
+- --metrics-listen=0.0.0.0:2382
+- --data-dir=/var/lib/quorate
+- --shutdown-timeout={{ .Values.store.shutdownTimeoutSeconds }}s
+{{- include "quorate.placement" . }}
+{{- with .Values.pd.extraArgs }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
 {{/* options of both kinds of processes */}}
 {{- define "quorate.security" -}}
 {{- if .Values.clusterKeySecret }}

@@ -3,6 +3,7 @@
 {{- if not (has (int .Values.pd.replicas) (list 1 3 5)) }}
 {{- fail "pd.replicas must be 1, 3 or 5" }}
 {{- end }}
+{{- if not .Values.servers }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -36,12 +37,7 @@ spec:
             - --metrics-listen=0.0.0.0:2382
             - --data-dir=/var/lib/quorate/pd
             - --bootstrap-stores=$(BOOTSTRAP_STORES)
-            {{- if .Values.zones }}
-            - --location-labels=zone,host
-            {{- end }}
-            {{- with .Values.splitKeys }}
-            - --split-keys={{ join "," . }}
-            {{- end }}
+            {{- include "quorate.placement" . | trim | nindent 12 }}
             {{- include "quorate.security" . | trim | nindent 12 }}
             {{- with .Values.pd.extraArgs }}
             {{- toYaml . | nindent 12 }}
@@ -82,3 +78,4 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "quorate.labels" $context | nindent 6 }}
+{{- end }}

@@ -27,6 +27,9 @@ spec:
       containers:
         - name: store
           args:
+            {{- if .Values.servers }}
+            {{- include "quorate.server" . | trim | nindent 12 }}
+            {{- else }}
             - store
             - run
             - --pd={{ include "quorate.pds" (dict "root" . "ids" false) }}
@@ -39,6 +42,7 @@ spec:
             - --shutdown-timeout={{ .Values.store.shutdownTimeoutSeconds }}s
             # Placement drivers may start later.
             - --pd-timeout=10m
+            {{- end }}
             - --rejoin-if-retired
             {{- if .Values.zones }}
             - --labels=zone=$(ZONE),host=$(NODE_NAME)

@@ -42,6 +42,7 @@ import io.quorate.cli.server.ConsoleCommand;
 import io.quorate.cli.server.GatewayCommand;
 import io.quorate.cli.server.PdCommand;
 import io.quorate.cli.server.ScheduleOptions;
+import io.quorate.cli.server.ServerCommand;
 import io.quorate.cli.soak.SoakCommand;
 import io.quorate.cli.soak.SoakFaultsCommand;
 import io.quorate.cli.soak.SoakLeaseCommand;
@@ -58,6 +59,7 @@ final class Commands {
       Map.entry("dev", DevCommand.class),
       Map.entry("console", ConsoleCommand.class),
       Map.entry("cluster", ClusterCommand.class),
+      Map.entry("server", ServerCommand.class),
       Map.entry("pd", PdCommand.class),
       Map.entry("store", StoreCommand.class),
       Map.entry("gateway", GatewayCommand.class),
@@ -115,6 +117,9 @@ final class Commands {
       if (wanted.test(command.getKey())) {
         root.addSubcommand(command.getKey(), command.getValue());
       }
+    }
+    if (wanted.test("server")) {
+      ScheduleOptions.addTo(root.getSubcommands().get("server"));
     }
     if (wanted.test("pd")) {
       CommandLine pd = Objects.requireNonNull(root.getSubcommands().get("pd"));

@@ -185,6 +185,13 @@ final class ConfigFile implements IDefaultValueProvider {
     return existing.isFile() || (content != null && content.length > 0);
   }
 
+  /** Returns the values by the longest name of their option, after {@link #applyTo}. */
+  Map<String, String> values() {
+    Map<String, String> texts = new HashMap<>();
+    values.forEach((name, value) -> texts.put(name, value.text()));
+    return texts;
+  }
+
   /** Returns the place of a rejected value as the start of a message, if the value is from this file. */
   Optional<String> origin(ParameterException failure) {
     if (failure.getArgSpec() instanceof OptionSpec option && failure.getValue() != null) {

@@ -1,14 +1,13 @@
 package io.quorate.cli;
 
+import io.quorate.cli.etcd.EtcdSettings;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Names Quorate's counterparts of etcd's server options and environment variables. Pure. */
 final class EtcdNames {
-  private static final String SERVER_PREFIX = "ETCD_";
 
   /** Quorate's options for each of etcd's. The first one that the command has is named. */
   private static final Map<String, List<String>> RENAMED = Map.ofEntries(
@@ -61,10 +60,6 @@ final class EtcdNames {
       "ETCDCTL_USER", "QUORATE_USER",
       "ETCDCTL_PASSWORD", "QUORATE_PASSWORD");
 
-  /** Variables that Kubernetes sets for a service named etcd, and those of {@code lock}. */
-  private static final String NOT_OPTIONS =
-      "ETCD_(.*_)?(SERVICE_HOST|SERVICE_PORT|PORT)(_.*)?|ETCD_LOCK_.*";
-
   private EtcdNames() {}
 
   /**
@@ -87,15 +82,14 @@ final class EtcdNames {
   /** Returns a warning for each variable that would configure an etcd server. */
   static List<String> serverWarnings(Map<String, String> environment, CommandSpec command) {
     return environment.keySet().stream()
-        .filter(variable -> variable.startsWith(SERVER_PREFIX) && !variable.matches(NOT_OPTIONS))
+        .filter(variable -> EtcdSettings.flagOf(variable).isPresent())
         .sorted()
         .map(variable -> variable + " is ignored: " + variableAdvice(variable, command))
         .toList();
   }
 
   private static String variableAdvice(String variable, CommandSpec command) {
-    String name =
-        variable.substring(SERVER_PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+    String name = EtcdSettings.flagOf(variable).orElseThrow();
     return command.findOption("--" + name) != null
         ? "use --" + name
         : advice(name, command, "--")

@@ -17,6 +17,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class OptionReference {
   /** The servers that a configuration file can be given to. */
   enum Server {
+    SERVER("server", "server", "data-dir=/var/lib/quorate"),
     PD("pd", "placement driver", "data-dir=/var/lib/quorate/pd"),
     STORE("store", "store", "data-dir=/var/lib/quorate/store"),
     GATEWAY("gateway", "gateway", "");

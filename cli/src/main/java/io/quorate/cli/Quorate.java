@@ -2,11 +2,13 @@ package io.quorate.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.cli.etcd.EtcdSettings;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.cli.local.DevCommand;
 import io.quorate.cli.option.Output;
 import io.quorate.cli.option.StandardOutput;
+import io.quorate.cli.server.ServerRunCommand;
 import io.quorate.cli.text.Quantities;
 import io.quorate.cli.text.RawText;
 import java.io.PrintWriter;
@@ -101,14 +103,21 @@ public final class Quorate implements Runnable {
     // Elsewhere, an argument that starts with @ is a key or a value.
     root.setExpandAtFiles(server);
     Consumer<String> warn = warning -> err.println("quorate: warning: " + warning);
-    if (server || chosen.getCommand() instanceof DevCommand) {
+    boolean likeEtcd = chosen.getCommand() instanceof ServerRunCommand;
+    if ((server && !likeEtcd) || chosen.getCommand() instanceof DevCommand) {
       EtcdNames.serverWarnings(environment, chosen.getCommandSpec()).forEach(warn);
     }
     Optional<ConfigFile> file;
+    List<String> options = arguments;
     try {
       Suggestions.requireKnownCommand(chosen, arguments);
       file = server ? ConfigFile.named(arguments) : Optional.empty();
       file.ifPresent(config -> config.applyTo(chosen).forEach(warn));
+      if (likeEtcd) {
+        options = new EtcdSettings(
+                chosen.getCommandSpec(), file.map(ConfigFile::values).orElse(Map.of()), warn)
+            .translate(arguments, environment);
+      }
     } catch (IllegalArgumentException e) {
       return usage(err, String.valueOf(e.getMessage()));
     }
@@ -116,7 +125,7 @@ public final class Quorate implements Runnable {
         err,
         file.flatMap(config -> config.origin(failure)).orElse("")
             + Suggestions.explain(failure, arguments)));
-    int exitCode = root.execute(arguments.toArray(String[]::new));
+    int exitCode = root.execute(options.toArray(String[]::new));
     if (exitCode == ExitCode.OK && out.checkError()) {
       err.println("quorate: " + Output.FAILED.message());
       return Output.FAILED.exitCode();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Runs the script {@code quorate}, or functions of it. */
-final class Launcher {
+public final class Launcher {
   /** Path of the script, relative to the module's directory, in which the tests run. */
   static final Path SCRIPT = Path.of("..", "quorate").toAbsolutePath().normalize();
 
@@ -37,12 +37,22 @@ final class Launcher {
   static Process start(String... arguments) throws IOException {
     List<String> line = new ArrayList<>(List.of(SCRIPT.toString()));
     line.addAll(List.of(arguments));
-    return start(Map.of(), line);
+    return start(Map.of(), new ProcessBuilder(line));
   }
 
-  private static Process start(Map<String, String> environment, List<String> line)
+  /** Starts the program itself, whose caller ends it. Both standard streams are appended to the log. */
+  public static Process start(Map<String, String> environment, List<String> arguments, Path log)
       throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+    List<String> line = new ArrayList<>(List.of(SCRIPT.toString()));
+    line.addAll(arguments);
+    return start(
+        environment,
+        new ProcessBuilder(line).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
+  }
+
+  private static Process start(Map<String, String> environment, ProcessBuilder builder)
+      throws IOException {
+    builder.redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_"));
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     builder.environment().putAll(environment);
@@ -53,7 +63,7 @@ final class Launcher {
 
   private static Ended run(Map<String, String> environment, List<String> line)
       throws IOException, InterruptedException {
-    Process process = start(environment, line);
+    Process process = start(environment, new ProcessBuilder(line));
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Ended(process.waitFor(), output);
   }

@@ -20,8 +20,8 @@ import picocli.CommandLine;
 /** The servers accept the configuration files that the manual shows. */
 class ManualExamplesTest {
   /** A block whose first line names the file of a server, such as {@code # pd.properties}. */
-  private static final Pattern EXAMPLE =
-      Pattern.compile("(?ms)^```properties\\n(# (?:pd|store|gateway)\\.properties\\n.*?)^```");
+  private static final Pattern EXAMPLE = Pattern.compile(
+      "(?ms)^```properties\\n(# (?:server|pd|store|gateway)\\.properties\\n.*?)^```");
 
   @TempDir
   Path directory;

@@ -81,7 +81,9 @@ class PackageFilesTest {
         file.toString(),
         "--help");
     assertThat(exitCode).as(err.toString()).isEqualTo(ExitCode.OK);
-    assertThat(lines).filteredOn(line -> line.startsWith("listen=")).hasSize(1);
+    assertThat(lines)
+        .filteredOn(line -> line.matches("listen(-client-urls)?=.*"))
+        .hasSize(1);
   }
 
   @Test

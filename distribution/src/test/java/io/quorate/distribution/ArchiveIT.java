@@ -36,11 +36,13 @@ class ArchiveIT {
             Path.of("bin/quorate"),
             Path.of("README.md"),
             Path.of("docs/README.md"),
+            Path.of("conf/server.properties"),
             Path.of("conf/pd.properties"),
             Path.of("conf/store.properties"),
             Path.of("conf/gateway.properties"),
             Path.of("completion/quorate"),
             Path.of("completion/_quorate"),
+            Path.of("systemd/quorate-server.service"),
             Path.of("systemd/quorate-pd.service"),
             Path.of("systemd/quorate-store.service"));
     assertThat(Files.isExecutable(archive.home().resolve("bin/quorate"))).isTrue();

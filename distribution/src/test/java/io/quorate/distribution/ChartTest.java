@@ -137,6 +137,38 @@ class ChartTest {
   }
 
   @Test
+  void serversAreOneWorkloadThatGrowsWithoutRestarts() throws Exception {
+    Map<String, JsonNode> three =
+        render(CHART.template().set("servers", true).set("tlsSecret", "tls").set("zones", true));
+    Map<String, JsonNode> four = render(CHART
+        .template()
+        .set("servers", true)
+        .set("tlsSecret", "tls")
+        .set("zones", true)
+        .set("store.replicas", 4));
+
+    assertThat(three)
+        .containsOnlyKeys(
+            "PodDisruptionBudget db-store",
+            "Service db",
+            "Service db-store",
+            "StatefulSet db-store");
+    JsonNode servers = three.get("StatefulSet db-store");
+    String first = "https://db-store-0.db-store.prod.svc.cluster.local:2380";
+    assertThat(arguments(servers))
+        .startsWith("server", "run", "--name=db-store-0")
+        .contains("--initial-advertise-peer-urls=" + first, "--location-labels=zone,host")
+        .anyMatch(argument ->
+            argument.startsWith("--initial-cluster=db-store-0=" + first + ",db-store-1="));
+    assertAccepted(arguments(servers));
+    assertThat(four.get("StatefulSet db-store").at("/spec/template"))
+        .isEqualTo(servers.at("/spec/template"));
+    assertThatThrownBy(
+            () -> CHART.template().set("servers", true).set("store.replicas", 2).call())
+        .hasMessageContaining("at least pd.replicas");
+  }
+
+  @Test
   void numberOfPlacementDriversIsChecked() {
     assertThatThrownBy(() -> CHART.template().set("pd.replicas", 2).call())
         .hasMessageContaining("pd.replicas must be 1, 3 or 5");

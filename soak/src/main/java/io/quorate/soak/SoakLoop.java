@@ -276,9 +276,10 @@ public final class SoakLoop {
       FaultHost host, LoadLoop load, DirectReadLoop reads, DirectRevisionLoop revisionLoop) {
     boolean inTouch(Processes processes, List<String> names, long since) {
       return names.stream()
-          .allMatch(name -> processes.pds().contains(name)
-              ? revisionLoop.inTouchSince(processes.address(name), since)
-              : reads.inTouchSince(processes.address(name), since));
+          .allMatch(name -> (!processes.pds().contains(name)
+                  || revisionLoop.inTouchSince(processes.address(name), since))
+              && (!processes.stores().contains(name)
+                  || reads.inTouchSince(processes.address(name), since)));
     }
   }
 

@@ -146,10 +146,12 @@ public final class GatewayNode implements AutoCloseable {
         setup.listen(),
         setup.tls(),
         http,
-        setup.messageBytesMax(),
-        setup.cluster().transport().keepAliveOfServer(),
-        new NetworkBytes(metrics, "clients"),
-        AuthInterceptors.ofClients(setup.key(), setup.tls(), setup.cluster().tracer()));
+        new ListenerHost.Settings(
+            "--listen",
+            setup.messageBytesMax(),
+            setup.cluster().transport().keepAliveOfServer(),
+            new NetworkBytes(metrics, "clients"),
+            AuthInterceptors.ofClients(setup.key(), setup.tls(), setup.cluster().tracer())));
     try {
       address =
           setup.advertise().orElse(setup.listen().withPort(clients.port())).toString();

@@ -26,7 +26,8 @@ final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
 
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
-  private static final Duration PAUSE_MAX = Duration.ofSeconds(3);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(800);
+  private static final int ATTEMPTS_PER_LOG = 4;
 
   /** Permanent errors, which a retry cannot solve. */
   private static final Set<PlacementError.Code> FINAL = Set.of(
@@ -38,8 +39,12 @@ final class JoinClient {
 
   private final PlacementClient placement;
   private final StoreConfig config;
+  private final CompletableFuture<String> processFailure;
 
-  JoinClient(PlacementClient placement, StoreConfig config) {
+  /** @param processFailure completes with the reason if the store must stop waiting */
+  JoinClient(
+      PlacementClient placement, StoreConfig config, CompletableFuture<String> processFailure) {
+    this.processFailure = processFailure;
     this.placement = placement;
     this.config = config;
   }
@@ -116,12 +121,16 @@ final class JoinClient {
 
   private <T> T repeat(long deadline, Query<T> query) {
     Duration pause = PAUSE_MIN;
+    int attempts = 0;
     while (true) {
       try {
         return query.request().join();
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof PlacementException failure)) {
           throw e;
+        }
+        if (processFailure.isDone()) {
+          throw new StoreStartException(processFailure.join());
         }
         if (FINAL.contains(failure.code())) {
           throw new StoreStartException("the placement driver at " + config.pd()
@@ -132,10 +141,12 @@ final class JoinClient {
               + config.pdTimeout().toSeconds() + " s (" + failure.getMessage()
               + "): start it, or check --pd " + config.pd());
         }
-        LOG.info(
-            "waiting for the placement driver: address={} cause={}",
-            config.pd(),
-            failure.getMessage());
+        if (attempts++ % ATTEMPTS_PER_LOG == 0) {
+          LOG.info(
+              "waiting for the placement driver: address={} cause={}",
+              config.pd(),
+              failure.getMessage());
+        }
         pause(pause);
         pause = pause.compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
       }

@@ -5,7 +5,9 @@ import io.quorate.client.Credentials;
 import io.quorate.client.placement.PlacementClientConfig;
 import io.quorate.client.placement.SystemTokens;
 import io.quorate.client.transport.ChannelFactory;
+import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.IoThreads;
+import io.quorate.client.transport.TlsConfig;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.RequestMemory;
@@ -13,6 +15,8 @@ import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.RequestLimits;
 import io.quorate.raft.host.RaftConfig;
 import io.quorate.region.engine.StoreEngineConfig;
+import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +61,9 @@ final class PartConfigs {
     return limits;
   }
 
-  static TransportConfig transport(StoreConfig config) {
+  static TransportConfig transport(StoreConfig config, Optional<TlsConfig> tls) {
     TransportConfig plain = TransportConfig.defaults().withKeepAlive(config.keepAlive());
-    return config.security().outbound().map(plain::withTls).orElse(plain);
+    return tls.map(plain::withTls).orElse(plain);
   }
 
   static PlacementClientConfig placement(StoreConfig config, StoreIdentity known) {
@@ -69,15 +73,15 @@ final class PartConfigs {
   }
 
   static ChannelFactory peerChannels(StoreConfig config, IoThreads threads) {
-    ChannelFactory channels =
-        new ChannelFactory(transport(config).withShared(threads), "store-cluster");
+    ChannelFactory channels = ChannelFactory.ofPeer(
+        transport(config, config.security().outbound()).withShared(threads), "store-cluster");
     config.key().ifPresent(key -> channels.authenticate(new SystemTokens(key)));
     return channels;
   }
 
   static ClientConfig ownClient(
-      StoreConfig config, StoreIdentity identity, TransportConfig transport) {
-    ClientConfig plain = ClientConfig.of(config.pd())
+      StoreConfig config, List<Endpoint> pd, StoreIdentity identity, TransportConfig transport) {
+    ClientConfig plain = ClientConfig.of(pd)
         .withClusterId(identity.clusterId())
         .withNearStore(identity.store().value())
         .withTracer(config.requestLog().tracer())

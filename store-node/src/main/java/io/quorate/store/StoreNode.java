@@ -12,12 +12,8 @@ import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
-import io.quorate.client.transport.IoThreads;
-import io.quorate.client.transport.ListenerTls;
-import io.quorate.client.transport.TransportConfig;
 import io.quorate.concurrent.Termination;
 import io.quorate.gateway.EtcdGateway;
-import io.quorate.gateway.http.LateHttp;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.Spool;
 import io.quorate.model.StoreDescriptor;
@@ -38,10 +34,7 @@ import io.quorate.store.health.IsolationLoop;
 import io.quorate.store.health.LeadershipHandoverLoop;
 import io.quorate.store.health.PeerStatusService;
 import io.quorate.store.health.StoreHealth;
-import io.quorate.store.listen.AuthInterceptors;
 import io.quorate.store.listen.GrpcMetrics;
-import io.quorate.store.listen.ListenerHost;
-import io.quorate.store.listen.NetworkBytes;
 import io.quorate.store.placement.AddressBook;
 import io.quorate.store.placement.CommitLatency;
 import io.quorate.store.placement.HeartbeatLoop;
@@ -86,13 +79,10 @@ public final class StoreNode implements AutoCloseable {
   @GuardedBy("this")
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
-  private final LateHttp http = new LateHttp();
   private final IdleProcessors processors = new IdleProcessors();
-  /** Event loops of the client port, and of the store's own client. */
-  private final IoThreads io;
-
-  private final ListenerHost clients;
-  private final ListenerHost peers;
+  private final StoreProcess process;
+  private final StorePorts ports;
+  private final PlacementClient placement;
   private final StoreIdentity identity;
   private final RequestMemory memory;
   private final StoreEngine engine;
@@ -127,9 +117,14 @@ public final class StoreNode implements AutoCloseable {
   /** Same, with the limits that the configuration does not set. Their type is internal. */
   public static StoreNode start(
       StoreConfig config, MeterRegistry metrics, StoreEngineConfig limits) {
+    return start(config, metrics, limits, StoreProcess.standalone(config, metrics));
+  }
+
+  static StoreNode start(
+      StoreConfig config, MeterRegistry metrics, StoreEngineConfig limits, StoreProcess process) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
-      return new StoreNode(config, limits, metrics, opened);
+      return new StoreNode(config, limits, metrics, process, opened);
     } catch (RuntimeException e) {
       Termination.closeAll(opened);
       throw e instanceof DataLossException
@@ -142,8 +137,10 @@ public final class StoreNode implements AutoCloseable {
       StoreConfig config,
       StoreEngineConfig limits,
       MeterRegistry metrics,
+      StoreProcess process,
       Deque<AutoCloseable> opened) {
     this.config = config;
+    this.process = process;
     this.memory = config.limits().memory(Spool.in(config.dataDir()));
     StoreIdentityStore directory = StoreIdentityStore.open(config.dataDir());
     opened.push(directory);
@@ -152,25 +149,16 @@ public final class StoreNode implements AutoCloseable {
     opened.push(disk);
     space = new StoreSpace(disk);
 
-    io = IoThreads.ofPorts("store-clients");
-    opened.push(io);
-    clients = bindClients(metrics);
-    opened.push(clients);
-    // Separate loops, so that client load does not delay Raft heartbeats and elections.
-    IoThreads cluster = new IoThreads(TransportConfig.defaults().ioThreads(), "store-cluster");
-    opened.push(cluster);
-    peers = bindPeers(cluster, metrics);
-    opened.push(peers);
-    ChannelFactory channels = PartConfigs.peerChannels(config, cluster);
+    ports = process.ports().apply(opened);
+    ChannelFactory channels = PartConfigs.peerChannels(config, ports.peerLoops());
     opened.push(channels);
-    PlacementClient placement =
-        PlacementClient.connect(PartConfigs.placement(config, known), channels);
+    placement = PlacementClient.connect(PartConfigs.placement(config, known), channels);
     opened.push(placement);
-    identity = new JoinClient(placement, config).join(known, descriptor(known));
+    identity = new JoinClient(placement, config, process.failure()).join(known, descriptor(known));
 
     AddressBook addresses = new AddressBook();
     RegionReporter reporter = new RegionReporter();
-    engine = openEngine(limits, directory, placement, channels, addresses, reporter, metrics);
+    engine = openEngine(limits, directory, channels, addresses, reporter, metrics);
     opened.push(engine);
     if (!identity.equals(known)) {
       // After the database was created, and before its first vote: from now on it must exist.
@@ -188,10 +176,11 @@ public final class StoreNode implements AutoCloseable {
     exchange = new StoreService(
         envelopes, guard, config.limits(), memory, processors::isBusy, Tenants.BY_USER_OR_CLIENT);
     watches = new WatchService(envelopes, guard, engine::connect);
-    own = new InProcessStoreServer(config.key(), List.of(exchange, watches));
+    own = new InProcessStoreServer(
+        config.key(), List.of(exchange, watches), ports.clients().placement());
     opened.push(own);
     StoreMetrics.bind(metrics, engine, exchange, watches);
-    heartbeatLoop = startServing(placement, addresses, reporter, metrics, opened);
+    heartbeatLoop = startServing(addresses, reporter, metrics, opened);
     opened.push(watchIsolation(addresses, channels, metrics));
     parts.addAll(opened);
     logReady();
@@ -200,7 +189,7 @@ public final class StoreNode implements AutoCloseable {
   private IsolationLoop watchIsolation(
       AddressBook addresses, ChannelFactory channels, MeterRegistry metrics) {
     StoreMetrics.bind(metrics, channels, heartbeatLoop::placementSilence);
-    peers.serve(new PeerStatusService(heartbeatLoop::placementSilence));
+    ports.peers().serve(new PeerStatusService(heartbeatLoop::placementSilence));
     return IsolationLoop.start(
         config, identity.store(), engine, addresses, channels, heartbeatLoop::placementSilence);
   }
@@ -217,31 +206,6 @@ public final class StoreNode implements AutoCloseable {
         config.dataDir());
   }
 
-  private ListenerHost bindClients(MeterRegistry metrics) {
-    return ListenerHost.bindClients(
-        io::serve,
-        config.addresses().client(),
-        config.security().clients(),
-        http,
-        config.limits().messageBytes(),
-        config.keepAlive(),
-        new NetworkBytes(metrics, "clients"),
-        AuthInterceptors.ofClients(
-            config.key(), config.security().clients(), config.requestLog().tracer()));
-  }
-
-  private ListenerHost bindPeers(IoThreads cluster, MeterRegistry metrics) {
-    return ListenerHost.bind(
-        cluster,
-        config.addresses().peer(),
-        "--peer-listen",
-        ListenerTls.credentials(config.security().peers()),
-        PartConfigs.peerMessageBytes(),
-        config.keepAlive(),
-        new NetworkBytes(metrics, "peers"),
-        AuthInterceptors.ofPeers(config.key()));
-  }
-
   private StoreDescriptor descriptor(StoreIdentity known) {
     return new StoreDescriptor(
         known.store(),
@@ -255,7 +219,6 @@ public final class StoreNode implements AutoCloseable {
   private StoreEngine openEngine(
       StoreEngineConfig limits,
       StoreIdentityStore directory,
-      PlacementClient placement,
       ChannelFactory channels,
       AddressBook addresses,
       RegionListener listener,
@@ -289,12 +252,11 @@ public final class StoreNode implements AutoCloseable {
   }
 
   private HeartbeatLoop startServing(
-      PlacementClient placement,
       AddressBook addresses,
       RegionReporter reporter,
       MeterRegistry metrics,
       Deque<AutoCloseable> opened) {
-    peers.serve(engine.raft().transportService());
+    ports.peers().serve(engine.raft().transportService());
     PlacementCommandLoop[] orders = new PlacementCommandLoop[1];
     RecoveryOrders recovery = new RecoveryOrders(
         engine,
@@ -334,8 +296,8 @@ public final class StoreNode implements AutoCloseable {
     reporter.reportTo(heartbeats);
     engine.start();
     tenants.include("sdk", exchange.gate());
-    clients.serve(exchange);
-    clients.serve(watches);
+    ports.clients().serve(exchange);
+    ports.clients().serve(watches);
     serveEtcd(metrics, opened);
     heartbeats.start(placement);
     StoreMetrics.bindEtcdNames(metrics, engine, heartbeats, space);
@@ -366,7 +328,7 @@ public final class StoreNode implements AutoCloseable {
         self(),
         new EtcdGateway.Surroundings(
             identity.store().value(),
-            config.security().clients().isPresent(),
+            process.advertisesTls(),
             config.key(),
             config.watchProgress(),
             this::failedParts,
@@ -378,17 +340,26 @@ public final class StoreNode implements AutoCloseable {
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
     guard.start(gateway.client(), engine, memory);
-    gateway.services().stream().map(new GrpcMetrics(metrics)::observe).forEach(clients::serve);
-    clients.onStop(gateway::endStreams);
-    http.serve(gateway::http);
+    gateway.services().stream()
+        .map(new GrpcMetrics(metrics)::observe)
+        .forEach(ports.clients()::serve);
+    ports.clients().onStop(gateway::endStreams);
+    ports.http().serve(gateway::http);
   }
 
   /** Returns the configuration of the store's own client, which it uses for requests to other regions. */
   private ClientConfig self() {
     return PartConfigs.ownClient(
         config,
+        process.pd(),
         identity,
-        PartConfigs.transport(config).withShared(io).withOwn(own.port(clientAddress())));
+        PartConfigs.transport(config, process.clientTls())
+            .withShared(ports.clientLoops())
+            .withOwn(own.port(clientAddress())));
+  }
+
+  PlacementClient placement() {
+    return placement;
   }
 
   /** Returns the store's identity. */
@@ -398,12 +369,12 @@ public final class StoreNode implements AutoCloseable {
 
   /** Returns the address for clients. */
   public String clientAddress() {
-    return config.addresses().announcedClient(clients.port()).toString();
+    return config.addresses().announcedClient(ports.clients().port()).toString();
   }
 
   /** Returns the address for other stores. */
   public String peerAddress() {
-    return config.addresses().announcedPeer(peers.port()).toString();
+    return config.addresses().announcedPeer(ports.peers().port()).toString();
   }
 
   /** Returns the regions of the store, for tests and for other code in the same process. */
@@ -454,7 +425,7 @@ public final class StoreNode implements AutoCloseable {
     if (engine.database().hasFailed()) {
       // The store can neither answer nor transfer a leadership: its log takes no entry.
       disconnectPeers();
-      clients.close(STREAM_END_GRACE);
+      ports.clients().close(STREAM_END_GRACE);
     } else {
       endGracefully();
     }
@@ -471,13 +442,13 @@ public final class StoreNode implements AutoCloseable {
         .run(config.shutdownTimeout().dividedBy(2));
     exchange.closeWhenIdle();
     watches.close();
-    clients.close(config.shutdownTimeout().dividedBy(4));
+    ports.clients().close(config.shutdownTimeout().dividedBy(4));
   }
 
   /** Ends the connections to other stores at once. Other replicas then elect new leaders without waiting for an election timeout. */
   private void disconnectPeers() {
     engine.raft().disconnect();
-    peers.close();
+    ports.peers().close();
   }
 
   /**
@@ -487,7 +458,7 @@ public final class StoreNode implements AutoCloseable {
     if (!closed) {
       closed = true;
       disconnectPeers();
-      clients.close();
+      ports.clients().close();
       Termination.closeAll(parts);
     }
   }

@@ -126,10 +126,12 @@ class ClientPortTest {
         HostPort.parse("127.0.0.1:0"),
         Optional.empty(),
         http,
-        1 << 20,
-        KeepAlive.defaults(),
-        new NetworkBytes(new SimpleMeterRegistry(), "clients"),
-        List.of());
+        new ListenerHost.Settings(
+            "--listen",
+            1 << 20,
+            KeepAlive.defaults(),
+            new NetworkBytes(new SimpleMeterRegistry(), "clients"),
+            List.of()));
   }
 
   @AfterEach

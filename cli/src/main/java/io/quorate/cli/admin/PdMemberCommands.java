@@ -37,9 +37,9 @@ public final class PdMemberCommands {
 
   private static void print(Output output, List<MemberStatus> members) {
     output.print(members.stream().map(PdMemberCommands::json).toList(), out -> {
-      out.printf("%-4s %-8s %-5s %s%n", "pd", "role", "state", "address");
+      out.printf("%-7s %-8s %-5s %s%n", "pd", "role", "state", "address");
       members.forEach(member -> out.printf(
-          "%-4d %-8s %-5s %s%n",
+          "%-7d %-8s %-5s %s%n",
           member.getMemberId(), role(member), member.getUp() ? "up" : "down", member.getAddress()));
     });
   }
@@ -95,7 +95,10 @@ public final class PdMemberCommands {
             "Maximum time for each placement driver. Exits with 1 after it. Default: ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ZERO;
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "The --id of a placement driver.")
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "ID",
+        description = "The id of a placement driver, see 'pd list'.")
     List<Long> ids = new ArrayList<>();
 
     abstract CompletableFuture<ChangeMemberResponse> step(MembersClient group, long id);

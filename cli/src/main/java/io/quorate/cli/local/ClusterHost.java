@@ -51,11 +51,13 @@ public record ClusterHost(Path directory) {
     try {
       Files.createDirectories(directory);
       Files.writeString(directory.resolve(ClusterLayout.FILE), layout.encode());
-      for (int member = 1; member <= layout.pds(); member++) {
+      for (int member = 1; !layout.servers() && member <= layout.pds(); member++) {
         writeOnce(process(layout.pdName(member)), pdConfig(layout, member));
       }
       for (int store = 1; store <= layout.stores(); store++) {
-        writeOnce(process(layout.storeName(store)), storeConfig(layout, store));
+        writeOnce(
+            process(layout.storeName(store)),
+            layout.servers() ? serverConfig(layout, store) : storeConfig(layout, store));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -100,6 +102,17 @@ public record ClusterHost(Path directory) {
         + layout.storeSettings();
   }
 
+  private String serverConfig(ClusterLayout layout, int server) {
+    String name = layout.storeName(server);
+    return "name=" + name + "\n"
+        + "listen-client-urls=http://" + layout.storeAddress(server) + "\n"
+        + "listen-peer-urls=http://" + layout.storePeerAddress(server) + "\n"
+        + "metrics-listen=" + layout.storeMetrics(server) + "\n"
+        + "initial-cluster=" + layout.initialCluster() + "\n"
+        + "data-dir=" + ConfigLine.escape(process(name).dataDirectory().toString()) + "\n"
+        + layout.shape().encode() + layout.pdSettings() + layout.storeSettings();
+  }
+
   /** Starts the processes that are not running. */
   List<ProcessHost> startMissing(ClusterLayout layout, JavaCommand java) {
     long machine = ProcessMemory.machineBytes();
@@ -108,11 +121,12 @@ public record ClusterHost(Path directory) {
       ProcessHost process = process(name);
       if (process.running().isEmpty()) {
         layout.portsOf(name).forEach(port -> refuseUsedPort(name, port));
-        String kind = name.startsWith("pd-") ? "pd" : "store";
+        String kind = name.substring(0, name.indexOf('-'));
         Role role = kind.equals("pd") ? Role.PLACEMENT_DRIVER : Role.STORE;
         process.start(
             java.quorate(List.of(kind, "run", "--config", process.configFile().toString())),
-            MemoryBudget.ofOneAmong(role, layout.stores(), layout.pds(), machine));
+            MemoryBudget.ofOneAmong(
+                role, layout.stores(), layout.servers() ? 0 : layout.pds(), machine));
         started.add(process);
       }
     }

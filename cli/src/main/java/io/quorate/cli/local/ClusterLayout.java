@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
  * @param shape initial regions and replicas
  * @param settings additional options of its processes, written to their configuration files at creation: {@code
  *     pd.NAME} for placement drivers, {@code store.NAME} for stores
+ * @param servers whether each store runs in a server, the first ones together with the placement drivers
  */
 public record ClusterLayout(
     int stores,
@@ -34,7 +35,8 @@ public record ClusterLayout(
     int basePort,
     int bootstrapStores,
     ClusterShape shape,
-    Map<String, String> settings) {
+    Map<String, String> settings,
+    boolean servers) {
   static final String FILE = "cluster.properties";
   private static final String HOST = "127.0.0.1";
   private static final String PD = "pd.";
@@ -42,7 +44,7 @@ public record ClusterLayout(
   private static final String KEY = "cluster-key";
 
   ClusterLayout(int stores, int pds, int basePort, int bootstrapStores, ClusterShape shape) {
-    this(stores, pds, basePort, bootstrapStores, shape, Map.of());
+    this(stores, pds, basePort, bootstrapStores, shape, Map.of(), /* servers= */ false);
   }
 
   public ClusterLayout {
@@ -62,6 +64,10 @@ public record ClusterLayout(
       throw new IllegalArgumentException(
           "a cluster has 1, 3 or 5 placement drivers, not " + pds + ": change --pds");
     }
+    if (servers && pds > stores) {
+      throw new IllegalArgumentException(
+          "each placement driver needs a server: lower --pds, or raise --stores");
+    }
     PortPlan ports = new PortPlan(basePort);
     ports.storeMetrics(stores);
     ports.pdMetrics(pds);
@@ -78,7 +84,7 @@ public record ClusterLayout(
   }
 
   ClusterLayout withStores(int more) {
-    return new ClusterLayout(more, pds, basePort, bootstrapStores, shape, settings);
+    return new ClusterLayout(more, pds, basePort, bootstrapStores, shape, settings, servers);
   }
 
   /** Returns the additional lines of a placement driver's configuration. */
@@ -110,31 +116,31 @@ public record ClusterLayout(
   }
 
   String pdName(int member) {
-    return "pd-" + member;
+    return servers ? storeName(member) : "pd-" + member;
   }
 
   String storeName(int store) {
-    return "store-" + store;
+    return (servers ? "server-" : "store-") + store;
   }
 
   List<String> names() {
     List<String> names = new ArrayList<>();
     IntStream.rangeClosed(1, pds).forEach(member -> names.add(pdName(member)));
     IntStream.rangeClosed(1, stores).forEach(store -> names.add(storeName(store)));
-    return names;
+    return names.stream().distinct().toList();
   }
 
   /** Returns the ports that a process binds. */
   List<Integer> portsOf(String name) {
     int number = Integer.parseInt(name.substring(name.indexOf('-') + 1));
-    return name.equals(pdName(number))
+    return name.startsWith("pd-")
         ? List.of(ports().pd(number), ports().pdMetrics(number))
         : List.of(
             ports().storeClients(number), ports().storePeers(number), ports().storeMetrics(number));
   }
 
   String pdAddress(int member) {
-    return HOST + ":" + ports().pd(member);
+    return servers ? storeAddress(member) : HOST + ":" + ports().pd(member);
   }
 
   String storeAddress(int store) {
@@ -164,12 +170,19 @@ public record ClusterLayout(
         .collect(Collectors.joining(","));
   }
 
+  String initialCluster() {
+    return IntStream.rangeClosed(1, pds)
+        .mapToObj(member -> storeName(member) + "=http://" + storePeerAddress(member))
+        .collect(Collectors.joining(","));
+  }
+
   String encode() {
     return "# Layout of this local cluster, made by 'quorate cluster start'.\n"
         + "stores=" + stores + "\n"
         + "pds=" + pds + "\n"
         + "base-port=" + basePort + "\n"
         + "bootstrap-stores=" + bootstrapStores + "\n"
+        + (servers ? "servers=true\n" : "")
         + shape.encode()
         + settings.entrySet().stream()
             .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n")
@@ -196,7 +209,8 @@ public record ClusterLayout(
         ClusterShape.decode(fields),
         fields.stringPropertyNames().stream()
             .filter(name -> name.startsWith(PD) || name.startsWith(STORE))
-            .collect(Collectors.toMap(name -> name, fields::getProperty)));
+            .collect(Collectors.toMap(name -> name, fields::getProperty)),
+        Boolean.parseBoolean(fields.getProperty("servers")));
   }
 
   private static int number(Properties fields, String name) {

@@ -43,6 +43,12 @@ final class ClusterStartCommand implements Callable<Integer> {
   private @Nullable Integer pds;
 
   @Option(
+      names = "--servers",
+      description =
+          "Run a new cluster as processes of 'server run': server-1, …, of which the first --pds have a placement driver on their store's ports.")
+  private boolean servers;
+
+  @Option(
       names = "--base-port",
       paramLabel = "P",
       description =
@@ -108,12 +114,17 @@ final class ClusterStartCommand implements Callable<Integer> {
           basePort == null ? 2379 : basePort,
           count,
           fresh.shape(),
-          settings);
+          settings,
+          servers);
     }
     ClusterLayout before = existing.get();
     if (!before.settings().entrySet().containsAll(settings.entrySet())) {
       throw new IllegalArgumentException("the cluster in " + directory
           + " already has settings: edit the properties files there, or choose another --dir");
+    }
+    if (servers && !before.servers()) {
+      throw new IllegalArgumentException("the cluster in " + directory
+          + " has separate processes: omit --servers, or choose another --dir");
     }
     refuseChange("--pds", pds, before.pds());
     refuseChange("--base-port", basePort, before.basePort());

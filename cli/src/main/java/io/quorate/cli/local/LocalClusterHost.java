@@ -57,11 +57,22 @@ public final class LocalClusterHost implements Processes {
       int basePort,
       List<String> splitKeys,
       Map<String, String> settings) {
+    return at(
+        directory,
+        new ClusterLayout(
+            stores,
+            pds,
+            basePort,
+            stores,
+            new ClusterShape(splitKeys, 0, "user", 3),
+            settings,
+            /* servers= */ false));
+  }
+
+  /** Returns the cluster in the directory, or creates one with this layout. */
+  public static LocalClusterHost at(Path directory, ClusterLayout fresh) {
     ClusterHost cluster = new ClusterHost(directory.toAbsolutePath().normalize());
-    ClusterLayout layout = cluster
-        .layout()
-        .orElseGet(() -> new ClusterLayout(
-            stores, pds, basePort, stores, new ClusterShape(splitKeys, 0, "user", 3), settings));
+    ClusterLayout layout = cluster.layout().orElse(fresh);
     cluster.write(layout);
     return new LocalClusterHost(cluster, layout);
   }

@@ -96,6 +96,8 @@ public record ProcessHost(Path directory, String name) {
   ProcessHandle start(List<String> commandLine, long memory) {
     try {
       ProcessBuilder builder = new ProcessBuilder(commandLine);
+      // A server would apply them, for example join the cluster that they name.
+      builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
       builder.environment().putIfAbsent(MemoryOptions.VARIABLE, (memory >> 20) + "MiB");
       Process process = builder
           .directory(directory.toFile())

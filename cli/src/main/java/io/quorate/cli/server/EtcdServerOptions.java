@@ -4,6 +4,7 @@ import io.quorate.model.HostPort;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options of processes that serve clients and etcd's API: stores and gateways. Filled in by picocli. */
@@ -30,13 +31,8 @@ final class EtcdServerOptions {
           "Address that clients use. Required if --listen is a wildcard address. Default: --listen.")
   private @Nullable String advertise;
 
-  @Option(
-      names = {"--watch-progress", "--watch-progress-notify-interval"},
-      paramLabel = "TIME",
-      defaultValue = "10m",
-      description =
-          "Interval of progress notifications for idle etcd watches that request them. Default: ${DEFAULT-VALUE}, as in etcd.")
-  private Duration watchProgress = Duration.ZERO;
+  @Mixin
+  private WatchOptions watches = new WatchOptions();
 
   String placementDrivers() {
     return pd;
@@ -51,6 +47,6 @@ final class EtcdServerOptions {
   }
 
   Duration watchProgress() {
-    return watchProgress;
+    return watches.progress();
   }
 }

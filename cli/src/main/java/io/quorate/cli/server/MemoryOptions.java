@@ -16,7 +16,7 @@ public final class MemoryOptions {
       converter = Quantities.Size.class,
       description = {
         "Memory of this process, for example 2GiB. It determines the heap, buffers, database caches and open files.",
-        "Default: QUORATE_MEMORY, else a share of the machine's or container's memory: half for a store, an eighth for a"
+        "Default: QUORATE_MEMORY, else a share of the machine's or container's memory: half for a server or store, an eighth for a"
             + " placement driver, a quarter for 'dev'."
       })
   private long bytes;

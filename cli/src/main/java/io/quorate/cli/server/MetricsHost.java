@@ -60,6 +60,9 @@ final class MetricsHost implements AutoCloseable {
         exchange -> respond(exchange, 200, PROMETHEUS, meters.registry().scrape()));
     server.createContext("/health", exchange -> health(exchange, () -> ""));
     server.createContext("/ready", exchange -> health(exchange, pendingStartup));
+    // The probes of etcd's pods. A process that waits for its cluster or its disk is alive.
+    server.createContext("/readyz", exchange -> health(exchange, pendingStartup));
+    server.createContext("/livez", exchange -> respond(exchange, 200, JSON, health(true, "")));
     server.setExecutor(threads);
   }
 

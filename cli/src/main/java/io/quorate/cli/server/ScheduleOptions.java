@@ -19,10 +19,10 @@ import picocli.CommandLine.TypeConversionException;
 public final class ScheduleOptions {
   private ScheduleOptions() {}
 
-  /** Adds the options to the {@code run} subcommand of {@code pd}. */
-  public static void addTo(@Nullable CommandLine pd) {
+  /** Adds the options to the {@code run} subcommand of {@code pd} or {@code server}. */
+  public static void addTo(@Nullable CommandLine parent) {
     CommandSpec run = Objects.requireNonNull(
-            Objects.requireNonNull(pd).getSubcommands().get("run"))
+            Objects.requireNonNull(parent).getSubcommands().get("run"))
         .getCommandSpec();
     for (Setting setting : Setting.values()) {
       // This option also applies to new clusters and already exists.

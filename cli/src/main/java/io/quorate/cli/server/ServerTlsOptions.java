@@ -144,6 +144,13 @@ final class ServerTlsOptions {
     return peerNames();
   }
 
+  /** Returns whether the options show that the peer port accepts the certificates of clients. */
+  boolean admitsClientsAsPeers() {
+    return trustedCaFile != null
+        && peerTrusted().equals(Optional.of(trustedCaFile))
+        && peerNames().isEmpty();
+  }
+
   private Set<String> peerNames() {
     return peerAllowedNames.stream()
         .map(String::strip)

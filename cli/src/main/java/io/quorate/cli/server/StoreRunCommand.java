@@ -1,6 +1,5 @@
 package io.quorate.cli.server;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.OutboundTls;
 import io.quorate.memory.MemoryBudget;
@@ -9,10 +8,6 @@ import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
 import io.quorate.store.StoreSecurity;
-import io.quorate.store.StoreStartException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,11 +59,8 @@ public final class StoreRunCommand implements Callable<Integer> {
           "Maximum time to wait for a placement driver at startup. Default: ${DEFAULT-VALUE}.")
   private Duration pdTimeout = Duration.ZERO;
 
-  @Option(
-      names = "--rejoin-if-retired",
-      description =
-          "If this store was drained and is retired when it starts, rename its data directory to DIR.retired-ID and join as a new store. Default: false.")
-  private boolean rejoinIfRetired;
+  @Mixin
+  private RetiredStoreOptions retired = new RetiredStoreOptions();
 
   @Mixin
   private StoreOptions store = new StoreOptions();
@@ -93,7 +85,10 @@ public final class StoreRunCommand implements Callable<Integer> {
             () -> server
                 .metrics()
                 .start(
-                    registry -> start(parsed, registry),
+                    registry -> retired.start(
+                        parsed.dataDir(),
+                        spec.commandLine().getErr(),
+                        () -> StoreNode.start(parsed, registry, store.engine())),
                     StoreNode::failure,
                     StoreNode::trouble,
                     StoreNode::diskStall,
@@ -103,29 +98,6 @@ public final class StoreRunCommand implements Callable<Integer> {
                 + running.node().peerAddress()
                 + running.metricsText(),
             running -> running.node().failure());
-  }
-
-  private StoreNode start(StoreConfig config, MeterRegistry registry) {
-    try {
-      return StoreNode.start(config, registry, store.engine());
-    } catch (StoreStartException e) {
-      if (!rejoinIfRetired || e.retiredStore().isEmpty()) {
-        throw e;
-      }
-      Path directory = config.dataDir().toAbsolutePath().normalize();
-      Path retired = directory.resolveSibling(
-          directory.getFileName() + ".retired-" + e.retiredStore().getAsLong());
-      try {
-        Files.move(directory, retired);
-      } catch (IOException failure) {
-        throw new StoreStartException(
-            "the store is retired, and " + directory + " cannot be renamed: " + failure);
-      }
-      spec.commandLine()
-          .getErr()
-          .println("quorate: the store is retired; its files are now in " + retired);
-      return StoreNode.start(config, registry, store.engine());
-    }
   }
 
   /** Returns the configuration from the command line and the file. */

@@ -1,6 +1,8 @@
 package io.quorate.cli.soak;
 
+import io.quorate.cli.local.ClusterLayout;
 import io.quorate.cli.local.LocalClusterHost;
+import io.quorate.cli.server.ClusterShape;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -65,6 +67,9 @@ final class SoakOptions {
   @Option(names = "--set", paramLabel = "NAME=VALUE", description = "See 'cluster start'.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
+  @Option(names = "--servers", description = "See 'cluster start'.")
+  private boolean servers;
+
   Path directory() {
     return directory;
   }
@@ -95,6 +100,15 @@ final class SoakOptions {
   }
 
   LocalClusterHost cluster(int pds, int basePort, List<String> splitKeys) {
-    return LocalClusterHost.at(directory, stores, pds, basePort, splitKeys, settings);
+    return LocalClusterHost.at(
+        directory,
+        new ClusterLayout(
+            stores,
+            pds,
+            basePort,
+            stores,
+            new ClusterShape(splitKeys, 0, "user", 3),
+            settings,
+            servers));
   }
 }

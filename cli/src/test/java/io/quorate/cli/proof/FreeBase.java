@@ -10,11 +10,15 @@ import java.util.stream.IntStream;
 final class FreeBase {
   private FreeBase() {}
 
+  /** The property {@code quorate.test.ports} restricts the search to the thousand ports from its value. */
   static int port() {
+    Integer restricted = Integer.getInteger("quorate.test.ports");
     // Tests in another JVM search at the same time, in the other half.
     int from = Integer.getInteger("surefire.forkNumber", 1) % 2 == 0 ? 20_000 : 26_000;
     while (true) {
-      int base = ThreadLocalRandom.current().nextInt(from, from + 6_000);
+      int base = restricted == null
+          ? ThreadLocalRandom.current().nextInt(from, from + 6_000)
+          : restricted + ThreadLocalRandom.current().nextInt(970);
       if (IntStream.range(base, base + 30).allMatch(FreeBase::isFree)) {
         return base;
       }

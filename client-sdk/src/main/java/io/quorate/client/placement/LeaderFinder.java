@@ -4,12 +4,15 @@ import io.grpc.Status;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
+import io.quorate.concurrent.Futures;
+import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,9 @@ final class LeaderFinder {
   private final ChannelFactory factory;
   private final ScheduledExecutorService loop;
   private final Map<Endpoint, LoopChannel> channels = new LinkedHashMap<>();
+
+  /** By client address, which is how a follower names its leader. Empty unless this process is a peer. */
+  private final Map<String, String> peerAddresses = new HashMap<>();
 
   private volatile Identity identity;
   private @Nullable Endpoint leader;
@@ -68,7 +74,17 @@ final class LeaderFinder {
   }
 
   LoopChannel channel(Endpoint endpoint) {
-    return channels.computeIfAbsent(endpoint, to -> factory.open(to, loop));
+    return channels.computeIfAbsent(endpoint, to -> factory.openToPlacement(to, loop));
+  }
+
+  /** Returns the address of a member that this process must use. */
+  private Endpoint endpointOf(PlacementMember member) {
+    if (!factory.isPeer()) {
+      return Endpoint.parse(member.getAddress());
+    }
+    String address = PlacementTraffic.peerAddress(member);
+    peerAddresses.put(member.getAddress(), address);
+    return Endpoint.parse(address);
   }
 
   /** Returns the leader, immediately if it is known. Concurrent callers share one search. */
@@ -128,9 +144,7 @@ final class LeaderFinder {
               /* trace= */ "")
           .thenAccept(response -> {
             if (!closed && response.getEnvelope().getClusterId() == identity.clusterId()) {
-              response
-                  .getMembersList()
-                  .forEach(member -> channel(Endpoint.parse(member.getAddress())));
+              response.getMembersList().forEach(member -> channel(endpointOf(member)));
             }
           });
     }
@@ -153,7 +167,7 @@ final class LeaderFinder {
       List<CompletableFuture<Optional<Long>>> pending = new ArrayList<>();
       for (PlacementMember member : known.getMembersList()) {
         pending.add(Unary.call(
-                channel(Endpoint.parse(member.getAddress())),
+                channel(endpointOf(member)),
                 PlacementServiceGrpc.getMembersMethod(),
                 request,
                 config.timeoutNanos(0),
@@ -178,7 +192,7 @@ final class LeaderFinder {
       leader = null;
     }
     if (!leaderAddress.isEmpty()) {
-      Endpoint named = Endpoint.parse(leaderAddress);
+      Endpoint named = Endpoint.parse(peerAddresses.getOrDefault(leaderAddress, leaderAddress));
       if (!named.equals(endpoint)) {
         leader = named;
         if (!channels.containsKey(named)) {
@@ -216,9 +230,27 @@ final class LeaderFinder {
   /** Result of one request to all members. */
   private record Round(@Nullable Endpoint leader, MembersResponse best) {}
 
+  /** Queries a second time if the responses name no leader but further members, as those of a server without PD do. */
   private CompletableFuture<Round> queryAll() {
-    ResponseRound round = new ResponseRound(channels.size());
     config.endpoints().forEach(this::channel);
+    int known = channels.size();
+    CompletableFuture<Round> result = new CompletableFuture<>();
+    var unused = queryKnown()
+        .thenCompose(round -> round.leader() == null && channels.size() > known && !closed
+            ? queryKnown()
+            : CompletableFuture.completedFuture(round))
+        .whenComplete((round, failure) -> {
+          if (failure == null) {
+            result.complete(round);
+          } else {
+            result.completeExceptionally(Futures.cause(failure));
+          }
+        });
+    return result;
+  }
+
+  private CompletableFuture<Round> queryKnown() {
+    ResponseRound round = new ResponseRound(channels.size());
     Map<Endpoint, LoopChannel> requested = new LinkedHashMap<>(channels);
     round.waiting = requested.size();
     round.requestCount = requested.size();
@@ -304,7 +336,7 @@ final class LeaderFinder {
     private @Nullable Endpoint leaderOf(MembersResponse response) {
       Endpoint found = null;
       for (PlacementMember member : response.getMembersList()) {
-        Endpoint endpoint = Endpoint.parse(member.getAddress());
+        Endpoint endpoint = endpointOf(member);
         channel(endpoint);
         if (member.getMemberId() == response.getLeaderId() && response.getLeaderId() != 0) {
           found = endpoint;

@@ -1,6 +1,7 @@
 package io.quorate.client.transport;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
@@ -8,6 +9,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.quorate.api.Internal;
+import io.quorate.model.PlacementTraffic;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,6 +36,7 @@ public final class ChannelFactory implements AutoCloseable {
   private final ChannelCredentials credentials;
   private final IoThreads threads;
   private volatile @Nullable CallTokens tokens;
+  private final boolean peer;
   private final Set<ManagedChannel> opened = ConcurrentHashMap.newKeySet();
   private final LongAdder silent = new LongAdder();
 
@@ -43,9 +47,24 @@ public final class ChannelFactory implements AutoCloseable {
    * @throws IllegalArgumentException if a file of the TLS configuration cannot be read
    */
   public ChannelFactory(TransportConfig config, String threadName) {
+    this(config, threadName, /* peer= */ false);
+  }
+
+  private ChannelFactory(TransportConfig config, String threadName, boolean peer) {
+    this.peer = peer;
     this.config = config;
     this.credentials = TlsConfig.credentials(config.tls());
     this.threads = config.shared().orElseGet(() -> new IoThreads(config.ioThreads(), threadName));
+  }
+
+  /** Creates the factory of a store or a PD member, which reach a server's PD at its peer port. */
+  public static ChannelFactory ofPeer(TransportConfig config, String threadName) {
+    return new ChannelFactory(config, threadName, /* peer= */ true);
+  }
+
+  /** Returns whether {@link #ofPeer} has created this factory. */
+  public boolean isPeer() {
+    return peer;
   }
 
   /** Sets the tokens for all later calls. Called once, before the first call that needs a token. */
@@ -64,6 +83,14 @@ public final class ChannelFactory implements AutoCloseable {
    * @param loop a result of {@link #loop}
    */
   public LoopChannel open(Endpoint endpoint, ScheduledExecutorService loop) {
+    return open(endpoint, loop, FLOW_CONTROL_BYTES, List.of());
+  }
+
+  private LoopChannel open(
+      Endpoint endpoint,
+      ScheduledExecutorService loop,
+      int windowBytes,
+      List<ClientInterceptor> interceptors) {
     if (!(loop instanceof EventLoop eventLoop)) {
       throw new IllegalArgumentException("event loop does not belong to this factory: " + loop);
     }
@@ -71,9 +98,10 @@ public final class ChannelFactory implements AutoCloseable {
         .own()
         .filter(own -> own.endpoint().equals(endpoint))
         .<ManagedChannelBuilder<?>>map(own -> own.channels().get().executor(eventLoop))
-        .orElseGet(() -> overNetwork(endpoint, eventLoop));
+        .orElseGet(() -> overNetwork(endpoint, eventLoop).flowControlWindow(windowBytes));
     ManagedChannel channel = builder
         .intercept(new TokenCalls(() -> tokens, eventLoop))
+        .intercept(interceptors)
         .disableRetry()
         .maxInboundMessageSize(config.maxMessageBytes())
         .build();
@@ -82,22 +110,27 @@ public final class ChannelFactory implements AutoCloseable {
     return new LoopChannel(channel, eventLoop);
   }
 
+  /** Opens a channel to a placement driver on the given loop. */
+  public LoopChannel openToPlacement(Endpoint endpoint, ScheduledExecutorService loop) {
+    return open(
+        endpoint,
+        loop,
+        PlacementTraffic.WINDOW_BYTES,
+        peer ? List.of(PlacementTraffic.fromPeer()) : List.of());
+  }
+
   private NettyChannelBuilder overNetwork(Endpoint endpoint, EventLoop loop) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port(), credentials);
     if (config.keepAlive().isZero()) {
-      return threads
-          .connect(builder, loop, null)
-          .directExecutor()
-          .flowControlWindow(FLOW_CONTROL_BYTES);
+      return threads.connect(builder, loop, null).directExecutor();
     }
     SilenceRule rule = SilenceRule.of(config.keepAlive(), config.keepAliveTimeout());
     return threads
         .connect(builder, loop, () -> new SilenceHandler(rule, endpoint, silent::increment))
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
             config.keepAliveTimeout().toMillis())
-        .directExecutor()
-        .flowControlWindow(FLOW_CONTROL_BYTES);
+        .directExecutor();
   }
 
   /** Returns the number of connections that were closed because the other side did not respond. */

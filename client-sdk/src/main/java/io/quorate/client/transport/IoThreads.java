@@ -79,7 +79,8 @@ public final class IoThreads implements AutoCloseable {
     });
   }
 
-  EventLoop next() {
+  /** Returns the loop for the next connection. */
+  public EventLoop next() {
     return group.next();
   }
 

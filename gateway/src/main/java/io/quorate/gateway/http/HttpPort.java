@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves plain HTTP requests on a gRPC port, as etcd's clients expect. The first bytes of a connection show its
@@ -31,30 +32,33 @@ public final class HttpPort {
   private HttpPort() {}
 
   /**
-   * Returns the credentials of a port without TLS.
+   * Returns the credentials of a port.
    *
    * @param http creates the last handler of an HTTP connection; called on the connection's event loop
+   * @throws IllegalArgumentException if a TLS file cannot be read or used
    */
-  public static ServerCredentials plaintext(Supplier<? extends ChannelHandler> http) {
-    return InternalNettyServerCredentials.create(
-        new Negotiator(Optional.empty(), http, ConnectionLimit.ofProcess()));
+  public static ServerCredentials of(
+      Optional<ListenerTls> tls, Supplier<? extends ChannelHandler> http) {
+    return of(tls, http, ConnectionLimit.ofProcess(), UnaryOperator.identity());
   }
 
-  /**
-   * Returns the credentials of a port with TLS.
-   *
-   * @param http same as for {@link #plaintext}
-   * @throws IllegalArgumentException if a file of the identity cannot be read or used
-   */
-  public static ServerCredentials tls(ListenerTls tls, Supplier<? extends ChannelHandler> http) {
-    SslContext context = tls.context(builder -> builder.applicationProtocolConfig(BOTH));
-    return InternalNettyServerCredentials.create(
-        new Negotiator(Optional.of(context), http, ConnectionLimit.ofProcess()));
+  /** @param beforeGrpc returns the first handler of an HTTP/2 connection, which must install the given one */
+  static ServerCredentials of(
+      Optional<ListenerTls> tls,
+      Supplier<? extends ChannelHandler> http,
+      ConnectionLimit limit,
+      UnaryOperator<ChannelHandler> beforeGrpc) {
+    Optional<SslContext> context =
+        tls.map(files -> files.context(builder -> builder.applicationProtocolConfig(BOTH)));
+    return InternalNettyServerCredentials.create(new Negotiator(context, http, limit, beforeGrpc));
   }
 
   /** Installs the first handlers of each connection. Thread-safe. */
   private record Negotiator(
-      Optional<SslContext> tls, Supplier<? extends ChannelHandler> http, ConnectionLimit limit)
+      Optional<SslContext> tls,
+      Supplier<? extends ChannelHandler> http,
+      ConnectionLimit limit,
+      UnaryOperator<ChannelHandler> beforeGrpc)
       implements InternalProtocolNegotiator.ProtocolNegotiator {
     @Override
     public AsciiString scheme() {
@@ -66,7 +70,7 @@ public final class HttpPort {
       return new ProtocolDetector(
           limit,
           tls,
-          InternalProtocolNegotiators.grpcNegotiationHandler(grpc),
+          beforeGrpc.apply(InternalProtocolNegotiators.grpcNegotiationHandler(grpc)),
           http,
           (connection, serveHttp) -> Attributes.newBuilder()
               .set(Http2Router.KEY, Http2Router.install(grpc, connection, serveHttp))

@@ -93,7 +93,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   }
 
   /** Closes the channel without gRPC's handler, which would wait until open calls have ended. */
-  private static void closeNow(Channel channel) {
+  static void closeNow(Channel channel) {
     ChannelHandlerContext first = channel.pipeline().firstContext();
     if (first != null) {
       var unused = first.close();
@@ -147,7 +147,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         return;
       }
     }
-    if (http instanceof LateHttp late && !late.isServing()) {
+    // A selector decides itself, because it accepts connections to PD earlier.
+    if (http instanceof LateHttp late
+        && !late.isServing()
+        && !(grpc instanceof EventLoopSelector)) {
       // A client sends calls to every endpoint that completes the handshake, and repeats no refused
       // write.
       in.skipBytes(in.readableBytes());

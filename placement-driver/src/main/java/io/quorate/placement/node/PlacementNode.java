@@ -16,6 +16,7 @@ import io.quorate.raft.storage.RaftDatabase;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -66,7 +67,7 @@ public final class PlacementNode implements AutoCloseable {
     if (!stall.isEmpty()) {
       return stall;
     }
-    if (storage.identity().identity().joining()) {
+    if (isJoining()) {
       return "this member has a new data directory and does not vote before it has caught up: start all other members";
     }
     if (!group.log().membership().voters().contains(group.log().self())) {
@@ -86,6 +87,11 @@ public final class PlacementNode implements AutoCloseable {
   /** Describes in one line why the member has not caught up with its group since its start; empty if it has. */
   public String pendingStartup() {
     return storage.host().pendingStartup();
+  }
+
+  /** Returns whether the member has a new data directory and does not vote yet. */
+  public boolean isJoining() {
+    return storage.identity().identity().joining();
   }
 
   RaftDatabase database() {
@@ -114,9 +120,23 @@ public final class PlacementNode implements AutoCloseable {
    */
   public static PlacementNode start(
       PlacementConfig config, PlacementParts parts, Duration foundingDelay) {
+    return start(config, parts, Optional.empty(), foundingDelay);
+  }
+
+  /** Starts a member on the ports of a server, which has already decided whether a cluster may be created. */
+  public static PlacementNode start(
+      PlacementConfig config, PlacementParts parts, SharedPorts ports) {
+    return start(config, parts, Optional.of(ports), Duration.ZERO);
+  }
+
+  private static PlacementNode start(
+      PlacementConfig config,
+      PlacementParts parts,
+      Optional<SharedPorts> shared,
+      Duration foundingDelay) {
     Deque<AutoCloseable> open = new ArrayDeque<>();
     try {
-      return new PlacementNodeAssembly(config, parts, open).start(foundingDelay);
+      return new PlacementNodeAssembly(config, parts, shared, open).start(foundingDelay);
     } catch (RuntimeException e) {
       Termination.closeAll(open);
       throw e;
@@ -154,7 +174,7 @@ public final class PlacementNode implements AutoCloseable {
    * Transfers the leadership. Returns whether another member is the leader now, or this one was
    * not.
    */
-  boolean handOver() {
+  public boolean handOver() {
     return handOver(any -> true);
   }
 

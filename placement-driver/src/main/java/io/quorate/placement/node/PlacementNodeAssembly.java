@@ -3,6 +3,9 @@ package io.quorate.placement.node;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerCall;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.auth.Callers;
 import io.quorate.concurrent.DaemonThreads;
@@ -34,10 +37,10 @@ import io.quorate.placement.node.security.AuditInterceptor;
 import io.quorate.placement.node.security.AuthService;
 import io.quorate.placement.node.security.PasswordHost;
 import io.quorate.placement.node.security.PlacementAuthInterceptor;
+import io.quorate.placement.node.serve.CallThreads;
 import io.quorate.placement.node.serve.PlacementService;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.registry.RegistryHost;
-import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
@@ -57,15 +60,18 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,8 +104,14 @@ final class PlacementNodeAssembly {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final PlacementStateMachine machine = new PlacementStateMachine();
   private final HostPort listen;
+  private final Optional<SharedPorts> shared;
 
-  PlacementNodeAssembly(PlacementConfig config, PlacementParts parts, Deque<AutoCloseable> open) {
+  PlacementNodeAssembly(
+      PlacementConfig config,
+      PlacementParts parts,
+      Optional<SharedPorts> shared,
+      Deque<AutoCloseable> open) {
+    this.shared = shared;
     this.config = config;
     this.parts = parts;
     this.open = open;
@@ -112,8 +124,7 @@ final class PlacementNodeAssembly {
     MemberIdentityStore identity = MemberIdentityStore.open(
         config, draw, () -> others.states(config.memberId(), config.members()));
     open.push(identity);
-    MemberAddresses addresses = new MemberAddresses(config, identity::identity);
-    requireFreePort();
+    MemberAddresses addresses = addresses(identity);
     DiskSpaceLoop space = DiskSpaceLoop.open(config.dataDir(), config.space());
     open.push(space);
     RaftDatabase db = database(identity, space);
@@ -164,6 +175,18 @@ final class PlacementNodeAssembly {
     return node;
   }
 
+  private MemberAddresses addresses(MemberIdentityStore identity) {
+    MemberAddresses addresses = new MemberAddresses(config, identity::identity);
+    if (shared.isPresent()) {
+      // A server has its member list from PD's leader, so the list may be newer than the identity.
+      addresses.servesClientsAt(shared.get().clientAddress());
+    } else {
+      identity.requireOriginalMembers(config);
+      requireFreePort();
+    }
+    return addresses;
+  }
+
   private MemberDiskLoop openDiskLoop(
       MemberIdentityStore identity,
       MemberAddresses addresses,
@@ -186,7 +209,7 @@ final class PlacementNodeAssembly {
     ScheduleLoop scheduling =
         new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
     open.push(scheduling);
-    machine.attach(new Events(group, schedules, loop, failure));
+    machine.attach(new GroupEvents(group, schedules, loop, failure));
     loop.start();
     scheduling.start();
   }
@@ -320,7 +343,7 @@ final class PlacementNodeAssembly {
             config.registry(),
             metrics),
         rebuild,
-        () -> addresses.of(MemberAddresses.ids(log.membership())));
+        () -> addresses.describe(log.membership()));
     metrics.cluster(
         () -> machine.image().stores().size(),
         () -> machine.image().regions().size(),
@@ -357,8 +380,37 @@ final class PlacementNodeAssembly {
     open.push(calls::shutdownNow);
     PasswordHost passwords = new PasswordHost(config.memberId());
     open.push(passwords);
-    // Raft messages and revision requests are short and frequent: process them on the connection's
-    // event loop.
+    List<ServerInterceptor> interceptors = interceptors(group, founding);
+    List<ServerServiceDefinition> all = Stream.concat(
+            services.stream(),
+            Stream.of(new AuthService(group, parts.key(), passwords, parts.tokenTtl())))
+        .map(service -> ServerInterceptors.interceptForward(service, interceptors))
+        .toList();
+    if (shared.isEmpty()) {
+      return listen(all, calls, raftConfig);
+    }
+    shared.get().serve(all, calls);
+    return advertised(listen.port());
+  }
+
+  /** Returns the interceptors in the order in which they see a call. */
+  private List<ServerInterceptor> interceptors(PlacementGroup group, FoundingGuard founding) {
+    List<ServerInterceptor> all = new ArrayList<>();
+    parts.key().ifPresent(key -> all.add(Callers.proving(key, parts.certificates())));
+    if (config.tracer() != RequestTracer.NONE) {
+      all.add(new TracingInterceptor(config.tracer()));
+    }
+    all.add(new PlacementAuthInterceptor(
+        parts.key().isPresent(),
+        config.history().usersMayCompact(),
+        () -> group.image().auth()));
+    all.add(new AuditInterceptor(AUDIT::info));
+    all.add(founding);
+    return all;
+  }
+
+  private String listen(
+      List<ServerServiceDefinition> services, Executor calls, RaftConfig raftConfig) {
     NettyServerBuilder builder = parts
         .servers()
         .at(listen.toSocketAddress())
@@ -369,19 +421,7 @@ final class PlacementNodeAssembly {
         .keepAliveTimeout(config.keepAlive().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveTime(KEEP_ALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true)
-        .addService(new AuthService(group, parts.key(), passwords, parts.tokenTtl()))
-        .intercept(founding)
-        .intercept(new AuditInterceptor(AUDIT::info))
-        .intercept(new PlacementAuthInterceptor(
-            parts.key().isPresent(),
-            config.history().usersMayCompact(),
-            () -> group.image().auth()));
-    services.forEach(builder::addService);
-    if (config.tracer() != RequestTracer.NONE) {
-      builder.intercept(new TracingInterceptor(config.tracer()));
-    }
-    // gRPC calls the last interceptor first: identify the caller, then check its permissions.
-    parts.key().ifPresent(key -> builder.intercept(Callers.proving(key, parts.certificates())));
+        .addServices(services);
     Server server = builder.build();
     try {
       server.start();
@@ -422,54 +462,11 @@ final class PlacementNodeAssembly {
 
   /** Selects the calls that are processed on the connection's event loop. */
   private static final class HotCalls implements io.grpc.ServerCallExecutorSupplier {
-    private static final String ORACLE = PlacementServiceGrpc.getOracleMethod().getFullMethodName();
-    private static final String RAFT = "quorate.RaftTransport";
 
     @Override
     public <Q, A> @org.jspecify.annotations.Nullable Executor getExecutor(
         ServerCall<Q, A> call, io.grpc.Metadata metadata) {
-      boolean hot = call.getMethodDescriptor().getFullMethodName().equals(ORACLE)
-          || RAFT.equals(call.getMethodDescriptor().getServiceName());
-      return hot ? Runnable::run : null;
-    }
-  }
-
-  /** Passes events of the Raft group to the parts that need them. */
-  private record Events(
-      PlacementGroup group,
-      ScheduleHost schedules,
-      PlacementLoop loop,
-      CompletableFuture<String> failure)
-      implements PlacementStateMachine.Listener {
-    @Override
-    public void onLeading(long term) {
-      LOG.info("became PD leader: pd={} term={}", group.log().self().store(), term);
-      group.registry().onLeading(term);
-      schedules.onLeading(term);
-      group.oracle().onLeading(term);
-      loop.wake();
-    }
-
-    @Override
-    public void onLeadershipLost(long term) {
-      LOG.info("lost PD leadership: pd={} term={}", group.log().self().store(), term);
-      group.oracle().onLeadershipLost(term);
-      schedules.onLeadershipLost(term);
-      group.registry().onLeadershipLost(term);
-    }
-
-    @Override
-    public void onImage() {
-      group.registry().onImage();
-    }
-
-    @Override
-    public void onFailure(String reason) {
-      LOG.error("PD failed: pd={} cause={}", group.log().self().store(), reason);
-      group.oracle().onLeadershipLost(Long.MAX_VALUE);
-      schedules.onLeadershipLost(Long.MAX_VALUE);
-      group.registry().onLeadershipLost(Long.MAX_VALUE);
-      failure.complete(reason);
+      return CallThreads.staysOnEventLoop(call.getMethodDescriptor()) ? Runnable::run : null;
     }
   }
 }

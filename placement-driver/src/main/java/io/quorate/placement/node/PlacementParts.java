@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.security.PeerNameInterceptor;
 import io.quorate.raft.transport.ChannelFactory;
 import java.net.SocketAddress;
@@ -69,6 +70,11 @@ public record PlacementParts(
   /** Returns a copy with this setting of {@code certificates}. */
   public PlacementParts withCertificates(boolean naming) {
     return new PlacementParts(servers, channels, metrics, key, naming, tokenTtl);
+  }
+
+  /** Returns a copy that connects to other members with these channels. They must be marked as {@link PlacementTraffic}. */
+  public PlacementParts withChannels(ChannelFactory toMembers) {
+    return new PlacementParts(servers, toMembers, metrics, key, certificates, tokenTtl);
   }
 
   /** Returns a copy with this lifetime of users' tokens. */
@@ -131,6 +137,8 @@ public record PlacementParts(
         hostPort -> NettyChannelBuilder.forTarget(hostPort, connecting)
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveWithoutCalls(true)
+            .flowControlWindow(PlacementTraffic.WINDOW_BYTES)
+            .intercept(PlacementTraffic.fromPeer())
             .intercept(
                 key.map(known -> Callers.asSystem(known, PlacementParts::reportClock)).stream()
                     .toList())

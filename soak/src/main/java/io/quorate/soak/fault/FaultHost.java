@@ -47,7 +47,7 @@ public final class FaultHost implements AutoCloseable {
       case KILL_STORES -> processes.stores();
       case KILL_ALL, POWER_CUT_ALL -> all();
       case KILL_PD_LEADER, PAUSE_PD_LEADER, POWER_CUT_PD_LEADER, STALL_PD_LEADER_DISK ->
-        List.of("pd-" + pdLeader());
+        List.of(processes.pds().get((int) pdLeader() - 1));
     };
     if (fault.pauses()) {
       struck.forEach(processes::pause);
@@ -94,7 +94,7 @@ public final class FaultHost implements AutoCloseable {
   private List<String> all() {
     List<String> all = new ArrayList<>(processes.stores());
     all.addAll(processes.pds());
-    return all;
+    return all.stream().distinct().toList();
   }
 
   /** Returns a random store that leads a region, according to PD. */

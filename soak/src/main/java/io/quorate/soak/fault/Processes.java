@@ -10,6 +10,7 @@ public interface Processes {
 
   List<String> stores();
 
+  /** Returns the names by member id. A server is among both the stores and the placement drivers. */
   List<String> pds();
 
   /** Returns the name of the store with this client address. */

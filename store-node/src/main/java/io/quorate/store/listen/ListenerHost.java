@@ -21,6 +21,7 @@ import io.quorate.gateway.http.ClientConnection;
 import io.quorate.gateway.http.HttpPort;
 import io.quorate.gateway.http.LargeMessageCall;
 import io.quorate.gateway.http.LateHttp;
+import io.quorate.gateway.http.SharedPort;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
 import io.quorate.store.StoreStartException;
@@ -46,40 +47,42 @@ public final class ListenerHost implements AutoCloseable {
   private static final long KEEP_ALIVE_PERMITTED_MILLIS = 500;
 
   private final LateServices services = new LateServices();
-  private final Server server;
+  private final List<Server> servers = new CopyOnWriteArrayList<>();
+  private final Settings settings;
   private final List<Runnable> endings = new CopyOnWriteArrayList<>();
 
-  private ListenerHost(NettyServerBuilder builder) {
-    this.server = builder.fallbackHandlerRegistry(services).build();
+  /**
+   * What all addresses of a port have in common.
+   *
+   * @param option name of the option that sets the address, for the error message
+   * @param keepAlive when to close the connection of a client that does not respond, which ends its streams
+   * @param tracer called for every stream
+   * @param gates interceptors of each call, in this order
+   */
+  public record Settings(
+      String option,
+      int messageBytesMax,
+      KeepAlive keepAlive,
+      ServerStreamTracer.Factory tracer,
+      List<ServerInterceptor> gates) {}
+
+  private ListenerHost(Settings settings) {
+    this.settings = settings;
   }
 
   /**
    * Binds the port.
    *
    * @param threads event loops, which must be closed after the listener
-   * @param option name of the option that sets the address, for the error message
-   * @param keepAlive when to close the connection of a client that does not respond, which ends its streams
-   * @param tracer called for every stream
-   * @param gates interceptors of each call, in this order
    * @throws StoreStartException if the port cannot be bound
    */
   public static ListenerHost bind(
-      IoThreads threads,
-      HostPort address,
-      String option,
-      ServerCredentials credentials,
-      int messageBytesMax,
-      KeepAlive keepAlive,
-      ServerStreamTracer.Factory tracer,
-      List<ServerInterceptor> gates) {
-    return bind(
+      IoThreads threads, HostPort address, ServerCredentials credentials, Settings settings) {
+    ListenerHost port = new ListenerHost(settings);
+    port.listen(
         threads.serve(NettyServerBuilder.forAddress(address.toSocketAddress(), credentials)),
-        address,
-        option,
-        messageBytesMax,
-        keepAlive,
-        tracer,
-        gates);
+        address);
+    return port;
   }
 
   /**
@@ -92,55 +95,64 @@ public final class ListenerHost implements AutoCloseable {
       HostPort address,
       Optional<ListenerTls> tls,
       LateHttp http,
-      int messageBytesMax,
-      KeepAlive keepAlive,
-      ServerStreamTracer.Factory tracer,
-      List<ServerInterceptor> gates) {
-    ServerCredentials credentials =
-        tls.map(files -> HttpPort.tls(files, http)).orElseGet(() -> HttpPort.plaintext(http));
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(
-            address.toSocketAddress(), credentials)
-        // HTTP/1.1 never completes gRPC's handshake. The port has its own timeouts for silent
-        // connections.
-        .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
-    return bind(
-        threads.apply(builder), address, "--listen", messageBytesMax, keepAlive, tracer, gates);
+      Settings settings) {
+    ListenerHost port = new ListenerHost(settings);
+    port.listen(threads.apply(withHttp(address, HttpPort.of(tls, http))), address);
+    return port;
   }
 
-  private static ListenerHost bind(
-      NettyServerBuilder builder,
-      HostPort address,
-      String option,
-      int messageBytesMax,
-      KeepAlive keepAlive,
-      ServerStreamTracer.Factory tracer,
-      List<ServerInterceptor> gates) {
+  /** Binds a port that also serves a placement driver, on all addresses or on none. */
+  public static ListenerHost bindShared(
+      IoThreads threads, List<ListenAddress> addresses, SharedPort shared, Settings settings) {
+    ListenerHost port = new ListenerHost(settings);
+    port.onStop(shared::disconnectPlacement);
+    try {
+      for (ListenAddress each : addresses) {
+        port.listen(
+            threads.serve(withHttp(each.address(), shared.credentials(each.tls()))),
+            each.address());
+      }
+    } catch (RuntimeException e) {
+      port.close();
+      throw e;
+    }
+    return port;
+  }
+
+  /** HTTP/1.1 never completes gRPC's handshake. The port has its own timeouts for silent connections. */
+  private static NettyServerBuilder withHttp(HostPort address, ServerCredentials credentials) {
+    return NettyServerBuilder.forAddress(address.toSocketAddress(), credentials)
+        .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+  }
+
+  private void listen(NettyServerBuilder builder, HostPort address) {
     builder
         .directExecutor()
-        .addStreamTracerFactory(tracer)
+        .addStreamTracerFactory(settings.tracer())
         .flowControlWindow(FLOW_CONTROL_BYTES)
-        .maxInboundMessageSize(messageBytesMax)
-        .keepAliveTime(keepAlive.interval().toMillis(), TimeUnit.MILLISECONDS)
-        .keepAliveTimeout(keepAlive.clientTimeout().toMillis(), TimeUnit.MILLISECONDS)
+        .maxInboundMessageSize(settings.messageBytesMax())
+        .keepAliveTime(settings.keepAlive().interval().toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTimeout(settings.keepAlive().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveTime(KEEP_ALIVE_PERMITTED_MILLIS, TimeUnit.MILLISECONDS)
-        .permitKeepAliveWithoutCalls(true);
-    for (int i = gates.size() - 1; i >= 0; i--) {
-      // gRPC calls the last added interceptor first.
-      builder.intercept(gates.get(i));
-    }
-    ListenerHost listener = new ListenerHost(builder);
+        .permitKeepAliveWithoutCalls(true)
+        .fallbackHandlerRegistry(services);
     try {
-      listener.server.start();
+      servers.add(builder.build().start());
     } catch (IOException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new StoreStartException("cannot listen on " + address + " (" + cause.getMessage()
-          + "): stop the process that uses the port, or choose another " + option);
+          + "): stop the process that uses the port, or choose another " + settings.option());
     }
-    return listener;
   }
 
+  /** Returns the number of the first address. */
   public int port() {
-    return server.getPort();
+    return servers.get(0).getPort();
+  }
+
+  /** Returns the methods that do not pass the gates. There are none at first. */
+  public PlacementMethods placement() {
+    return services.placement;
   }
 
   public void serve(BindableService service) {
@@ -148,8 +160,10 @@ public final class ListenerHost implements AutoCloseable {
   }
 
   public void serve(ServerServiceDefinition service) {
-    services.add(LargeMessageCall.enable(
-        ServerInterceptors.intercept(service, ClientConnection.interceptor())));
+    services.add(ServerInterceptors.interceptForward(
+        LargeMessageCall.enable(
+            ServerInterceptors.intercept(service, ClientConnection.interceptor())),
+        settings.gates()));
   }
 
   /** Adds a task that ends long-lived calls when the listener stops gracefully. */
@@ -159,24 +173,27 @@ public final class ListenerHost implements AutoCloseable {
 
   /** Waits up to {@code grace} for running calls, then ends them. */
   public void close(Duration grace) {
-    server.shutdown();
+    servers.forEach(Server::shutdown);
     endings.forEach(Runnable::run);
     stop(grace);
   }
 
   @Override
   public void close() {
-    server.shutdown();
+    servers.forEach(Server::shutdown);
     stop(Duration.ZERO);
   }
 
   private void stop(Duration grace) {
+    long deadline = System.nanoTime() + grace.toNanos();
     try {
-      if (!server.awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS)) {
-        server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
+      for (Server server : servers) {
+        if (!server.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          server.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
+        }
       }
     } catch (InterruptedException e) {
-      server.shutdownNow();
+      servers.forEach(Server::shutdownNow);
       Thread.currentThread().interrupt();
     }
   }
@@ -189,6 +206,7 @@ public final class ListenerHost implements AutoCloseable {
         "this store is starting and has not joined its cluster yet; retry");
 
     private final MutableHandlerRegistry served = new MutableHandlerRegistry();
+    private final PlacementMethods placement = new PlacementMethods();
     private volatile boolean serving;
 
     void add(ServerServiceDefinition service) {
@@ -199,7 +217,8 @@ public final class ListenerHost implements AutoCloseable {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String method, @Nullable String authority) {
-      ServerMethodDefinition<?, ?> found = served.lookupMethod(method, authority);
+      ServerMethodDefinition<?, ?> found =
+          placement.select(method, served.lookupMethod(method, authority));
       return found == null && !serving ? notYet(method) : found;
     }
 

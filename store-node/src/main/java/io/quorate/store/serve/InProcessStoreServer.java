@@ -1,6 +1,7 @@
 package io.quorate.store.serve;
 
 import io.grpc.BindableService;
+import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -19,13 +20,15 @@ import java.util.Optional;
  * use the normal protocol without a socket. Owner: {@code StoreNode}. Calls run on the clients' I/O threads.
  */
 public final class InProcessStoreServer implements AutoCloseable {
-  private final String name = InProcessServerBuilder.generateName();
+  private final String name = "in-process-" + InProcessServerBuilder.generateName();
   private final Server server;
 
-  public InProcessStoreServer(Optional<ClusterKey> key, List<BindableService> services) {
+  public InProcessStoreServer(
+      Optional<ClusterKey> key, List<BindableService> services, HandlerRegistry placement) {
     // The superclass of this builder differs between versions of gRPC.
     ServerBuilder<?> builder = InProcessServerBuilder.forName(name).directExecutor();
     services.forEach(builder::addService);
+    builder.fallbackHandlerRegistry(placement);
     key.ifPresent(known -> builder.intercept(Callers.proving(known, /* certificates= */ false)));
     try {
       server = builder.build().start();

@@ -38,12 +38,9 @@ class ListenerHostTest {
     return ListenerHost.bind(
         threads,
         HostPort.parse("127.0.0.1:0"),
-        "--listen",
         InsecureServerCredentials.create(),
-        1 << 20,
-        keepAlive,
-        new NetworkBytes(meters, "clients"),
-        List.of());
+        new ListenerHost.Settings(
+            "--listen", 1 << 20, keepAlive, new NetworkBytes(meters, "clients"), List.of()));
   }
 
   @BeforeEach

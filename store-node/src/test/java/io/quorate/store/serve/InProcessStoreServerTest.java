@@ -19,6 +19,7 @@ import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import io.quorate.store.StoreIdentity;
 import io.quorate.store.StoreLimits;
+import io.quorate.store.listen.PlacementMethods;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -71,7 +72,7 @@ class InProcessStoreServerTest {
   @Test
   void requestsToTheOwnPortNeedNoSocket() throws Exception {
     try (InProcessStoreServer server =
-            new InProcessStoreServer(Optional.empty(), List.of(exchange));
+            new InProcessStoreServer(Optional.empty(), List.of(exchange), new PlacementMethods());
         ChannelFactory channels = new ChannelFactory(
             TransportConfig.defaults().withOwn(server.port(ANONYMOUS)), "test-io")) {
       ResponseBatch response =

@@ -96,12 +96,13 @@ class StoreServiceTest {
     listener = ListenerHost.bind(
         threads,
         new HostPort("127.0.0.1", 0),
-        "--listen",
         InsecureServerCredentials.create(),
-        LIMITS.messageBytes(),
-        KeepAlive.defaults(),
-        new NetworkBytes(new SimpleMeterRegistry(), "clients"),
-        List.of());
+        new ListenerHost.Settings(
+            "--listen",
+            LIMITS.messageBytes(),
+            KeepAlive.defaults(),
+            new NetworkBytes(new SimpleMeterRegistry(), "clients"),
+            List.of()));
     listener.serve(service);
     channel = NettyChannelBuilder.forAddress("127.0.0.1", listener.port())
         .usePlaintext()

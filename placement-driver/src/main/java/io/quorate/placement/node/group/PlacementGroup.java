@@ -1,5 +1,6 @@
 package io.quorate.placement.node.group;
 
+import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.PlacementRecord;
@@ -9,13 +10,16 @@ import io.quorate.placement.node.PlacementStateMachine;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.PlacementMember;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param oracle assigns revisions
  * @param registry processes heartbeats
  * @param rebuild provides a provisional cluster state while lost PD data is rebuilt
- * @param members returns the addresses of the members by id
+ * @param members returns the members with their addresses, ordered by id
  */
 public record PlacementGroup(
     ReplicatedLog<ProposalResult> log,
@@ -35,7 +39,7 @@ public record PlacementGroup(
     OracleHost oracle,
     RegistryHost registry,
     RebuildHost rebuild,
-    Supplier<Map<Long, String>> members) {
+    Supplier<List<PlacementMember>> members) {
   /** Index and term of the position before the first entry of the log. */
   public static final long SEED_INDEX = 1;
 
@@ -50,7 +54,7 @@ public record PlacementGroup(
       Function<Supplier<String>, OracleHost> oracle,
       Function<Supplier<String>, RegistryHost> registry,
       RebuildHost rebuild,
-      Supplier<Map<Long, String>> members) {
+      Supplier<List<PlacementMember>> members) {
     Supplier<String> leaderAddress = () -> leaderAddress(log, members.get());
     return new PlacementGroup(
         log, machine, oracle.apply(leaderAddress), registry.apply(leaderAddress), rebuild, members);
@@ -60,8 +64,10 @@ public record PlacementGroup(
     return rebuild.image();
   }
 
+  /** Returns the addresses at which the members reach each other, by id. */
   public Map<Long, String> addresses() {
-    return members.get();
+    return members.get().stream()
+        .collect(Collectors.toMap(PlacementMember::getMemberId, PlacementTraffic::peerAddress));
   }
 
   public PlacementError notLeader() {
@@ -105,14 +111,16 @@ public record PlacementGroup(
         });
   }
 
-  /** Returns the leader's address. Empty if it is unknown, or if the last known leader is this member. */
+  /** Returns the leader's address for clients. Empty if it is unknown, or if the last known leader is this member. */
   private static String leaderAddress(
-      ReplicatedLog<ProposalResult> log, Map<Long, String> addresses) {
+      ReplicatedLog<ProposalResult> log, List<PlacementMember> members) {
     return log.leadership()
         .leader()
         .map(ReplicaId::store)
         .filter(leader -> leader != log.self().store())
-        .map(addresses::get)
+        .flatMap(leader ->
+            members.stream().filter(member -> member.getMemberId() == leader).findFirst())
+        .map(PlacementMember::getAddress)
         .orElse("");
   }
 }

@@ -1,11 +1,13 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.PlacementMember;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,6 +27,7 @@ public final class MemberAddresses {
   private final Map<Long, String> configured;
   private final Map<Long, String> announced = new ConcurrentHashMap<>();
   private final Map<Long, String> reportedByOthers = new ConcurrentHashMap<>();
+  private final Map<Long, String> clientAddresses = new ConcurrentHashMap<>();
 
   public MemberAddresses(PlacementConfig config, Supplier<Identity> identity) {
     this.self = config.memberId();
@@ -37,7 +40,28 @@ public final class MemberAddresses {
     configured.putIfAbsent(self, address);
   }
 
+  /** Sets the address of this member for clients, if it runs in a server. */
+  public void servesClientsAt(String address) {
+    clientAddresses.put(self, address);
+  }
+
+  /** Returns the client port of a member that runs in a server and has announced it. */
+  public Optional<String> forClients(long member) {
+    return Optional.ofNullable(clientAddresses.get(member)).filter(address -> !address.isEmpty());
+  }
+
+  /** Returns the members whose address is known, ordered by id. */
+  public List<PlacementMember> describe(Membership membership) {
+    return of(ids(membership)).entrySet().stream()
+        .map(member -> PlacementTraffic.member(
+            member.getKey(),
+            forClients(member.getKey()).orElse(member.getValue()),
+            member.getValue()))
+        .toList();
+  }
+
   void onHeartbeat(MemberDisk heartbeat) {
+    clientAddresses.put(heartbeat.getMemberId(), heartbeat.getClientAddress());
     for (PlacementMember member : heartbeat.getAddressesList()) {
       (member.getMemberId() == heartbeat.getMemberId() ? announced : reportedByOthers)
           .put(member.getMemberId(), member.getAddress());

@@ -110,7 +110,8 @@ public final class MemberDiskLoop implements AutoCloseable {
   /** Sends this member's state to the others. Thread-safe. */
   void reportNow() {
     Map<Long, String> contacts = addresses.contacts(membership.get());
-    MemberDisk.Builder heartbeat = own().toBuilder();
+    MemberDisk.Builder heartbeat =
+        own().toBuilder().setClientAddress(addresses.forClients(self).orElse(""));
     contacts.forEach((id, address) ->
         heartbeat.addAddresses(PlacementMember.newBuilder().setMemberId(id).setAddress(address)));
     byte[] message = heartbeat.build().toByteArray();

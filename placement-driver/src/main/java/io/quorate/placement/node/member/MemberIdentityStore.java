@@ -1,5 +1,6 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.file.FileStatus;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementStartException;
 import io.quorate.proto.MembersResponse;
@@ -10,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +108,12 @@ public final class MemberIdentityStore implements AutoCloseable {
           + " belongs to PD member " + identity.member() + ", this is member " + config.memberId()
           + ": use a separate --data-dir for each member");
     }
+
+    return identity;
+  }
+
+  /** Refuses another member list than the first one while the group has never changed. */
+  public void requireOriginalMembers(PlacementConfig config) {
     Set<Long> members = NewIdentity.configuredMembers(config);
     if (identity.addresses().isEmpty() && !identity.members().equals(members)) {
       throw new PlacementStartException(
@@ -114,7 +122,11 @@ public final class MemberIdentityStore implements AutoCloseable {
               + Identity.joined(members)
               + ": start it with its original member list, and change the group with 'quorate pd add' or 'remove'");
     }
-    return identity;
+  }
+
+  /** Returns whether a member has been started in the directory. */
+  public static boolean exists(Path dataDir) throws IOException {
+    return FileStatus.exists(dataDir.resolve(IDENTITY_FILE));
   }
 
   /** Does not block. */

@@ -171,6 +171,7 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
     return MemberStatus.newBuilder()
         .setMemberId(id)
         .setAddress(addresses.of(id).orElse(""))
+        .setClientAddress(addresses.forClients(id).or(() -> addresses.of(id)).orElse(""))
         .setRole(role)
         .setUp(responds && heartbeat.filter(MemberDisk::getJoining).isEmpty())
         .setFeatureLevel(heartbeat.map(MemberDisk::getFeatureLevel).orElse(0L))

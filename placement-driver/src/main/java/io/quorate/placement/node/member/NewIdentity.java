@@ -1,5 +1,6 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementStartException;
 import io.quorate.placement.node.group.PlacementGroup;
@@ -55,7 +56,8 @@ final class NewIdentity {
       others
           .getOrDefault(existing.get().getMemberId(), MembersResponse.getDefaultInstance())
           .getMembersList()
-          .forEach(member -> addresses.put(member.getMemberId(), member.getAddress()));
+          .forEach(
+              member -> addresses.put(member.getMemberId(), PlacementTraffic.peerAddress(member)));
     }
     return new Identity(
         config.memberId(),

@@ -91,6 +91,14 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
         || LEVELS.get(method.getFullMethodName()) == Level.SYSTEM;
   }
 
+  /** Returns whether only stores and PD members call the method. A gateway reads the rules as a client. */
+  public static boolean isForPeers(MethodDescriptor<?, ?> method) {
+    return isForClusterProcesses(method)
+        && !method
+            .getFullMethodName()
+            .equals(AuthPlacementGrpc.getShowRulesMethod().getFullMethodName());
+  }
+
   private Optional<Status> refusal(Level level, Principal principal) {
     AuthImage now = image.get();
     if (level == Level.OPEN) {

@@ -38,7 +38,6 @@ import io.quorate.proto.NewRegionIds;
 import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
-import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.WatchRegionsRequest;
@@ -46,7 +45,6 @@ import io.quorate.raft.Leadership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -122,9 +120,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
       response.setState(state.get());
     }
     leadership.leader().ifPresent(leader -> response.setLeaderId(leader.store()));
-    new TreeMap<>(group.addresses())
-        .forEach((id, address) ->
-            response.addMembers(PlacementMember.newBuilder().setMemberId(id).setAddress(address)));
+    response.addAllMembers(group.members().get());
     respond(out, response.build());
   }
 

@@ -69,7 +69,7 @@ class ScheduleHostTest {
             RegistryLimits.defaults(),
             metrics),
         new RebuildHost(false, machine::image),
-        Map::of);
+        List::of);
     group.registry().onLeading(1);
     group.registry().onImage();
     ScheduleHost schedules = new ScheduleHost(group, ScheduleConfig.defaults(), () -> 0, metrics);

@@ -1,0 +1,229 @@
+package io.quorate.cli.node;
+
+import io.grpc.ServerMethodDefinition;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.auth.ClusterKey;
+import io.quorate.cli.node.ServerIdentity.Placement;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.ListenerTls;
+import io.quorate.concurrent.Termination;
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.PlacementNode;
+import io.quorate.placement.node.PlacementParts;
+import io.quorate.placement.node.SharedPorts;
+import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.store.ServerPorts;
+import io.quorate.store.StoreConfig;
+import io.quorate.store.StoreNode;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A store and, on some servers, a PD member on the same two ports. The two share no thread, database or Raft log, and talk to each other
+ * like separate processes. Start and close block the owner's thread; the other methods are thread-safe.
+ */
+public final class ServerNode implements AutoCloseable {
+  /** Ids of added PD members are drawn, so that servers can join at the same time. */
+  private static final long DRAWN_ID_MIN = 1_000_000;
+
+  private final ServerConfig config;
+  private final MeterRegistry metrics;
+  private final Deque<AutoCloseable> parts;
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private final MemberReferral referral = new MemberReferral();
+
+  private final ServerDirectory directory;
+  private final DiscoveryService discovery;
+  private final ServerPorts ports;
+  private final StoreNode store;
+  private volatile Optional<PlacementNode> placement = Optional.empty();
+
+  /**
+   * Finds or creates the cluster, and returns when the store has joined it. After a failure nothing is left running.
+   *
+   * @param startStore runs the start of the store, and may repeat it
+   */
+  public static ServerNode start(
+      ServerConfig config,
+      MeterRegistry metrics,
+      Function<Supplier<StoreNode>, StoreNode> startStore) {
+    Deque<AutoCloseable> parts = new ArrayDeque<>();
+    try {
+      return new ServerNode(config, metrics, startStore, parts);
+    } catch (RuntimeException e) {
+      Termination.closeAll(parts);
+      throw e;
+    }
+  }
+
+  private ServerNode(
+      ServerConfig config,
+      MeterRegistry metrics,
+      Function<Supplier<StoreNode>, StoreNode> startStore,
+      Deque<AutoCloseable> parts) {
+    this.config = config;
+    this.metrics = metrics;
+    this.parts = parts;
+    directory = ServerDirectory.open(config.dataDir());
+    parts.push(directory);
+    findCluster();
+    StoreConfig storeConfig = storeConfig();
+    discovery = new DiscoveryService(config.cluster(), directory::identity, directory.key());
+    ports = new ServerPorts(storeConfig, config.clients(), config.peers(), metrics, parts);
+    serveReferral();
+    parts.push(this::stopPlacement);
+    if (directory.identity().placement() != Placement.NONE) {
+      startPlacement(storeConfig);
+    }
+    store = startStore.apply(() -> ports.startStore(config.engine(), config.clientTls(), failure));
+    parts.push(store);
+    var unused = store.failure().thenAccept(failure::complete);
+    // The store needs PD for its last requests, and closes the ports when it stops.
+    parts.push(() -> placement.ifPresent(PlacementNode::handOver));
+    MembershipLoop membership =
+        new MembershipLoop(ServerPorts.membersOf(store), directory, referral, this::stopPlacement);
+    parts.push(membership);
+    membership.run();
+  }
+
+  private void findCluster() {
+    SecureRandom random = new SecureRandom();
+    byte[] key = new byte[ClusterKey.MIN_BYTES];
+    random.nextBytes(key);
+    StartRule rule = new StartRule(
+        config.cluster(),
+        random.nextLong(DRAWN_ID_MIN, 10 * DRAWN_ID_MIN),
+        HexFormat.of().formatHex(key));
+    if (directory.identity().stage() != Stage.MEMBER) {
+      new DiscoveryLoop(config, directory, rule).run();
+    }
+    directory.write(rule.resume(directory.identity(), directory.lacksPlacementData()));
+  }
+
+  /** Returns the last known members of the PD group, and that of this server. */
+  private Map<Long, String> members() {
+    ServerIdentity identity = directory.identity();
+    Map<Long, String> members = new TreeMap<>(identity.members());
+    if (identity.placement() != Placement.NONE) {
+      members.put(identity.placementId(), config.cluster().self());
+    }
+    return members;
+  }
+
+  private StoreConfig storeConfig() {
+    StoreConfig configured = config
+        .stores()
+        .apply(Stream.concat(members().values().stream(), config.cluster().join().stream())
+            .distinct()
+            .map(Endpoint::parse)
+            .toList());
+    return configured.key().isPresent() || directory.key().isEmpty()
+        ? configured
+        : configured.withKey(Optional.of(ClusterKey.read(directory.keyFile())));
+  }
+
+  private void startPlacement(StoreConfig storeConfig) {
+    ServerIdentity identity = directory.identity();
+    boolean initial = identity.placement() == Placement.INITIAL;
+    Map<Long, String> members = members();
+    PlacementConfig member = config
+        .placements()
+        .apply(directory.placement())
+        .withMember(identity.placementId(), config.cluster().self(), "", members)
+        .withRebuild(initial ? identity.rebuild() : "")
+        .withRejoin(!initial && members.size() > 1);
+    // TLS is a matter of the ports and the channels.
+    PlacementParts provided = PlacementParts.plaintext(
+            PlacementMeters.within(metrics), storeConfig.key())
+        .withChannels(ports::openToMember)
+        .withCertificates(
+            storeConfig.security().clients().map(ListenerTls::namesUsers).orElse(false))
+        .withTokenTtl(config.tokenTtl());
+    String clientAddress =
+        storeConfig.addresses().advertisedClient().orElseThrow().toString();
+    PlacementNode node = PlacementNode.start(
+        member,
+        provided,
+        new SharedPorts(clientAddress, this::servePeers, ports.forClients()::set));
+    placement = Optional.of(node);
+    var unused = node.failure()
+        .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason)));
+  }
+
+  private void stopPlacement() {
+    serveReferral();
+    PlacementMeters.removeFrom(metrics);
+    Optional<PlacementNode> running = placement;
+    placement = Optional.empty();
+    running.ifPresent(PlacementNode::close);
+  }
+
+  private void serveReferral() {
+    Collection<ServerMethodDefinition<?, ?>> methods = referral.bindService().getMethods();
+    servePeers(methods);
+    ports.forClients().set(methods);
+  }
+
+  private void servePeers(Collection<ServerMethodDefinition<?, ?>> methods) {
+    List<ServerMethodDefinition<?, ?>> all = new ArrayList<>(methods);
+    all.addAll(discovery.bindService().getMethods());
+    ports.forPeers().set(all);
+  }
+
+  /** Describes the parts and addresses of the server in one line. */
+  public String summary() {
+    return "server with store " + store.identity().store()
+        + ofPlacement(node -> " and placement driver " + node.memberId()) + " serves clients on "
+        + store.clientAddress() + ", peers on " + store.peerAddress();
+  }
+
+  /** Returns a future that completes with the reason when the store or the PD member cannot continue. */
+  public CompletableFuture<String> failure() {
+    return failure.copy();
+  }
+
+  /** Describes a failure with which the server continues; empty if there is none. */
+  public String trouble() {
+    return either(store.trouble(), PlacementNode::trouble);
+  }
+
+  /** Describes a stalled disk; empty if it responds. */
+  public String diskStall() {
+    return either(store.diskStall(), PlacementNode::diskStall);
+  }
+
+  /** Describes what has not caught up since the start; empty if another server may be stopped now. */
+  public String pendingStartup() {
+    return either(
+        store.engine().raft().pendingStartup(),
+        node -> directory.identity().placement() == Placement.CANDIDATE || node.isJoining()
+            ? "the placement driver does not vote yet"
+            : node.pendingStartup());
+  }
+
+  private String either(String ofStore, Function<PlacementNode, String> text) {
+    return ofStore.isEmpty() ? ofPlacement(text) : ofStore;
+  }
+
+  private String ofPlacement(Function<PlacementNode, String> text) {
+    return placement.map(text).orElse("");
+  }
+
+  /** Transfers the leaderships of PD and of the regions, and stops in bounded time. */
+  @Override
+  public synchronized void close() {
+    Termination.closeAll(parts);
+  }
+}

@@ -1,0 +1,186 @@
+package io.quorate.cli.server;
+
+import io.quorate.cli.node.ClusterSettings;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The addresses of a server and of its cluster, with etcd's names. Filled in by picocli. */
+final class MemberOptions {
+  private static final int MEMBERS_MAX = 7;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      defaultValue = "default",
+      description = "Name of this server in --initial-cluster. Default: ${DEFAULT-VALUE}.")
+  private String name = "";
+
+  @Option(
+      names = "--listen-client-urls",
+      paramLabel = "URL,…",
+      defaultValue = "http://localhost:2379",
+      description =
+          "Listen addresses for clients of etcd's API, the SDK and commands. https:// enables TLS. Default: ${DEFAULT-VALUE}.")
+  private String listenClients = "";
+
+  @Option(
+      names = "--advertise-client-urls",
+      paramLabel = "URL,…",
+      description =
+          "Address that clients and other servers use; of several, the first one that is not on loopback. Default: --listen-client-urls.")
+  private String advertiseClients = "";
+
+  @Option(
+      names = "--listen-peer-urls",
+      paramLabel = "URL,…",
+      defaultValue = "http://localhost:2380",
+      description =
+          "Listen addresses for other servers. https:// enables mutual TLS. Default: ${DEFAULT-VALUE}.")
+  private String listenPeers = "";
+
+  @Option(
+      names = "--initial-advertise-peer-urls",
+      paramLabel = "URL,…",
+      description =
+          "Peer address that other servers use. Default: that of --name in --initial-cluster, else --listen-peer-urls.")
+  private String advertisePeers = "";
+
+  @Option(
+      names = "--initial-cluster",
+      paramLabel = "NAME=URL,…",
+      description =
+          "Peer addresses of the servers that create the cluster and run its placement drivers. A server that is not listed joins them as a store. Default: only this server.")
+  private String initialCluster = "";
+
+  @Option(
+      names = "--initial-cluster-state",
+      paramLabel = "STATE",
+      defaultValue = "new",
+      description =
+          "new, or existing: never create a cluster, and add a placement driver to it if this server is in --initial-cluster. Default: ${DEFAULT-VALUE}.")
+  private String state = "";
+
+  @Option(
+      names = "--initial-cluster-token",
+      paramLabel = "TEXT",
+      defaultValue = "etcd-cluster",
+      description =
+          "Only servers with the same token create a cluster together. Default: ${DEFAULT-VALUE}.")
+  private String token = "";
+
+  @Option(
+      names = "--join",
+      paramLabel = "URL,…",
+      description =
+          "Never create a cluster, but join that of this peer address of a server, or address of a placement driver. Default: none.")
+  private String join = "";
+
+  @Option(
+      names = "--add-placement-driver",
+      description =
+          "Add a placement driver to the cluster at each start at which this server has none. Default: false.")
+  private boolean addPlacement;
+
+  @Option(
+      names = "--rebuild",
+      paramLabel = "NAME",
+      description =
+          "Use this only if the majority of the placement drivers is lost: those of --initial-cluster rebuild their data from the stores, as with 'pd run --rebuild'.")
+  private String rebuild = "";
+
+  List<ServerUrl> clientUrls() {
+    return ServerUrl.parseList("--listen-client-urls", listenClients);
+  }
+
+  List<ServerUrl> peerUrls() {
+    return ServerUrl.parseList("--listen-peer-urls", listenPeers);
+  }
+
+  ServerUrl advertisedClient() {
+    String option = "--advertise-client-urls";
+    return ServerUrl.advertised(
+        option,
+        advertiseClients.isEmpty() ? clientUrls() : ServerUrl.parseList(option, advertiseClients));
+  }
+
+  ServerUrl advertisedPeer() {
+    String option = "--initial-advertise-peer-urls";
+    List<ServerUrl> own =
+        advertisePeers.isEmpty() ? peerUrls() : ServerUrl.parseList(option, advertisePeers);
+    Map<String, ServerUrl> members = members();
+    ServerUrl listed = members.get(name);
+    if (listed == null) {
+      if (own.stream().anyMatch(members::containsValue)) {
+        throw new IllegalArgumentException(
+            "--initial-cluster has the address of this server under another name than '" + name
+                + "': correct --name");
+      }
+      return ServerUrl.advertised(option, own);
+    }
+    if (!advertisePeers.isEmpty() && !own.contains(listed)) {
+      throw new IllegalArgumentException("--initial-cluster has " + name + "=" + listed + ", but "
+          + option + " is " + advertisePeers + ": use the same URL");
+    }
+    return listed;
+  }
+
+  /** Returns {@code --initial-cluster} ordered by name. As in etcd, a name may have several URLs. */
+  private Map<String, ServerUrl> members() {
+    String option = "--initial-cluster";
+    Map<String, List<ServerUrl>> urls = new HashMap<>();
+    for (String entry : initialCluster.isEmpty() ? new String[0] : initialCluster.split(",", 0)) {
+      String[] parts = entry.split("=", 2);
+      if (parts.length != 2) {
+        throw new IllegalArgumentException(option + " contains '" + entry + "': use NAME=URL");
+      }
+      urls.computeIfAbsent(parts[0].strip(), member -> new ArrayList<>())
+          .add(ServerUrl.parse(option, parts[1]));
+    }
+    Map<String, ServerUrl> members = new TreeMap<>();
+    urls.forEach((member, all) -> members.put(member, ServerUrl.advertised(option, all)));
+    if (Set.copyOf(members.values()).size() < members.size()) {
+      throw new IllegalArgumentException(option + " has the same URL under two names");
+    }
+    if (members.size() > MEMBERS_MAX) {
+      throw new IllegalArgumentException(option + " has more than " + MEMBERS_MAX
+          + " servers: list three or five; the others join them as stores");
+    }
+    return members;
+  }
+
+  /** @param sharesKey whether the cluster key is generated, and passed to servers with a peer certificate */
+  ClusterSettings cluster(boolean sharesKey) {
+    if (!state.equals("new") && !state.equals("existing")) {
+      throw new IllegalArgumentException(
+          "--initial-cluster-state must be new or existing, not '" + state + "'");
+    }
+    ServerUrl self = advertisedPeer();
+    Collection<ServerUrl> listed =
+        initialCluster.isEmpty() && join.isEmpty() ? List.of(self) : members().values();
+    List<ServerUrl> contacts = join.isEmpty() ? List.of() : ServerUrl.parseList("--join", join);
+    if (Stream.of(listed.stream(), peerUrls().stream(), contacts.stream().filter(ServerUrl::tls))
+        .flatMap(urls -> urls)
+        .anyMatch(url -> url.tls() != self.tls())) {
+      throw new IllegalArgumentException(
+          "the peer URLs mix http and https: use one scheme in --listen-peer-urls, --initial-advertise-peer-urls, --initial-cluster and --join");
+    }
+    Map<Long, String> initial = new TreeMap<>();
+    listed.forEach(url -> initial.put(initial.size() + 1L, url.address().toString()));
+    return new ClusterSettings(
+        self.address().toString(),
+        initial,
+        token,
+        contacts.stream().map(url -> url.address().toString()).toList(),
+        state.equals("existing"),
+        addPlacement,
+        sharesKey,
+        rebuild);
+  }
+}

@@ -1,0 +1,152 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.cli.node.ServerConfig;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.TlsPolicy;
+import io.quorate.model.HostPort;
+import io.quorate.store.StoreConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a server makes of etcd's flags, variables and YAML file. */
+class ServerSettingsTest {
+  @TempDir
+  private Path directory;
+
+  private final List<String> warnings = new ArrayList<>();
+
+  private ServerConfig parse(String line, Map<String, String> environment) {
+    return ServerLines.parse(line, environment, warnings::add);
+  }
+
+  private static StoreConfig store(ServerConfig config) {
+    return config.stores().apply(Endpoint.parseList("pd:1"));
+  }
+
+  @Test
+  void defaultsAreThoseOfEtcd() {
+    ServerConfig config =
+        parse("-name one", Map.of("ETCD_SERVICE_HOST", "x", "ETCD_CONFIG_FILE", ""));
+
+    assertThat(config.dataDir()).hasFileName("one.etcd");
+    assertThat(config.cluster().initial()).isEqualTo(Map.of(1L, "localhost:2380"));
+    assertThat(config.cluster().sharesKey()).isFalse();
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void flagsComeBeforeTheFileAndTheFileBeforeVariables() throws Exception {
+    Path file =
+        Files.writeString(directory.resolve("server.properties"), "data-dir=/own\nname=c\n");
+    ServerConfig config = parse(
+        "--name=b --pre-vote --election-timeout 500 --config " + file,
+        Map.of(
+            "ETCD_NAME",
+            "a",
+            "ETCD_DATA_DIR",
+            "/var/lib/etcd/default",
+            "ETCD_INITIAL_CLUSTER",
+            "c=http://c:1,b=http://b_1:1,a=http://a:1",
+            "ETCD_AUTH_TOKEN_TTL",
+            "30",
+            "ETCD_GRPC_KEEPALIVE_INTERVAL",
+            "2h",
+            "ETCD_MAX_TXN_OPS",
+            "500",
+            "ETCD_MAX_REQUEST_BYTES",
+            "2097152",
+            "ETCD_NAMES",
+            "x"));
+
+    assertThat(config.dataDir()).isEqualTo(Path.of("/own"));
+    assertThat(config.cluster().self()).isEqualTo("b_1:1");
+    assertThat(config.cluster().initial().values()).containsExactly("a:1", "b_1:1", "c:1");
+    assertThat(config.tokenTtl()).hasSeconds(30);
+    assertThat(config.engine().region().maxTxnOperations()).isEqualTo(500);
+    assertThat(store(config).limits().requestBytes()).isEqualTo(2 << 20);
+    assertThat(store(config).raft().electionTimeout()).hasMillis(500);
+    assertThat(warnings)
+        .containsExactly(
+            "--pre-vote has no effect",
+            "ETCD_DATA_DIR has no effect: --data-dir is set",
+            "ETCD_GRPC_KEEPALIVE_INTERVAL has no effect",
+            "ETCD_NAMES is unknown and has no effect");
+  }
+
+  @Test
+  void yamlFileReplacesFlagsAndVariables() throws Exception {
+    Path file = Files.writeString(directory.resolve("etcd.yml"), """
+        name: 'a'
+        data-dir:
+        heartbeat-interval: 50
+        quota-backend-bytes: 0
+        listen-client-urls: http://127.0.0.1:2379,https://a:2379
+        listen-peer-urls: https://a:2380
+        cors:
+        proxy: 'off'
+        force-new-cluster: false
+        log-outputs: [stderr]
+        experimental-watch-progress-notify-interval: 5000000000
+        client-transport-security:
+          cert-file: a.crt
+          key-file: a.key
+          client-cert-auth: false
+          trusted-ca-file: clients.crt
+          auto-tls: false
+        peer-transport-security:
+          trusted-ca-file: peers.crt
+          allowed-cn: [a, b]
+        """);
+    ServerConfig config =
+        parse("--name=b --labels zone=z --config-file " + file, Map.of("ETCD_DATA_DIR", "/d"));
+
+    assertThat(config.dataDir()).hasFileName("a.etcd");
+    assertThat(config.clients().get(0).tls()).isEmpty();
+    assertThat(config.clients().get(1).tls().orElseThrow().demanding())
+        .as("as in etcd, the authority alone requires certificates")
+        .isTrue();
+    assertThat(config.peers().get(0).tls().orElseThrow().policy())
+        .isEqualTo(TlsPolicy.builder().allowedCommonNames(List.of("a", "b")).build());
+    assertThat(config.cluster().sharesKey()).isTrue();
+    assertThat(store(config).addresses().advertisedClient()).contains(new HostPort("a", 2379));
+    assertThat(store(config).watchProgress()).hasSeconds(5);
+    assertThat(store(config).raft().heartbeat()).hasMillis(50);
+    assertThat(store(config).labels()).containsKey("zone");
+    assertThat(String.join("\n", warnings))
+        .contains("--name has no effect", "ETCD_DATA_DIR has no effect", "log-outputs in ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      --force-new-cluster | --force-new-cluster is not supported: use --rebuild
+      --peer-auto-tls=true | --peer-auto-tls is not supported
+      --client-cert-allowed-hostname a | is not supported
+      --discovery-srv=a | --initial-cluster
+      --data-dir --name=a | --data-dir needs a value
+      --listen-client-urls=https://a:1 | set --cert-file
+      --listen-client-urls=unix://a:1 | use http://HOST:PORT
+      --listen-client-urls=http://0.0.0.0:1 | set --advertise-client-urls
+      --listen-metrics-urls=https://a:1 | supports only http
+      --listen-peer-urls=https://a:1 --cert-file=c --key-file=k | set --peer-trusted-ca-file
+      --initial-cluster=default=http://a:1,b=https://b:1 | mix http and https
+      --initial-cluster=a=http://localhost:2380 | correct --name
+      --initial-cluster=default=http://a:1,b=http://a:1 | under two names
+      --initial-cluster=default=http://a:1 --initial-advertise-peer-urls=http://b:1 | use the same URL
+      --initial-cluster-state=old | new or existing
+      --heartbeat-interval=900 | a third of the election timeout
+      --snapshot-cuont=1 | Unknown option
+      """)
+  void unsafeOrContradictorySettingIsRefused(String line, String message) {
+    assertThatThrownBy(() -> parse(line, Map.of())).hasMessageContaining(message);
+  }
+}

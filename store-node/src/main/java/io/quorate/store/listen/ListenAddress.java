@@ -1,0 +1,12 @@
+package io.quorate.store.listen;
+
+import io.quorate.client.transport.ListenerTls;
+import io.quorate.model.HostPort;
+import java.util.Optional;
+
+/**
+ * One of the addresses of a server's port.
+ *
+ * @param tls absent: plain text
+ */
+public record ListenAddress(HostPort address, Optional<ListenerTls> tls) {}
