@@ -14,6 +14,7 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.region.storage.format.Head;
 import io.quorate.store.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +69,7 @@ class CorruptReplicaIT {
           .findFirst()
           .orElseThrow();
       int number = number(cluster, bad.store());
-      await().until(() -> records(cluster, number) == KEYS);
+      await().until(() -> versionsInPlace(cluster, number) == KEYS);
       admin.pauseScheduler(REPAIR, Duration.ZERO).join();
       tamper(cluster.store(number).orElseThrow().engine().database());
       admin.check(List.of(), 0).join();
@@ -91,7 +92,7 @@ class CorruptReplicaIT {
         assertThat(now.down()).isEmpty();
         assertThat(now.pending()).isEmpty();
         assertThat(isCorrupt(cluster, number)).isFalse();
-        assertThat(records(cluster, number)).isEqualTo(KEYS + 1);
+        assertThat(versionsInPlace(cluster, number)).isEqualTo(KEYS);
       });
     }
   }
@@ -112,12 +113,15 @@ class CorruptReplicaIT {
         .anyMatch(engine -> !engine.damaged().isEmpty());
   }
 
-  private static int records(EmbeddedCluster cluster, int number) {
+  private static int versionsInPlace(EmbeddedCluster cluster, int number) {
     RaftDatabase database = cluster.store(number).orElseThrow().engine().database();
+    if (!database.hasFamily("heads")) {
+      return 0;
+    }
     int count = 0;
-    try (RocksIterator entry = database.db().newIterator(database.family("data"))) {
+    try (RocksIterator entry = database.db().newIterator(database.family("heads"))) {
       for (entry.seekToFirst(); entry.isValid(); entry.next()) {
-        count++;
+        count += Head.decode(entry.value()).inPlace() ? 1 : 0;
       }
     }
     return count;
@@ -125,9 +129,9 @@ class CorruptReplicaIT {
 
   /** Deletes one version of one key, like a disk error. */
   private static void tamper(RaftDatabase database) throws RocksDBException {
-    try (RocksIterator entry = database.db().newIterator(database.family("data"))) {
+    try (RocksIterator entry = database.db().newIterator(database.family("heads"))) {
       entry.seekToFirst();
-      database.db().delete(database.family("data"), entry.key());
+      database.db().delete(database.family("heads"), entry.key());
     }
   }
 }

@@ -37,6 +37,9 @@ public final class Protocol {
   /** Feature level from which stores keep the newest version of each key in an index, which older builds would not update. */
   public static final int HEAD_INDEX = 6;
 
+  /** Feature level from which stores keep short newest versions only in that index, and long values in blob files. */
+  public static final int VERSIONS_IN_PLACE = 10;
+
   /** Feature level from which regions accept range locks and imports. */
   public static final int WHOLE_RANGES = 6;
 

@@ -27,7 +27,7 @@ import org.rocksdb.RocksIterator;
 class RegionCheckIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int KEYS = 40;
-  private static final int VALUE_BYTES = 8 << 10;
+  private static final int VALUE_BYTES = 4 << 10;
 
   private EmbeddedCluster cluster;
   private int follower;
@@ -95,7 +95,7 @@ class RegionCheckIT {
   void replicaWithAWrongIndexFailsTheCheck() throws Exception {
     RaftDatabase database = followerStore().engine().database();
     await().atMost(TIMEOUT).until(() -> database.hasFamily("heads"));
-    cluster.client().blocking().put(Bytes.utf8("key-0"), Bytes.EMPTY);
+    cluster.client().blocking().put(Bytes.utf8("key-0"), Bytes.wrap(new byte[VALUE_BYTES]));
     assertThat(check().exitCode()).isZero();
     byte[] head =
         database.db().get(database.family("heads"), "ukey-0".getBytes(StandardCharsets.UTF_8));

@@ -7,6 +7,7 @@ import io.quorate.embedded.LimitedClusters;
 import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.history.CleaningLimits;
 import io.quorate.region.serve.call.RegionHostConfig;
+import io.quorate.region.storage.LayoutLimits;
 import io.quorate.region.watch.WatchLimits;
 import java.time.Duration;
 import java.util.Random;
@@ -28,6 +29,8 @@ final class EngineLimits {
             usual
                 .store()
                 .withCountedBlockKeys(oneOf(random, 2, 16, 256))
+                .withLayout(new LayoutLimits(
+                    oneOf(random, 0, 16, 2_048, 2_048), oneOf(random, 2_049, 8_192)))
                 .withIngestBytes(oneOf(random, 1, 512 << 10)),
             usual.tick(),
             usual.moves(),

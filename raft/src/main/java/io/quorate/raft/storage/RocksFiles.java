@@ -60,7 +60,7 @@ final class RocksFiles {
   }
 
   /**
-   * Checks the table files of an open database.
+   * Checks the table and blob files of an open database.
    *
    * @throws DataLossException if one is missing or truncated
    */
@@ -73,6 +73,12 @@ final class RocksFiles {
         if (!FileStatus.exists(file) || Files.size(file) < table.size()) {
           throw new DataLossException(
               directory, "the file " + file.getFileName() + " is missing or truncated");
+        }
+      }
+      for (String name : db.getLiveFiles(/* flushMemtable= */ false).files) {
+        Path file = Path.of(directory.toString(), name);
+        if (name.endsWith(".blob") && !FileStatus.exists(file)) {
+          throw new DataLossException(directory, "the file " + file.getFileName() + " is missing");
         }
       }
     } finally {

@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.history.GcLoop;
@@ -27,6 +28,14 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
 
   private final RangeCompactor compactor;
   private final ScheduledExecutorService thread;
+
+  /** Has its own thread: RocksDB rewrites blob files until it is told to stop, which must not wait for a compaction. */
+  private final ScheduledExecutorService blobThread =
+      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("region-blobs"));
+
+  private final RepeatedFailureLog blobFailures =
+      new RepeatedFailureLog("check of blob files failed", LOG::warn);
+
   private final AtomicBoolean busy = new AtomicBoolean();
 
   CompactionHost(SharedStore store) {
@@ -38,6 +47,16 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   void start() {
     var unused = thread.scheduleWithFixedDelay(
         this::compactUnowned, UNOWNED_SECONDS, UNOWNED_SECONDS, TimeUnit.SECONDS);
+    var unusedToo =
+        blobThread.scheduleWithFixedDelay(this::limitBlobGarbage, 1, 1, TimeUnit.SECONDS);
+  }
+
+  private void limitBlobGarbage() {
+    try {
+      compactor.limitBlobGarbage();
+    } catch (IllegalStateException e) {
+      blobFailures.failed(e);
+    }
   }
 
   private void compactUnowned() {
@@ -76,7 +95,8 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   @Override
   public void close() {
     compactor.stop();
-    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))
+        || !Termination.drain(blobThread, Duration.ofSeconds(CLOSE_SECONDS))) {
       throw new IllegalStateException("file compaction did not stop in time");
     }
   }

@@ -465,6 +465,9 @@ public final class StoreEngine implements AutoCloseable {
     if (featureLevel >= Protocol.GC_AT_SAFE_POINT) {
       store.collectAtSafePoint();
     }
+    if (featureLevel >= Protocol.VERSIONS_IN_PLACE) {
+      store.useVersionsInPlace(database);
+    }
   }
 
   /** Removes old versions; to be told how far it may. */

@@ -60,7 +60,7 @@ public final class GcLoop implements AutoCloseable {
    *
    * @param removed number of versions removed since the last compaction
    * @param visited this number at the last check whether a compaction is worthwhile
-   * @param bytes lower bound of their size
+   * @param bytes estimate of their space
    */
   private record Garbage(long removed, long visited, long bytes) {
     Garbage and(Garbage more) {
@@ -85,7 +85,7 @@ public final class GcLoop implements AutoCloseable {
   private final Map<RegionId, Garbage> garbage = new HashMap<>();
   private final Set<RegionId> toRewrite = new LinkedHashSet<>();
   private final Set<RegionId> served = new HashSet<>();
-  private final IndexingTurns indexing = new IndexingTurns();
+  private final IndexingTurns indexing = new IndexingTurns(toRewrite::add);
   private boolean indexes;
   private long written;
   private long removed;
@@ -247,7 +247,9 @@ public final class GcLoop implements AutoCloseable {
   /** Checks from time to time whether a compaction of the region's files is worthwhile. */
   private void weigh(GcReplica region, Garbage since, GcPass pass) {
     long unchecked = since.removed() - since.visited();
-    if (unchecked == 0 || !limits.isMuch(unchecked, region.approximateBytes())) {
+    // The size of a region does not include what was removed from blob files.
+    if (unchecked == 0
+        || !limits.isMuch(unchecked, Math.max(since.bytes(), region.approximateBytes()))) {
       return;
     }
     RegionId id = region.descriptor().id();

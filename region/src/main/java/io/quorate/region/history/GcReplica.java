@@ -36,6 +36,11 @@ public interface GcReplica {
     return Optional.empty();
   }
 
+  /** Returns whether the disk of this store is nearly full. */
+  default boolean lacksSpace() {
+    return false;
+  }
+
   /** Returns the number of versions that this replica has written since it started. */
   default long writtenVersions() {
     return 0;

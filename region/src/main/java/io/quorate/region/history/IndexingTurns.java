@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,9 @@ final class IndexingTurns {
   /** Steps in one tick of garbage collection. The pause after the tick leaves most of the time to requests. */
   private static final int STEPS_PER_TICK = 8;
 
+  /** Size of the moved versions from which the files of a replica are compacted after its conversion. */
+  private static final long REWRITE_BYTES = 16 << 20;
+
   private record Turn(RegionId region, HeadIndexer indexer) {}
 
   /** Replicas with corrupt versions. They must not keep the others from their turn. */
@@ -27,8 +31,18 @@ final class IndexingTurns {
 
   private Optional<Turn> turn = Optional.empty();
 
+  private final Consumer<RegionId> rewrite;
+
+  /** @param rewrite requests a compaction of a replica's files */
+  IndexingTurns(Consumer<RegionId> rewrite) {
+    this.rewrite = rewrite;
+  }
+
   /** Runs the steps of one tick. Returns whether work is left. */
   boolean tick(Collection<? extends GcReplica> regions) {
+    if (regions.stream().anyMatch(GcReplica::lacksSpace)) {
+      return false;
+    }
     corrupt.removeIf(
         id -> regions.stream().noneMatch(region -> region.descriptor().id().equals(id)));
     for (int step = 0; step < STEPS_PER_TICK; step++) {
@@ -40,6 +54,8 @@ final class IndexingTurns {
       turn = Optional.empty();
       if (continues(current.get())) {
         turn = current;
+      } else if (current.get().indexer().movedBytes() >= REWRITE_BYTES) {
+        rewrite.accept(current.get().region());
       }
     }
     return true;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,11 @@ public final class PendingVersions implements VersionSource {
   /** Returns the bulk deletions in the order in which they were added. Their position is their number. */
   public List<BulkDeletion> deletions() {
     return Collections.unmodifiableList(deletions);
+  }
+
+  /** Returns the keys of the added versions. */
+  public Set<Bytes> keys() {
+    return Collections.unmodifiableSet(byKey.keySet());
   }
 
   /** Scans the range of a bulk deletion in the state that it found, without values. */

@@ -112,9 +112,23 @@ public final class VersionRecord {
 
   /** Returns the hash of the record's idempotency key; 0 if it has none. Reads the record like {@link #hasIdempotencyKey}. */
   public static int idempotencyHash(byte[] record) {
+    return idempotencyHash(client(record), sequence(record));
+  }
+
+  /** Returns the client id of the record's idempotency key; 0 if it has none. Verifies no checksum. */
+  public static long client(byte[] record) {
+    return record[1] > TOMBSTONE ? BigEndian.getLong(record, 2) : 0;
+  }
+
+  /** Returns the sequence number of the record's idempotency key; 0 if it has none. Verifies no checksum. */
+  public static long sequence(byte[] record) {
     ByteReader in = new ByteReader(record, "version record");
     in.takeByte();
-    return in.takeByte() > TOMBSTONE ? idempotencyHash(in.takeLong(), in.takeVarint()) : 0;
+    if (in.takeByte() <= TOMBSTONE) {
+      return 0;
+    }
+    in.takeLong();
+    return in.takeVarint();
   }
 
   /** Client ids are random, so their sum with a sequence number needs no further mixing. */

@@ -9,7 +9,7 @@ import io.quorate.region.storage.RegionStore;
 import java.util.Optional;
 
 /** A replica in service, as seen by garbage collection. Thread-safe. */
-record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
+record HostedHistory(RegionHost host, RegionStore store, SpaceGate space) implements GcReplica {
   private static final int SAMPLE = 2000;
 
   @Override
@@ -68,5 +68,10 @@ record HostedHistory(RegionHost host, RegionStore store) implements GcReplica {
   @Override
   public long approximateBytes() {
     return store.approximateBytes();
+  }
+
+  @Override
+  public boolean lacksSpace() {
+    return space.isSelfFull();
   }
 }

@@ -282,7 +282,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Returns this replica as garbage collection sees it. */
   public GcReplica history() {
-    return new HostedHistory(this, machine.store());
+    return new HostedHistory(this, machine.store(), services.space());
   }
 
   /** Returns the last checksum of this replica, and whether it matched the leader's. */

@@ -18,6 +18,10 @@ public final class SpaceGate {
     self = full;
   }
 
+  boolean isSelfFull() {
+    return self;
+  }
+
   /** Sets which stores are out of space, as reported by PD. */
   public void setStores(Collection<StoreId> full) {
     stores = Set.copyOf(full);

@@ -2,7 +2,6 @@ package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
@@ -26,24 +25,17 @@ import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.VersionRecord;
-import io.quorate.region.storage.cache.NewestCache;
-import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.LockColumnFamilies;
 import io.quorate.region.storage.column.StoredLeases;
 import io.quorate.region.storage.dedupe.DedupeCache;
 import io.quorate.region.storage.dedupe.PendingDedupeEntries;
-import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
 import io.quorate.region.transaction.PendingLocks;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -65,9 +57,6 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** For each mutation that is a put, the version that it replaces, if the change index records them. */
   private final List<Version> replaced = new ArrayList<>();
-
-  /** The mutations whose key has the head {@link Head#SEARCH} after the write. */
-  private final BitSet marked = new BitSet();
 
   private final boolean recordsReplaced;
   private final List<AppliedRestore> restores = new ArrayList<>(0);
@@ -263,17 +252,26 @@ public final class ApplySession implements RegionView, AutoCloseable {
    *     versions
    */
   public void commit(Runnable shown) {
-    Ingestion ingestion = store.ingestion();
-    List<Mutation> file = ingestion == null ? List.of() : sortedForIngestion();
-    if (ingestion == null || file.isEmpty()) {
-      seal(/* ingested= */ false).writeAlone(records -> deletions.write(records, position()));
-    } else {
-      seal(/* ingested= */ true).writeAlone(records -> {
-        ingestion.ingest(before.descriptor().id(), file);
-        store.database().writeReplayable(records);
-      });
-    }
+    committed = true;
+    region.whileAlive(this::writeAlone);
     finishCommit(shown);
+  }
+
+  private void writeAlone() {
+    SessionVersions versions = new SessionVersions(store, region, stored, pending, mutations);
+    Ingestion ingestion = store.ingestion();
+    List<Mutation> sorted = ingestion != null && bulkLoad && deletions.isEmpty()
+        ? versions.sortedForIngestion()
+        : List.of();
+    WriteBatchEncoder batch = records(/* ingested= */ !sorted.isEmpty());
+    new ApplyWrite(region, batch, () -> true, () -> updateMemory(versions)).writeAlone(records -> {
+      if (ingestion == null || sorted.isEmpty()) {
+        versions.addTo(records, /* owned= */ true);
+      } else {
+        versions.ingest(ingestion, sorted, records);
+      }
+      deletions.write(records, position());
+    });
   }
 
   /**
@@ -284,7 +282,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
     if (!deletions.isEmpty()) {
       throw new IllegalStateException("a bulk deletion cannot share a write");
     }
-    return seal(/* ingested= */ false);
+    committed = true;
+    SessionVersions versions = new SessionVersions(store, region, stored, pending, mutations);
+    WriteBatchEncoder batch = records(/* ingested= */ false);
+    versions.addTo(batch, /* owned= */ false);
+    return new ApplyWrite(region, batch, versions::isValid, () -> updateMemory(versions));
   }
 
   /** Completes a commit after its write, see {@link #commit(Runnable)}. */
@@ -306,90 +308,33 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return locks.changes();
   }
 
-  /** Returns the mutations in key order if they can be ingested as a file, otherwise none. */
-  private List<Mutation> sortedForIngestion() {
-    if (!bulkLoad
-        || mutations.stream()
-                .mapToLong(one -> one.key().length() + one.version().value().length())
-                .sum()
-            < store.ingestBytes()) {
-      return List.of();
-    }
-    List<Mutation> sorted =
-        mutations.stream().sorted(Comparator.comparing(Mutation::key)).toList();
-    boolean distinct = sorted.stream().allMatch(one -> pending.isNewest(one.key(), one.version()));
-    return distinct && Ingestion.isEmpty(stored, Ingestion.span(sorted)) ? sorted : List.of();
-  }
-
-  /** @param ingested whether the versions are in a file instead */
-  private ApplyWrite seal(boolean ingested) {
-    committed = true;
-    RegionMeta.Position position = position();
-    return new ApplyWrite(
-        region, records(position, ingested), this::addHeads, () -> updateMemory(position));
-  }
-
   private RegionMeta.Position position() {
     return new RegionMeta.Position(index, term, lastRevision);
   }
 
-  /** Runs under the lock of the replica's ownership, so that an indexer either sees this write or can rely on its heads. */
-  private void addHeads(WriteBatchEncoder batch) {
-    HeadIndex heads = store.database().heads();
-    if (heads != null) {
-      for (int i = 0; i < mutations.size(); i++) {
-        Bytes key = mutations.get(i).key();
-        Version version = mutations.get(i).version();
-        if (pending.isNewest(key, version)) {
-          // Garbage collection removes the head of a deleted key only if it is the tombstone.
-          NewestCache.Heat heat =
-              version.isLive() && !bulkLoad ? store.cache().heat(key) : NewestCache.Heat.COLD;
-          marked.set(i, heat != NewestCache.Heat.COLD);
-          if (heat != NewestCache.Heat.MARKED) {
-            heads.put(batch, key, heat == NewestCache.Heat.HOT ? Head.SEARCH : Head.of(version));
-          }
-        }
-      }
-    }
-  }
-
-  private void updateMemory(RegionMeta.Position position) {
+  private void updateMemory(SessionVersions versions) {
     if (events.size() == mutations.size() && deletions.isEmpty()) {
       region.counts().applied(mutations, lastRevision);
     } else {
       // Restored keys appear in the past, and the keys of a bulk deletion are not listed.
       region.counts().reset(lastRevision);
     }
-    for (int i = 0; i < mutations.size(); i++) {
-      Mutation mutation = mutations.get(i);
-      if (bulkLoad || !deletions.isEmpty()) {
-        store.cache().remove(mutation.key());
-      } else {
-        store.cache().written(mutation.key(), mutation.version(), marked.get(i));
-      }
-    }
+    versions.written(/* evict= */ bulkLoad || !deletions.isEmpty());
     dedupeEntries.written(lastRevision);
     if (changesLocks()) {
       region.limitSettledRevision(before.position().lastRevision());
     }
-    region.moveTo(before.at(position));
+    region.moveTo(before.at(position()));
   }
 
-  /** Encodes the whole write as bytes, so that one native call is enough. */
-  private WriteBatchEncoder records(RegionMeta.Position position, boolean ingested) {
+  /** Encodes everything except the versions as bytes, so that one native call is enough. */
+  private WriteBatchEncoder records(boolean ingested) {
     RegionId id = before.descriptor().id();
-    WriteBatchEncoder batch =
-        new WriteBatchEncoder((int) Math.min(256 + (ingested ? bytes / 4 : bytes), MAX_GUESS));
+    WriteBatchEncoder batch = new WriteBatchEncoder(
+        (int) Math.min(256 + (ingested ? bytes / 4 : bytes + stored.valueBytes()), MAX_GUESS));
     for (int i = 0; i < mutations.size(); i++) {
       Mutation mutation = mutations.get(i);
       Version version = mutation.version();
-      if (!ingested) {
-        batch.put(
-            store.database().dataId(),
-            VersionKey.encode(Keyspace.USER, mutation.key(), version),
-            VersionRecord.encode(
-                version, mutation.name().client(), mutation.name().sequence()));
-      }
 
       batch.put(
           store.database().changesId(),
@@ -401,9 +346,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     for (LeaseChange change : leases.changes()) {
       LeaseColumnFamily.write(store.database(), batch, id, change);
     }
-    if (ingested) {
-      batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
-    }
+
     dedupeEntries.write(batch);
     for (LockChange change : locks.changes()) {
       LockColumnFamilies.write(store.database(), batch, id, change);
@@ -411,7 +354,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     batch.put(
         store.database().metaId(),
         RegionMeta.key(RegionMeta.APPLIED, id),
-        RegionMeta.position(position));
+        RegionMeta.position(position()));
     return batch;
   }
 

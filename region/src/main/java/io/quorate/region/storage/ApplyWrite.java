@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.raft.storage.SharedWrite;
 import io.quorate.raft.storage.WriteBatchEncoder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -11,29 +12,26 @@ import java.util.function.Consumer;
 final class ApplyWrite implements SharedWrite {
   private final RegionStore region;
   private final WriteBatchEncoder records;
-  private final Consumer<WriteBatchEncoder> addLast;
+  private final BooleanSupplier valid;
   private final Runnable updateMemory;
 
-  /** @param addLast adds records when the write begins */
+  /** @param valid returns whether the records may still be written; called under the lock of the ownership */
   ApplyWrite(
-      RegionStore region,
-      WriteBatchEncoder records,
-      Consumer<WriteBatchEncoder> addLast,
-      Runnable updateMemory) {
-    this.addLast = addLast;
+      RegionStore region, WriteBatchEncoder records, BooleanSupplier valid, Runnable updateMemory) {
+    this.valid = valid;
     this.region = region;
     this.records = records;
     this.updateMemory = updateMemory;
   }
 
   /**
-   * Makes a write of its own, unless the replica was merged or destroyed.
+   * Makes a write of its own. The caller has held the ownership since before it created the records.
    *
-   * @param write writes the records; runs under the lock of the ownership
+   * @param write writes the records
    */
   void writeAlone(Consumer<WriteBatchEncoder> write) {
-    if (!begin(region.ownership().acquire())) {
-      return;
+    if (!tryBegin()) {
+      throw new IllegalStateException("the write of " + region.descriptor() + " cannot begin");
     }
     boolean written = false;
     try {
@@ -51,15 +49,15 @@ final class ApplyWrite implements SharedWrite {
 
   @Override
   public boolean tryBegin() {
-    return begin(region.ownership().tryAcquire());
-  }
-
-  private boolean begin(boolean owned) {
-    if (owned) {
-      addLast.accept(records);
-      region.sequence().begin();
+    if (!region.ownership().tryAcquire()) {
+      return false;
     }
-    return owned;
+    if (!valid.getAsBoolean()) {
+      region.ownership().release();
+      return false;
+    }
+    region.sequence().begin();
+    return true;
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
-import io.quorate.model.Keyspace;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.IdempotencyKey;
@@ -10,12 +9,8 @@ import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.mvcc.VersionSource;
-import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.LeaseColumnFamily;
-import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,13 +59,17 @@ final class BulkDeletions {
    */
   void write(WriteBatchEncoder others, RegionMeta.Position position) {
     StagedWrite write = new StagedWrite(store.database(), region, partBytes, others);
+    ReplacedHeads replaced =
+        new ReplacedHeads(store.database(), partBytes, store.database()::writeReplayable);
     for (int number = 0; number < idempotencyKeys.size(); number++) {
-      add(write, number);
+      add(write, replaced, number);
     }
+    replaced.finish();
     write.commit(position);
   }
 
-  private void add(StagedWrite write, int number) {
+  private void add(StagedWrite write, ReplacedHeads replaced, int number) {
+    VersionWrite versions = new VersionWrite(store);
     BulkDeletion deletion = pending.deletions().get(number);
 
     IdempotencyKey name = idempotencyKeys.get(number);
@@ -81,19 +80,14 @@ final class BulkDeletions {
           WriteBatchEncoder batch = write.next();
           Bytes key = walk.key();
           Version tombstone = Version.tombstone(deletion.revision(), deletion.firstSub() + keys++);
-          batch.put(
-              store.database().dataId(),
-              VersionKey.encode(Keyspace.USER, key, tombstone),
-              VersionRecord.encode(tombstone, name.client(), name.sequence()));
+          Mutation mutation = new Mutation(key, tombstone, name);
           batch.put(
               store.database().changesId(),
               ChangeRecord.key(region, tombstone.modRevision(), tombstone.sub()),
-              ChangeRecord.encode(new Mutation(key, tombstone)));
+              ChangeRecord.encode(mutation));
           Optional<Version> later = pending.writtenAfter(number, key);
-          HeadIndex heads = store.database().heads();
-          if (heads != null && later.isEmpty()) {
-            heads.put(batch, key, Head.of(tombstone));
-          }
+          replaced.add(key, null);
+          versions.add(batch, mutation, /* newest= */ later.isEmpty());
           detach(batch, key, walk.version(), later.orElse(tombstone));
           store.cache().remove(key);
         }

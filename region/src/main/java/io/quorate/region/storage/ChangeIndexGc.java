@@ -1,10 +1,12 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -111,39 +113,39 @@ final class ChangeIndexGc implements GcPass.Work {
 
   /** Removes the versions under the changes. A tombstone below the safe point follows them. */
   private void removeReplaced(
-      Collection<Indexed> spans, List<Indexed> atSafePoint, Removals removals)
-      throws RocksDBException {
+      Collection<Indexed> spans, List<Indexed> atSafePoint, Removals removals) {
     if (!spans.isEmpty()) {
       // The search must not find what is already on the list.
       removals.write();
     }
-    try (RocksIterator versions =
-        database.db().newIterator(database.data(), database.pointOptions())) {
-      for (Indexed span : spans) {
-        removeUnder(span, versions, removals);
-        if (VersionKey.isTombstone(span.version())) {
-          removals.addTombstone(span.version());
-        }
+
+    for (Indexed span : spans) {
+      removeUnder(span, removals);
+      if (VersionKey.isTombstone(span.version())) {
+        removals.addTombstone(span.version());
       }
-      for (Indexed change : atSafePoint) {
-        removeUnder(change, versions, removals);
-      }
+    }
+    for (Indexed change : atSafePoint) {
+      removeUnder(change, removals);
     }
     removals.write();
   }
 
-  private void removeUnder(Indexed kept, RocksIterator versions, Removals removals)
-      throws RocksDBException {
+  private void removeUnder(Indexed kept, Removals removals) {
     byte[] version = kept.version();
     Optional<ChangeRevision> replaced = kept.change().replaced();
     if (replaced.isEmpty() || VersionKey.isTombstone(version)) {
-      for (versions.seek(
-              VersionKey.seekFrom(version, Math.min(goal, VersionKey.revision(version))));
-          StoreDatabase.isValid(versions) && VersionKey.sameKey(version, versions.key());
-          versions.next()) {
-        // The versions of a key are stored from the newest to the oldest.
-        if (Arrays.compareUnsigned(versions.key(), version) > 0) {
-          removals.add(versions);
+      // Bounded by the key: the next record in data may lie behind many deleted ones.
+      try (VersionCursor versions =
+          VersionCursor.ofData(database, KeyRange.single(kept.change().key()))) {
+        for (versions.advanceTo(
+                VersionKey.seekFrom(version, Math.min(goal, VersionKey.revision(version))));
+            versions.isValid();
+            versions.next()) {
+          // The versions of a key are stored from the newest to the oldest.
+          if (Arrays.compareUnsigned(versions.place(), version) > 0) {
+            removals.add(versions);
+          }
         }
       }
     } else if (!replaced.get().equals(ChangeRecord.NOTHING) && replaced.get().revision() <= goal) {

@@ -2,16 +2,12 @@ package io.quorate.region.storage;
 
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.column.VersionCursor;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * Scans all versions of a range once, without their values, and removes those that the GC safe point allows to remove.
@@ -51,16 +47,9 @@ final class FullScanGc implements GcPass.Work {
   }
 
   @Override
-  public OptionalLong step(int records) throws RocksDBException {
+  public OptionalLong step(int records) {
     Removals removals = newRemovals.get();
-    try (Slice lower = new Slice(DataRange.lower(range));
-        Slice upper = new Slice(DataRange.upper(range.end()));
-        ReadOptions options = new ReadOptions()
-            .setTotalOrderSeek(true)
-            .setFillCache(false)
-            .setIterateLowerBound(lower)
-            .setIterateUpperBound(upper);
-        RocksIterator version = database.db().newIterator(database.data(), options)) {
+    try (VersionCursor version = VersionCursor.uncached(database, range)) {
       seek(version);
       int seen = 0;
       while (version.isValid() && seen < records) {
@@ -68,7 +57,7 @@ final class FullScanGc implements GcPass.Work {
         seen++;
         version.next();
       }
-      version.status();
+
       boolean done = !version.isValid();
       if (done) {
         removeTombstone(removals);
@@ -81,20 +70,20 @@ final class FullScanGc implements GcPass.Work {
     }
   }
 
-  private void seek(RocksIterator version) {
+  private void seek(VersionCursor version) {
     byte[] last = at;
     if (last == null) {
-      version.seekToFirst();
+      version.start();
       return;
     }
-    version.seek(last);
-    if (version.isValid() && Arrays.equals(version.key(), last)) {
+    version.advanceTo(last);
+    if (version.isValid() && Arrays.equals(version.place(), last)) {
       version.next();
     }
   }
 
-  private void scan(RocksIterator version, Removals removals) {
-    byte[] place = version.key();
+  private void scan(VersionCursor version, Removals removals) {
+    byte[] place = version.place();
     byte[] last = at;
     if (last == null || !VersionKey.sameKey(last, place)) {
       removeTombstone(removals);

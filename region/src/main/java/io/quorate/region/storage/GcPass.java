@@ -63,7 +63,7 @@ public final class GcPass {
     /** Returns the number of versions removed so far. */
     long removed();
 
-    /** Returns a lower bound of the size of their values. */
+    /** Returns an estimate of the space of their values. */
     long removedBytes();
 
     /** Returns the number of records visited so far. */
@@ -82,7 +82,7 @@ public final class GcPass {
 
     this.recorded = recorded;
     this.goal = goal;
-    Supplier<Removals> removals = () -> new Removals(store, region.index(), mark);
+    Supplier<Removals> removals = () -> new Removals(store, region, mark);
     long lastReplacing = store.collectsAtSafePoint() ? goal + 1 : goal;
     this.work = recorded.needsScan()
         ? new FullScanGc(store.database(), mark.region().range(), goal, lastReplacing, removals)
@@ -198,7 +198,7 @@ public final class GcPass {
     return work.removed();
   }
 
-  /** Returns a lower bound of the size of their values. It covers deleted keys. */
+  /** Returns an estimate of the space of their values. It covers deleted keys and blob files. */
   public long removedBytes() {
     return work.removedBytes();
   }

@@ -2,17 +2,16 @@ package io.quorate.region.storage;
 
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.KeyRange;
-import io.quorate.model.Keyspace;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import io.quorate.region.mvcc.KeyWalk;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.mvcc.VersionSource;
-import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,11 +26,11 @@ import org.rocksdb.SstFileWriter;
 import org.rocksdb.WriteBatch;
 
 /**
- * Adds the versions of a bulk load to {@code data} as a sorted file. It needs no memtable and no flush, and RocksDB can put it
+ * Adds the versions of a bulk load as sorted files. They need no memtable and no flush, and RocksDB can put them
  * into its last level at once. Thread-safe. Blocks on disk I/O.
  */
 /*
- * The file is durable before the write with the applied index. So a marker with its range is synced first, and removed by that
+ * The files are durable before the write with the applied index. So a marker with their range is synced first, and removed by that
  * write. A replica that finds the marker deletes the range and applies the entries again. This is correct since the range had
  * no version before, and the sync has made all earlier entries durable. A snapshot in between contains the marker too.
  */
@@ -64,22 +63,46 @@ final class Ingestion {
    *
    * @param sorted in key order, each key once, in a range without versions
    */
-  void ingest(RegionId region, List<Mutation> sorted) {
+  void ingest(RegionId region, List<Mutation> sorted, VersionWrite layout) {
     try (WriteBatch batch = new WriteBatch()) {
       store.database().putMeta(batch, RegionMeta.INGESTING, region, encodeMarker(span(sorted)));
 
       database.write(batch);
     }
     database.sync();
+    // Data first, so that a concurrent read finds no head before its value.
+    ingest(
+        region,
+        StoreDatabase.DATA,
+        sorted.stream().filter(one -> !layout.isInPlace(one)).toList(),
+        (file, one) -> file.put(VersionWrite.dataKey(one), VersionWrite.dataRecord(one)));
+    if (layout.ingestsHeads()) {
+      ingest(
+          region,
+          StoreDatabase.HEADS,
+          sorted,
+          (file, one) ->
+              file.put(HeadIndex.storageKey(one.key()), layout.head(one).encode()));
+    }
+  }
+
+  private interface RecordWriter {
+    void put(SstFileWriter file, Mutation mutation) throws RocksDBException;
+  }
+
+  private void ingest(RegionId region, String family, List<Mutation> sorted, RecordWriter writer) {
+    if (sorted.isEmpty()) {
+      return;
+    }
     Path file = file(region);
     try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
       // A file that a crash has left may be a link to one that RocksDB uses.
       Files.deleteIfExists(file);
-      write(sorted, file);
+      write(family, sorted, writer, file);
       store
           .database()
           .db()
-          .ingestExternalFile(store.database().data(), List.of(file.toString()), options);
+          .ingestExternalFile(store.database().family(family), List.of(file.toString()), options);
     } catch (RocksDBException e) {
       throw store.database().readFailed("ingesting a file into region " + region, e);
     } catch (IOException e) {
@@ -91,21 +114,17 @@ final class Ingestion {
     return database.directory().resolve(FILE_PREFIX + region.value() + FILE_SUFFIX);
   }
 
-  private static void write(List<Mutation> sorted, Path path) throws RocksDBException {
+  private static void write(String family, List<Mutation> sorted, RecordWriter writer, Path path)
+      throws RocksDBException {
     try (BloomFilter bloom = new BloomFilter(RangeSnapshot.BLOOM_BITS, false);
         EnvOptions env = new EnvOptions();
-        Options options = RangeSnapshot.fileOptions(bloom)) {
-      StoreFamilies.tuneDataFiles(options);
-      try (SstFileWriter file = new SstFileWriter(env, options)) {
-        file.open(path.toString());
-        for (Mutation mutation : sorted) {
-          file.put(
-              VersionKey.encode(Keyspace.USER, mutation.key(), mutation.version()),
-              VersionRecord.encode(
-                  mutation.version(), mutation.name().client(), mutation.name().sequence()));
-        }
-        file.finish();
+        Options options = StoreFamilies.fileOptions(family, bloom);
+        SstFileWriter file = new SstFileWriter(env, options)) {
+      file.open(path.toString());
+      for (Mutation mutation : sorted) {
+        writer.put(file, mutation);
       }
+      file.finish();
     }
   }
 
@@ -118,8 +137,7 @@ final class Ingestion {
     KeyRange span = decodeMarker(marker);
     try (WriteBatch batch = new WriteBatch()) {
       Files.deleteIfExists(file(region));
-      batch.deleteRange(
-          store.database().data(), DataRange.lower(span), DataRange.upper(span.end()));
+      RegionColumnRanges.deleteVersions(store.database(), batch, span);
       store.database().deleteMeta(batch, RegionMeta.INGESTING, region);
       database.write(batch);
     } catch (RocksDBException | IOException e) {

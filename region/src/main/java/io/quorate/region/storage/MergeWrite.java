@@ -83,9 +83,9 @@ final class MergeWrite {
       store.database().putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
       store.database().putMeta(batch, RegionMeta.MERGE, left, MergeRecord.encode(after));
       MergedRegionRecords.unite(batch, sides);
-      if (!right.index().isComplete()) {
-        heads.invalidate();
-        store.database().deleteMeta(batch, RegionMeta.INDEXED, left);
+      if (right.index().stage().compareTo(heads.stage()) < 0) {
+        heads.setStage(right.index().stage());
+        ReplicaIndex.record(store, batch, left, heads.stage());
       }
       store.end(batch, right.descriptor());
       store.database().write(batch);

@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.RegionDescriptor;
+import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.RegionColumnRanges;
 import io.quorate.region.storage.column.RegionColumnRanges.FamilySlice;
@@ -45,7 +46,7 @@ public final class RangeCompactor {
    */
   public void compact(RegionDescriptor region) {
     RegionColumnRanges.of(region.id(), region.range()).forEach(this::compact);
-    RegionColumnRanges.derived(store.database(), region.range()).forEach(this::compact);
+    RegionColumnRanges.optional(store.database(), region.range()).forEach(this::compact);
   }
 
   /**
@@ -56,23 +57,29 @@ public final class RangeCompactor {
    * rewrite a whole level, and RocksDB's next one removes the data anyway.
    */
   public void compactUnowned() {
-    boolean writing = property("rocksdb.num-running-compactions") > 0
-        || (lastFileBytes >= 0 && lastFileBytes != property(FILE_BYTES));
+    boolean writing =
+        store.database().property(StoreDatabase.DATA, "rocksdb.num-running-compactions") > 0
+            || (lastFileBytes >= 0 && lastFileBytes != fileBytes());
     if (writing && deferrals < DEFERRALS_MAX) {
       deferrals++;
     } else {
       deferrals = 0;
       compactUnownedSlices();
     }
-    lastFileBytes = property(FILE_BYTES);
+    lastFileBytes = fileBytes();
   }
 
-  private long property(String name) {
+  private long fileBytes() {
     StoreDatabase database = store.database();
-    try {
-      return database.db().getLongProperty(database.data(), name);
-    } catch (RocksDBException e) {
-      throw database.readFailed("reading " + name, e);
+    return database.property(StoreDatabase.DATA, FILE_BYTES)
+        + (database.hasVersionsInPlace() ? database.property(StoreDatabase.HEADS, FILE_BYTES) : 0);
+  }
+
+  /** Starts or stops the rewriting of blob files, see {@link BlobFiles#limitGarbage}. */
+  public void limitBlobGarbage() {
+    BlobFiles blobs = store.database().blobs();
+    if (blobs != null) {
+      blobs.limitGarbage();
     }
   }
 
@@ -82,7 +89,12 @@ public final class RangeCompactor {
       // An estimate may stay above zero, for example while a snapshot keeps the data. RocksDB
       // removes it later by itself.
       long known = Math.min(unowned.getOrDefault(slice, 0L), bytes(slice));
-      if (bytes(slice) - known >= UNOWNED_BYTES) {
+      // A few lengths can stand for large blob files, which only a compaction of data frees.
+      boolean blobs = slice.family().equals(StoreDatabase.SIZES);
+      if (bytes(slice) - known >= (blobs ? 1 : UNOWNED_BYTES)) {
+        if (blobs) {
+          compact(slice.in(StoreDatabase.DATA));
+        }
         compact(slice);
         known = bytes(slice);
       }

@@ -12,12 +12,12 @@ import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.storage.format.SnapshotDescription;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.CompressionType;
 import org.rocksdb.EnvOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -83,7 +83,13 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
 
   private SnapshotDescription read(RegionId region) {
     Map<Byte, Bytes> records = new HashMap<>();
-    for (byte kind : RegionMeta.STATE) {
+    // Checked after the state was pinned, so that it covers all versions of that state.
+    boolean withHeads = store.database().hasVersionsInPlace();
+    List<Byte> kinds = new ArrayList<>(RegionMeta.STATE);
+    if (withHeads) {
+      kinds.add(RegionMeta.INDEXED);
+    }
+    for (byte kind : kinds) {
       try {
         byte[] record =
             db.get(store.database().family(StoreDatabase.META), asOf, RegionMeta.key(kind, region));
@@ -99,7 +105,7 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
       throw new IllegalStateException(
           "region " + region + " is writing a large deletion; the snapshot is requested again");
     }
-    return new SnapshotDescription(records);
+    return new SnapshotDescription(records, withHeads);
   }
 
   @Override
@@ -123,34 +129,24 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
    */
   @Override
   public void write(Path directory) throws Exception {
+    List<RegionColumnRanges.FamilySlice> slices =
+        new ArrayList<>(RegionColumnRanges.of(descriptor.id(), descriptor.range()));
+    if (description.withHeads()) {
+      slices.addAll(RegionColumnRanges.optional(store.database(), descriptor.range()));
+    }
     try (BloomFilter bloom = new BloomFilter(BLOOM_BITS, false);
-        EnvOptions env = new EnvOptions();
-        Options options = fileOptions(bloom)) {
-      for (RegionColumnRanges.FamilySlice slice :
-          RegionColumnRanges.of(descriptor.id(), descriptor.range())) {
-        if (slice.family().equals(StoreDatabase.DATA)) {
-          continue;
+        EnvOptions env = new EnvOptions()) {
+      for (RegionColumnRanges.FamilySlice slice : slices) {
+        try (Options options = StoreFamilies.fileOptions(slice.family(), bloom)) {
+          write(directory, slice, env, options);
         }
-        write(directory, slice, env, options);
       }
-      writeLeases(directory, env, options);
-      StoreFamilies.tuneDataFiles(options);
-      write(
-          directory,
-          RegionColumnRanges.of(descriptor.id(), descriptor.range()).get(0),
-          env,
-          options);
+      try (Options options = StoreFamilies.fileOptions(StoreDatabase.LEASE, bloom)) {
+        writeLeases(directory, env, options);
+      }
     } catch (RocksDBException e) {
       throw store.database().readFailed("writing a snapshot of region " + descriptor.id(), e);
     }
-  }
-
-  /** Returns the options of files that a store ingests. The caller must close them. */
-  static Options fileOptions(BloomFilter bloom) {
-    return new Options()
-        .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setTableFormatConfig(
-            new BlockBasedTableConfig().setFilterPolicy(bloom).setBlockSize(8 << 10));
   }
 
   private void write(

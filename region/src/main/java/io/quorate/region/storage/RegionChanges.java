@@ -159,7 +159,7 @@ public final class RegionChanges {
     if (index <= before.position().index() || !(outcome instanceof Outcome.Split done)) {
       return new SplitResult(outcome, List.of());
     }
-    SplitWrite write = new SplitWrite(store, seeds, before, done, region.index().isComplete());
+    SplitWrite write = new SplitWrite(store, seeds, before, done, region.index().stage());
     // End cache fills by readers that started before the split. Those for keys that leave this
     // store end permanently.
     region.sequence().begin();

@@ -4,10 +4,10 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.HeadCheck;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.column.VersionCursor;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -86,7 +86,7 @@ public final class RegionChecksum implements AutoCloseable {
             .setFillCache(false)
             .setIterateLowerBound(lower)
             .setIterateUpperBound(upper)) {
-      sumVersions(options);
+      sumVersions();
       sumAll(StoreDatabase.LOCK, options);
       sumAll(StoreDatabase.TXN, options);
 
@@ -96,12 +96,11 @@ public final class RegionChecksum implements AutoCloseable {
     return new Sum(index, revision, sum, count);
   }
 
-  private void sumVersions(ReadOptions options) throws RocksDBException {
-    try (RocksIterator versions =
-        store.database().db().newIterator(store.database().data(), options)) {
+  private void sumVersions() {
+    try (VersionCursor versions = VersionCursor.pinned(store.database(), range, snapshot)) {
       byte @Nullable [] shown = null;
-      for (versions.seekToFirst(); versions.isValid(); versions.next()) {
-        byte[] place = versions.key();
+      for (versions.start(); versions.isValid(); versions.next()) {
+        byte[] place = versions.place();
         boolean below = VersionKey.revision(place) <= revision;
         if (below) {
           boolean hidden = shown != null && VersionKey.sameKey(shown, place);
@@ -110,10 +109,9 @@ public final class RegionChecksum implements AutoCloseable {
             continue;
           }
         }
-        add(hash(place, versions.value()));
+        add(hash(place, versions.version(true)));
         count++;
       }
-      versions.status();
     }
   }
 
@@ -135,8 +133,7 @@ public final class RegionChecksum implements AutoCloseable {
     sum = (sum ^ hash) * SPREAD;
   }
 
-  private static long hash(byte[] place, byte[] record) {
-    Version version = VersionRecord.decode(place, record, true);
+  private static long hash(byte[] place, Version version) {
     CRC32C crc = new CRC32C();
     crc.update(place, 0, place.length);
     crc.update(version.value().unsafeArray(), 0, version.value().length());

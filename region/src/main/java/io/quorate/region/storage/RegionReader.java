@@ -8,7 +8,9 @@ import io.quorate.raft.storage.DatabaseReader;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -64,9 +66,24 @@ public final class RegionReader {
   /** Passes the stored versions of a user key to the visitor, the newest first, until it returns false. */
   public void versions(Bytes key, Predicate<Version> visitor) {
     byte[] newest = VersionKey.seek(Keyspace.USER, key, Long.MAX_VALUE);
+    Optional<Version> inPlace = database.hasFamily(StoreDatabase.HEADS)
+        ? database
+            .get(StoreDatabase.HEADS, HeadIndex.storageKey(key))
+            .map(Head::decode)
+            .filter(Head::inPlace)
+            .map(Head::version)
+        : Optional.empty();
+    if (inPlace.isPresent() && !visitor.test(inPlace.get())) {
+      return;
+    }
+    // Starts behind a copy of the version in place.
+    byte[] from = inPlace
+        .map(version ->
+            Bytes.wrap(VersionKey.encode(Keyspace.USER, key, version)).next().unsafeArray())
+        .orElse(newest);
     database.scan(
         StoreDatabase.DATA,
-        newest,
+        from,
         (stored, record) -> VersionKey.sameKey(stored, newest)
             && visitor.test(VersionRecord.decode(stored, record, /* value= */ true)));
   }

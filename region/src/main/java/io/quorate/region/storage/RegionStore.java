@@ -43,6 +43,7 @@ public final class RegionStore {
   private final RocksView versions;
   private final RegionChanges changes;
   private final ReplicaIndex index;
+  private final ReplicaSize size;
   private volatile State state;
   private volatile long settledLimit = Long.MAX_VALUE;
 
@@ -83,9 +84,9 @@ public final class RegionStore {
    */
   record Mark(RegionDescriptor region, long readMark) {}
 
-  /** @param indexed whether every key has its head, see {@code HeadIndex} */
-  RegionStore(SharedStore store, State state, boolean indexed) {
-    this.index = new ReplicaIndex(store, this, indexed);
+  RegionStore(SharedStore store, State state, ReplicaIndex.Stage stage) {
+    this.index = new ReplicaIndex(store, this, stage);
+    this.size = new ReplicaSize(store.database());
     this.store = store;
     this.state = state;
     this.counts = new KeyCounts(
@@ -159,7 +160,7 @@ public final class RegionStore {
 
   /** Estimates the size of the versions in bytes. */
   public long approximateBytes() {
-    return store.database().approximateBytes(descriptor().range());
+    return size.bytes(mark());
   }
 
   /**
@@ -261,13 +262,14 @@ public final class RegionStore {
     removalSequence.begin();
     sequence.begin();
     KeyRange old = descriptor().range();
-    index.invalidate();
+    index.setStage(ReplicaIndex.Stage.PARTIAL);
     synchronized (gcLock) {
       install.run();
       store.forget(old);
       State installed = store.load(descriptor().id());
       counts.reset(installed.position().lastRevision());
       state = installed;
+      index.setStage(ReplicaIndex.recorded(store, descriptor().id()));
     }
     // Skipped after a failure: the remaining data is no valid state, so all reads must keep
     // failing.
@@ -332,7 +334,7 @@ public final class RegionStore {
     return GcPass.of(store, this);
   }
 
-  /** Starts to index the keys of this replica if some may lack their head. */
+  /** Starts to convert the keys of this replica if some may have an older layout. */
   public Optional<HeadIndexer> indexHeads() {
     return HeadIndexer.of(store, this);
   }
@@ -347,6 +349,10 @@ public final class RegionStore {
     return !retired
         && isWholeSince(mark.readMark())
         && descriptor().epoch().version() == mark.region().epoch().version();
+  }
+
+  ReplicaSize size() {
+    return size;
   }
 
   ReplicaIndex index() {

@@ -1,9 +1,10 @@
 package io.quorate.region.storage;
 
 import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.storage.column.BlobFiles;
+import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.RocksIterator;
 
 /** The deletions of one step of garbage collection, written in batches and in their order. Not thread-safe. */
 final class Removals {
@@ -11,16 +12,17 @@ final class Removals {
   static final int BATCH_REMOVALS = 1_000;
 
   private final SharedStore store;
-  private final ReplicaIndex heads;
+  private final RegionStore region;
   private final RegionStore.Mark mark;
   private final List<byte[]> versions = new ArrayList<>();
   private final List<byte[]> tombstones = new ArrayList<>();
   private long written;
   private long measuredBytes;
+  private long blobBytes;
 
-  Removals(SharedStore store, ReplicaIndex heads, RegionStore.Mark mark) {
+  Removals(SharedStore store, RegionStore region, RegionStore.Mark mark) {
     this.store = store;
-    this.heads = heads;
+    this.region = region;
     this.mark = mark;
   }
 
@@ -30,16 +32,19 @@ final class Removals {
     writeIfFull();
   }
 
-  /** Removes the version that the iterator is on, and counts its size. */
-  void add(RocksIterator versions) {
-    // Returns the whole length, and copies only what fits.
-    measuredBytes += versions.value(new byte[1]);
-    add(versions.key());
+  /** Removes the version that the cursor is on, and counts its size. */
+  void add(VersionCursor cursor) {
+    long bytes = cursor.recordBytes();
+    // The files of heads keep a replaced version too, until their next compaction.
+    boolean wasInPlace =
+        store.database().hasVersionsInPlace() && bytes <= store.layout().inPlaceBytes();
+    measuredBytes += wasInPlace ? 2 * bytes : bytes;
+    add(cursor.place());
   }
 
-  /** Returns the size of the removed values that were read. */
+  /** Returns the space of those removed values whose length is known. */
   long measuredBytes() {
-    return measuredBytes;
+    return Math.max(measuredBytes, blobBytes);
   }
 
   /** Removes a tombstone that may be the newest version of its key. All versions under it must have been added. */
@@ -57,13 +62,17 @@ final class Removals {
   void write() {
     // If the replica has changed, the tombstones stay for a later pass. Without them it would not
     // find their heads.
-    if (!tombstones.isEmpty() && heads.removeDeleted(mark, tombstones)) {
+    if (!tombstones.isEmpty() && region.index().removeDeleted(mark, tombstones)) {
       versions.addAll(tombstones);
     }
     if (!versions.isEmpty()) {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * versions.size());
       versions.forEach(version -> records.delete(store.database().dataId(), version));
+      BlobFiles blobs = store.database().blobs();
+      long freed = blobs == null ? 0 : blobs.remove(records, mark.region().range(), versions);
       store.database().writeReplayable(records);
+      region.size().blobsChanged(freed);
+      blobBytes += freed;
       written += versions.size();
     }
     versions.clear();

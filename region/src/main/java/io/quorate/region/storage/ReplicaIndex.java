@@ -8,66 +8,92 @@ import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.WriteBatch;
 
 /**
- * The part of the {@link HeadIndex} that belongs to one replica: whether it is complete, and its changes beside the apply
+ * The part of the {@link HeadIndex} that belongs to one replica: its stage, and its changes beside the apply
  * thread. Thread-safe.
  */
 final class ReplicaIndex {
+  /** What the {@link HeadIndexer} has done for all keys of a replica. */
+  enum Stage {
+    /** Keys may lack their heads. */
+    PARTIAL(0),
+    /** Every key has its head. */
+    COMPLETE(1),
+    /** In addition, short newest versions are in place. Reads and writes do not rely on this. */
+    CONVERTED(2);
+
+    private final int stored;
+
+    Stage(int stored) {
+      this.stored = stored;
+    }
+  }
+
   private final SharedStore store;
   private final RegionStore region;
 
   /** Changed only under the lock of the replica's ownership. */
-  private volatile boolean complete;
+  private volatile Stage stage;
 
-  ReplicaIndex(SharedStore store, RegionStore region, boolean complete) {
+  private final AtomicLong updates = new AtomicLong();
+
+  ReplicaIndex(SharedStore store, RegionStore region, Stage stage) {
     this.store = store;
     this.region = region;
-    this.complete = complete;
+    this.stage = stage;
   }
 
-  static boolean isRecorded(SharedStore store, RegionId region) {
-    return store.database().heads() != null
-        && store.database().readMeta(RegionMeta.INDEXED, region) != null;
+  static Stage recorded(SharedStore store, RegionId region) {
+    byte[] record = store.database().readMeta(RegionMeta.INDEXED, region);
+    if (record == null || store.database().heads() == null) {
+      return Stage.PARTIAL;
+    }
+    return RegionMeta.number(record, "stage of heads") == Stage.CONVERTED.stored
+        ? Stage.CONVERTED
+        : Stage.COMPLETE;
+  }
+
+  /** Returns the number of completed writes of heads beside the apply thread. */
+  long updates() {
+    return updates.get();
+  }
+
+  Stage stage() {
+    return stage;
   }
 
   /** Returns whether every key of the replica has its head. */
   boolean isComplete() {
-    return complete;
+    return stage != Stage.PARTIAL;
   }
 
-  /** Called before the replica gains keys without heads. The caller deletes the record. */
-  void invalidate() {
-    complete = false;
+  /** Called before the replica gains keys of a lower stage, and after a snapshot. The caller writes the record. */
+  void setStage(Stage next) {
+    stage = next;
   }
 
-  /** Adds the record of a complete index to the batch of a new replica. */
-  static void record(SharedStore store, WriteBatch batch, RegionId region) {
-    store.database().putMeta(batch, RegionMeta.INDEXED, region, RegionMeta.number(1));
+  /** Adds the stage of a replica to the batch. */
+  static void record(SharedStore store, WriteBatch batch, RegionId region, Stage stage) {
+    if (stage == Stage.PARTIAL) {
+      store.database().deleteMeta(batch, RegionMeta.INDEXED, region);
+    } else {
+      store.database().putMeta(batch, RegionMeta.INDEXED, region, RegionMeta.number(stage.stored));
+    }
   }
 
-  /** Records that the index is complete. Returns false if the replica has changed since the mark. */
-  boolean complete(RegionStore.Mark since) {
+  /** Records a higher stage. Returns false if the replica has changed since the mark. */
+  boolean reach(RegionStore.Mark since, Stage reached) {
     return whileUnchanged(since, () -> {
       try (WriteBatch batch = new WriteBatch()) {
-        record(store, batch, region.descriptor().id());
+        record(store, batch, region.descriptor().id(), reached);
         store.database().writeReplayable(batch);
       }
-      complete = true;
-    });
-  }
-
-  /** Adds the heads of versions whose keys have none. Returns false if the replica has changed since the mark. */
-  boolean addMissing(RegionStore.Mark since, HeadIndex index, List<Bytes> keys, List<Head> heads) {
-    return update(since, index, keys, (stored, batch) -> {
-      for (int i = 0; i < keys.size(); i++) {
-        if (stored.get(i) == null) {
-          index.put(batch, keys.get(i), heads.get(i));
-        }
-      }
+      stage = reached;
     });
   }
 
@@ -95,7 +121,8 @@ final class ReplicaIndex {
     });
   }
 
-  private boolean update(
+  /** Makes one write that depends on the stored heads of the keys. Returns false if the replica has changed since the mark. */
+  boolean update(
       RegionStore.Mark since,
       HeadIndex index,
       List<Bytes> keys,
@@ -106,6 +133,7 @@ final class ReplicaIndex {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * keys.size());
       decide.accept(index.getAll(keys), records);
       store.database().writeReplayable(records);
+      updates.incrementAndGet();
     });
   }
 

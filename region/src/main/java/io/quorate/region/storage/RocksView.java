@@ -12,11 +12,13 @@ import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.cache.BlockCounter;
 import io.quorate.region.storage.cache.KeyCounts;
 import io.quorate.region.storage.column.NewestReader;
-import io.quorate.region.storage.column.PointLookup;
 import io.quorate.region.storage.column.RocksWalk;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.format.Head;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -63,18 +65,19 @@ final class RocksView implements VersionSource {
   /** Reads the newest versions of the first keys from disk, see {@link NewestReader#versions}, and caches them. */
   List<Version> load(List<Bytes> keys) {
     long mark = sequence.mark();
-    List<Version> versions = disk.versions(keys);
-    for (int i = 0; i < versions.size(); i++) {
-      Bytes key = keys.get(i);
-      store.cache().fill(key, versions.get(i), () -> sequence.isUnchanged(mark) && owned.test(key));
+    List<Version> versions = new ArrayList<>(keys.size());
+    for (Head head : disk.versions(keys)) {
+      Bytes key = keys.get(versions.size());
+      store.cache().fill(key, head, () -> sequence.isUnchanged(mark) && owned.test(key));
+      versions.add(head.version());
     }
     return versions;
   }
 
   @Override
   public Version head(Bytes key) {
-    Version cached = store.cache().head(key);
-    return cached != null ? cached : heads(List.of(key)).get(0).version();
+    Head cached = store.cache().head(key);
+    return (cached != null ? cached : heads(List.of(key)).get(0)).version();
   }
 
   /** Reads the heads of the keys from disk. */
@@ -88,28 +91,39 @@ final class RocksView implements VersionSource {
     if (newest.modRevision() <= revision) {
       return newest;
     }
-    try (PointLookup lookup = new PointLookup(store.database())) {
-      return lookup.at(key, revision, true);
-    }
+    return RocksWalk.first(VersionCursor.ofData(store.database(), KeyRange.single(key)), revision);
   }
 
   /** Returns the version of an entry in the change index; {@link Version#NONE} if it was collected. */
   Version indexedVersion(NotedChange change) {
     Version cached = store.cache().get(change.key());
-    if (cached != null
-        && cached.modRevision() == change.revision()
-        && cached.sub() == change.place().sub()) {
+    if (cached != null && isVersionOf(change, cached)) {
       return cached;
     }
     byte[] storageKey = VersionKey.encode(
         Keyspace.USER, change.key(), change.revision(), change.place().sub(), change.delete());
     byte[] record = store.database().read(StoreDatabase.DATA, storageKey);
+    if (record == null && store.database().hasVersionsInPlace()) {
+      Head head = Objects.requireNonNull(store.database().heads())
+          .getAll(List.of(change.key()))
+          .get(0);
+      if (head != null && head.inPlace() && isVersionOf(change, head.version())) {
+        return head.version();
+      }
+      // It may have been replaced between the two reads. Then it stays in data.
+      record = store.database().read(StoreDatabase.DATA, storageKey);
+    }
     return record == null ? Version.NONE : VersionRecord.decode(storageKey, record, true);
+  }
+
+  private static boolean isVersionOf(NotedChange change, Version version) {
+    return version.modRevision() == change.revision()
+        && version.sub() == change.place().sub();
   }
 
   @Override
   public KeyWalk walk(KeyRange range, long revision, boolean values) {
-    return new RocksWalk(store.database(), range, revision, values);
+    return disk.walk(range, revision, values);
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class SharedStore implements AutoCloseable {
   private final IdempotencyKeySearch idempotencyKeys;
   private final int countedBlockKeys;
   private final int ingestBytes;
+  private final LayoutLimits layout;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
   private final Object creationLock = new Object();
   private volatile @Nullable Ingestion ingestion;
@@ -66,6 +67,7 @@ public final class SharedStore implements AutoCloseable {
     this.cache = new NewestCache(config.cacheBytes());
     this.countedBlockKeys = config.countedBlockKeys();
     this.ingestBytes = config.ingestBytes();
+    this.layout = config.layout();
   }
 
   public static SharedStore on(RaftDatabase database, SharedStoreConfig config) {
@@ -81,14 +83,29 @@ public final class SharedStore implements AutoCloseable {
     if (database.hasFamily(StoreDatabase.HEADS)) {
       store.useHeadIndex(database);
     }
+    if (database.hasFamily(StoreDatabase.SIZES)) {
+      store.useVersionsInPlace(database);
+    }
     return store;
   }
 
   /** Keeps the {@code HeadIndex} from now on, also after a restart. Older builds then refuse the database. */
-  public void useHeadIndex(RaftDatabase raft) {
+  public synchronized void useHeadIndex(RaftDatabase raft) {
     if (database.heads() == null) {
       database.useHeads(raft.createFamily(StoreDatabase.HEADS));
     }
+  }
+
+  /** Keeps short newest versions in their heads and long values in blob files from now on. Older builds then refuse the database. */
+  public synchronized void useVersionsInPlace(RaftDatabase raft) {
+    useHeadIndex(raft);
+    if (!database.hasVersionsInPlace()) {
+      database.useVersionsInPlace(raft.createFamily(StoreDatabase.SIZES), layout.blobBytes());
+    }
+  }
+
+  LayoutLimits layout() {
+    return layout;
   }
 
   /** Lets garbage collection remove what was replaced at the GC safe point. Replicas of older builds still read it. */
@@ -245,7 +262,7 @@ public final class SharedStore implements AutoCloseable {
 
   /** Opens a region that exists on this store. A region must not be opened twice at the same time. */
   public RegionStore open(RegionId region) {
-    return opened(new RegionStore(this, load(region), ReplicaIndex.isRecorded(this, region)));
+    return opened(new RegionStore(this, load(region), ReplicaIndex.recorded(this, region)));
   }
 
   RegionStore opened(RegionStore region) {
@@ -335,8 +352,7 @@ public final class SharedStore implements AutoCloseable {
     return cache;
   }
 
+  /** Has no effect: the store holds no native resources. */
   @Override
-  public void close() {
-    database.close();
-  }
+  public void close() {}
 }

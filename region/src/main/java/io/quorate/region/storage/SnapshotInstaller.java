@@ -111,6 +111,10 @@ public final class SnapshotInstaller {
     RegionId region = descriptor.id();
     Place place = new Place(region, replica, new ArrayList<>(List.of(descriptor.range())));
     old.ifPresent(place.ranges::add);
+    if (described.withHeads()) {
+      // The sender has learned of the feature level before this store.
+      store.useVersionsInPlace(database);
+    }
     try {
       take(place, ended);
       delete(place);
@@ -216,6 +220,7 @@ public final class SnapshotInstaller {
   }
 
   private void ingest(Path files) throws RocksDBException, IOException {
+    // Sorted, so that a concurrent read finds no head before its value in data.
     Map<String, List<String>> byFamily = new TreeMap<>();
     if (FileStatus.exists(files)) {
       try (Stream<Path> found = Files.list(files)) {

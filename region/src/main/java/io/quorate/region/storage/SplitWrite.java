@@ -49,18 +49,18 @@ final class SplitWrite {
   private final SplitGroupSeeder seeds;
   private final RegionStore.State before;
   private final Outcome.Split split;
-  private final boolean indexed;
+  private final ReplicaIndex.Stage stage;
   private final List<RegionStore> children = new ArrayList<>();
   private final List<KeyRange> removed = new ArrayList<>();
 
-  /** @param indexed whether every key of the parent has its head */
+  /** @param stage that of the parent's heads */
   SplitWrite(
       SharedStore store,
       SplitGroupSeeder seeds,
       RegionStore.State before,
       Outcome.Split split,
-      boolean indexed) {
-    this.indexed = indexed;
+      ReplicaIndex.Stage stage) {
+    this.stage = stage;
     this.store = store;
     this.seeds = seeds;
     this.before = before;
@@ -178,9 +178,7 @@ final class SplitWrite {
     MergeState merges = new MergeState(
         Optional.empty(), Optional.empty(), List.of(), before.merge().ended());
     store.database().putMeta(batch, RegionMeta.MERGE, child.id(), MergeRecord.encode(merges));
-    if (indexed) {
-      ReplicaIndex.record(store, batch, child.id());
-    }
+    ReplicaIndex.record(store, batch, child.id(), stage);
     children.add(store.opened(new RegionStore(
         store,
         new RegionStore.State(
@@ -190,7 +188,7 @@ final class SplitWrite {
             merges,
             child.epoch().version(),
             LockTable.of(before.locks().part(child.range()))),
-        indexed)));
+        stage)));
   }
 
   private static List<ReplicaId> replicas(RegionDescriptor region, PeerRole role) {

@@ -5,6 +5,7 @@ import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DataBlockIndexType;
@@ -21,6 +22,8 @@ public final class StoreFamilies {
   private static final int STOP_FILES = 8 * YOUNG_FILES;
   private static final int DATA_BLOCK_BYTES = 8 << 10;
   private static final int HEAD_BLOCK_BYTES = 4 << 10;
+  private static final int SIZE_BLOCK_BYTES = 512;
+  private static final int BLOB_FILE_BYTES = 32 << 20;
 
   private StoreFamilies() {}
 
@@ -33,6 +36,7 @@ public final class StoreFamilies {
         // Keys begin with the region.
         new FamilySpec(StoreDatabase.CHANGES, StoreFamilies::tuneChanges, Long.BYTES),
         new FamilySpec(StoreDatabase.HEADS, StoreFamilies::tuneHeads, 0, /* onDemand= */ true),
+        new FamilySpec(StoreDatabase.SIZES, StoreFamilies::tuneSizes, 0, /* onDemand= */ true),
         FamilySpec.plain(StoreDatabase.LEASE),
         FamilySpec.plain(StoreDatabase.DEDUPE),
         // Keys consist of the kind of record and the region.
@@ -56,28 +60,53 @@ public final class StoreFamilies {
         .setCompressionType(CompressionType.NO_COMPRESSION);
   }
 
-  /** Versions are read by their whole key, or searched by a prefix of it.  */
-  private static void tuneData(ColumnFamilyOptions options) {
+  private static void tuneVersions(ColumnFamilyOptions options) {
     tuneLevels(options, options.writeBufferSize());
     options.setTargetFileSizeBase(
         Math.max(options.targetFileSizeBase(), options.writeBufferSize() / 2));
-    options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
     options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
+  }
+
+  /** Versions are read by their whole key, or searched by a prefix of it.  */
+  private static void tuneData(ColumnFamilyOptions options) {
+    tuneVersions(options);
+    options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
+    // BlobFiles switches the files and their garbage collection on.
+    options
+        .setBlobFileSize(BLOB_FILE_BYTES)
+        .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setBlobGarbageCollectionForceThreshold(0);
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
       options.setTableFormatConfig(table.setBlockSize(DATA_BLOCK_BYTES));
     }
   }
 
-  /** Applies the same filters to files that will be ingested into {@code data}. */
-  static void tuneDataFiles(Options options) {
-    options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
+  /** Returns the options of files that a family ingests, with its filters and blocks. The caller must close them. */
+  static Options fileOptions(String family, BloomFilter bloom) {
+    int blockBytes = switch (family) {
+      case StoreDatabase.HEADS -> HEAD_BLOCK_BYTES;
+      case StoreDatabase.SIZES -> SIZE_BLOCK_BYTES;
+      default -> DATA_BLOCK_BYTES;
+    };
+    Options options = new Options()
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setTableFormatConfig(
+            new BlockBasedTableConfig().setFilterPolicy(bloom).setBlockSize(blockBytes));
+    return family.equals(StoreDatabase.DATA)
+        ? options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES)
+        : options;
   }
 
-  /** Heads are only read by point reads, which often find nothing. */
+  /** RocksDB estimates ranges in whole blocks, and each of these records stands for a long value. */
+  private static void tuneSizes(ColumnFamilyOptions options) {
+    if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
+      options.setTableFormatConfig(table.setBlockSize(SIZE_BLOCK_BYTES));
+    }
+  }
+
+  /** Heads are mostly read by point reads, which often find nothing. */
   private static void tuneHeads(ColumnFamilyOptions options) {
-    tuneLevels(options, options.writeBufferSize() / 8);
-    options.setBottommostCompressionType(CompressionType.NO_COMPRESSION);
-    options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
+    tuneVersions(options);
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {
       options.setTableFormatConfig(table
           .setBlockSize(HEAD_BLOCK_BYTES)

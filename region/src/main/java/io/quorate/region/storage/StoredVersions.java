@@ -18,15 +18,23 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored versions as one {@link ApplySession} sees them. It remembers the heads that it has read, since no other thread
  * writes the region. Not thread-safe.
  */
 final class StoredVersions implements VersionSource {
+  /** Number of heads that are read together. */
+  static final int BATCH_KEYS = 256;
+
+  /** Size of the remembered values from which further heads are remembered without theirs. */
+  private static final int MAX_VALUE_BYTES = 1 << 20;
+
   private final NewestCache cache;
   private final RocksView stored;
-  private final Map<Bytes, Version> heads = new HashMap<>();
+  private final Map<Bytes, Head> heads = new HashMap<>();
+  private int valueBytes;
 
   /** Ranges without stored versions. */
   private final List<KeyRange> empty = new ArrayList<>();
@@ -50,12 +58,41 @@ final class StoredVersions implements VersionSource {
         addAll(batch.entries().stream().map(Import.Entry::key).toList(), missing);
       }
     }
-    if (!missing.isEmpty()) {
-      List<Head> found = stored.heads(missing);
-      for (int i = 0; i < missing.size(); i++) {
-        heads.put(missing.get(i), found.get(i).version());
+    for (int from = 0; from < missing.size(); from += BATCH_KEYS) {
+      List<Head> found =
+          stored.heads(missing.subList(from, Math.min(missing.size(), from + BATCH_KEYS)));
+      for (int i = 0; i < found.size(); i++) {
+        remember(missing.get(from + i), found.get(i));
       }
     }
+  }
+
+  private Head remember(Bytes key, Head head) {
+    Head kept = head.inPlace() && valueBytes < MAX_VALUE_BYTES ? head : head.withoutValue();
+    valueBytes += kept.version().value().length();
+    heads.put(key, kept);
+    return kept;
+  }
+
+  /** Returns the size of the values that a write of all remembered keys would move to {@code data}. */
+  int valueBytes() {
+    return valueBytes;
+  }
+
+  /** Returns the stored head of the key; null if that needs a disk read. */
+  @Nullable
+  Head known(Bytes key) {
+    for (int i = empty.size() - 1; i >= 0; i--) {
+      if (empty.get(i).contains(key)) {
+        return Head.NONE;
+      }
+    }
+    Head head = heads.get(key);
+    if (head != null) {
+      return head;
+    }
+    Head cached = cache.head(key);
+    return cached == null ? null : remember(key, cached);
   }
 
   /** One search answers for all keys of a bulk load into an empty range. */
@@ -72,11 +109,8 @@ final class StoredVersions implements VersionSource {
   }
 
   private void addIfMissing(Bytes key, List<Bytes> missing) {
-    Version cached = cache.head(key);
-    if (cached == null) {
+    if (known(key) == null) {
       missing.add(key);
-    } else {
-      heads.put(key, cached);
     }
   }
 
@@ -87,12 +121,8 @@ final class StoredVersions implements VersionSource {
 
   @Override
   public Version head(Bytes key) {
-    for (int i = empty.size() - 1; i >= 0; i--) {
-      if (empty.get(i).contains(key)) {
-        return Version.NONE;
-      }
-    }
-    return heads.computeIfAbsent(key, stored::head);
+    Head head = known(key);
+    return (head != null ? head : remember(key, stored.heads(List.of(key)).get(0))).version();
   }
 
   @Override

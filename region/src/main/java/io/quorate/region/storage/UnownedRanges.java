@@ -21,7 +21,7 @@ final class UnownedRanges {
     List<FamilySlice> slices = new ArrayList<>();
     for (KeyRange gap : gaps(owned)) {
       slices.addAll(RegionColumnRanges.byKey(gap));
-      slices.addAll(RegionColumnRanges.derived(store.database(), gap));
+      slices.addAll(RegionColumnRanges.optional(store.database(), gap));
     }
     long first = 0;
     for (long id : regions.stream().map(region -> region.id().value()).sorted().toList()) {

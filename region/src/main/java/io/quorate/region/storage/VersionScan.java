@@ -3,14 +3,11 @@ package io.quorate.region.storage;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * Finds the changes of a range in its versions, for readers that cannot rely on the change index (decision 9). Reads
@@ -55,29 +52,21 @@ public final class VersionScan {
     if (from == null) {
       return changes;
     }
-    try (Slice upper = new Slice(DataRange.upper(range.end()));
-        ReadOptions options = new ReadOptions()
-            .setTotalOrderSeek(true)
-            .setFillCache(false)
-            .setIterateUpperBound(upper);
-        RocksIterator versions =
-            store.database().db().newIterator(store.database().data(), options)) {
+    try (VersionCursor versions = VersionCursor.uncached(store.database(), range)) {
       long left = (long) max * VERSIONS_PER_CHANGE;
       long bytes = 0;
-      for (versions.seek(from);
+      for (versions.advanceTo(from);
           versions.isValid() && left > 0 && changes.size() < max && bytes < STEP_BYTES;
           versions.next(), left--) {
-        byte[] at = versions.key();
+        byte[] at = versions.place();
         ChangeRevision position = new ChangeRevision(VersionKey.revision(at), VersionKey.sub(at));
         if (position.revision() <= upTo && position.compareTo(after) > 0) {
           changes.add(new NotedChange(position, VersionKey.key(at), VersionKey.isTombstone(at)));
           bytes += at.length;
         }
       }
-      versions.status();
-      from = versions.isValid() ? versions.key() : null;
-    } catch (RocksDBException e) {
-      throw store.database().readFailed("reading a range's versions", e);
+
+      from = versions.isValid() ? versions.place() : null;
     }
     changes.sort(Comparator.comparing(NotedChange::place));
     return changes;

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /** Recovery of a replica after a crash or a failure during its creation or removal, on a real database. */
@@ -392,13 +391,7 @@ class ReplicaLifecycleTest {
   }
 
   static int data(TestStore disk) {
-    int count = 0;
-    try (RocksIterator entry = disk.database().db().newIterator(disk.database().family("data"))) {
-      for (entry.seekToFirst(); entry.isValid(); entry.next()) {
-        count++;
-      }
-    }
-    return count;
+    return TestStore.versions(disk.store(), KeyRange.ALL).size();
   }
 
   static void put(RegionStore region, long index, String key) {

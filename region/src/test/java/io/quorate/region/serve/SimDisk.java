@@ -71,7 +71,7 @@ final class SimDisk {
           write(batch);
         },
         SharedStoreConfig.defaults().withCacheBytes(1 << 20));
-    store.useHeadIndex(database);
+    store.useVersionsInPlace(database);
     return store;
   }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two replicas apply the same entries: one lists all tombstones, the other one has a small deletion budget. */
 class BulkDeletionTest {
-  /** Without a cache no key is hot, so the heads are comparable too. */
+
   private static final SharedStoreConfig NO_CACHE = new SharedStoreConfig(0);
 
   @TempDir
@@ -77,9 +77,7 @@ class BulkDeletionTest {
         assertThat(actual.newest(key)).as("batch %d", batch).isEqualTo(expected.newest(key));
       }
       assertSameRecords(StoreDatabase.LEASE);
-      if (!cached) {
-        assertSameRecords(StoreDatabase.HEADS);
-      }
+      assertSameRecords(StoreDatabase.HEADS);
     }
     List.of(StoreDatabase.DATA, StoreDatabase.CHANGES, StoreDatabase.DEDUPE, StoreDatabase.META)
         .forEach(this::assertSameRecords);

@@ -9,6 +9,8 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
+import io.quorate.raft.storage.SharedWrite;
+import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
@@ -19,14 +21,13 @@ import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Result;
 import io.quorate.region.command.Split;
 import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
-import io.quorate.region.mvcc.VersionKey;
-import io.quorate.region.mvcc.VersionRecord;
-import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.testing.Seeds;
 import java.io.IOException;
@@ -70,7 +71,10 @@ final class GcProperties {
         directory.resolve("cached"), SharedStoreConfig.defaults().withCountedBlockKeys(2));
     uncached = new TestStore(
         directory.resolve("uncached"),
-        SharedStoreConfig.defaults().withCacheBytes(0).withCountedBlockKeys(3));
+        SharedStoreConfig.defaults()
+            .withCacheBytes(0)
+            .withCountedBlockKeys(3)
+            .withLayout(TestStore.SMALL_LIMITS));
   }
 
   @AfterAll
@@ -141,7 +145,30 @@ final class GcProperties {
         assertThat(session.apply(
                 part.region.appliedIndex() + 1, 1, LogCodec.decode(LogCodec.encode(entry))))
             .isEqualTo(expected);
-        session.commit();
+        // The conversion may write between any two steps of an apply.
+        maybeIndex(part);
+        if (random.nextBoolean()) {
+          session.commit();
+          return;
+        }
+        SharedWrite write = session.prepareCommit();
+        maybeIndex(part);
+        if (write.tryBegin()) {
+          store.store().database().writeReplayable(write.records());
+          write.end(/* written= */ true);
+          session.finishCommit(() -> {});
+          return;
+        }
+      }
+      try (ApplySession again = part.region.begin()) {
+        assertThat(again.apply(part.region.appliedIndex() + 1, 1, entry)).isEqualTo(expected);
+        again.commit();
+      }
+    }
+
+    private void maybeIndex(Part part) {
+      if (random.nextInt(3) == 0) {
+        index(part);
       }
     }
 
@@ -171,6 +198,18 @@ final class GcProperties {
       part.indexer = part.indexer
           .or(part.region::indexHeads)
           .filter(indexer -> !indexer.step(1 + random.nextInt(3)));
+    }
+
+    /** Gives a live key the head that older builds store for hot keys. */
+    void markHotKey() {
+      Bytes key = commands.key();
+      if (parts.stream()
+          .anyMatch(part -> part.region.descriptor().range().contains(key)
+              && part.region.head(key).isLive())) {
+        WriteBatchEncoder batch = new WriteBatchEncoder(0);
+        Objects.requireNonNull(store.store().database().heads()).put(batch, key, Head.SEARCH);
+        store.store().database().writeReplayable(batch);
+      }
     }
 
     void split(Part part) {
@@ -280,7 +319,30 @@ final class GcProperties {
       }
     }
 
+    /** Checks what a watcher reads that catches up. */
+    void checkChanges(Part part) {
+      long after = part.model.gcSafePoint();
+      List<KeyVersion> expected = new ArrayList<>();
+      part.model
+          .history()
+          .forEach((key, versions) -> versions.stream()
+              .filter(version -> version.modRevision() > after)
+              .forEach(version -> expected.add(new KeyVersion(key, version))));
+      List<KeyVersion> found = new ArrayList<>();
+      VersionScan scan = part.region
+          .changeReader()
+          .scan(part.region.descriptor().range(), ChangeRevision.endOf(after), revision);
+      while (!scan.isDone()) {
+        scan.step(3)
+            .forEach(change ->
+                found.add(new KeyVersion(change.key(), part.region.indexedVersion(change))));
+        maybeIndex(part);
+      }
+      assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
     void checkReads(Part part) {
+      checkChanges(part);
       checkNewest(part);
       long gcSafePoint = part.model.gcSafePoint();
       RegionDescriptor region = part.region.descriptor();
@@ -311,21 +373,9 @@ final class GcProperties {
     /** Returns the stored versions of each key, oldest first. */
     Map<Bytes, List<Version>> stored(Part part) {
       Map<Bytes, List<Version>> found = new TreeMap<>();
-      SharedStore shared = store.store();
-      try (ReadOptions options = new ReadOptions().setTotalOrderSeek(true);
-          RocksIterator version =
-              shared.database().db().newIterator(shared.database().data(), options)) {
-        for (version.seek(DataRange.lower(part.region.descriptor().range()));
-            version.isValid();
-            version.next()) {
-          Bytes key = VersionKey.key(version.key());
-          if (!part.region.descriptor().range().contains(key)) {
-            break;
-          }
-          found
-              .computeIfAbsent(key, absent -> new ArrayList<>())
-              .add(0, VersionRecord.decode(version.key(), version.value(), true));
-        }
+      for (KeyVersion one :
+          TestStore.versions(store.store(), part.region.descriptor().range())) {
+        found.computeIfAbsent(one.key(), absent -> new ArrayList<>()).add(0, one.version());
       }
       return found;
     }
@@ -397,13 +447,17 @@ final class GcProperties {
   }
 
   @Seeds(25)
-  void dataOfAnOlderBuildIsIndexedWhileItChanges(long seed) throws Exception {
-    SharedStoreConfig config = SharedStoreConfig.defaults().withCacheBytes(0);
+  void dataOfAnOlderBuildIsConvertedWhileItChanges(long seed) throws Exception {
+    SharedStoreConfig config = new SharedStoreConfig(seed % 2 == 0 ? 0 : 1 << 20)
+        .withLayout(seed % 3 == 0 ? TestStore.SMALL_LIMITS : LayoutLimits.DEFAULT);
     try (TestStore store = new TestStore(
-        Files.createTempDirectory(directory, "older"), config, /* headIndex= */ false)) {
+        Files.createTempDirectory(directory, "older"), config, TestStore.Layout.DATA_ONLY)) {
       World world = new World(seed, store);
       play(world, 30);
-      store.store().useHeadIndex(store.database());
+      store.use(TestStore.Layout.HEAD_INDEX);
+      play(world, world.random.nextInt(40));
+      world.markHotKey();
+      store.use(TestStore.Layout.IN_PLACE);
       play(world, 60);
       store.reopen();
       world.restart();
@@ -412,6 +466,16 @@ final class GcProperties {
         assertThat(part.region.indexHeads()).isEmpty();
       }
       finish(world);
+      // Only the newest versions are left.
+      List<KeyVersion> left = TestStore.versions(store.store(), KeyRange.ALL);
+      assertThat(store.records(StoreDatabase.DATA))
+          .hasSameSizeAs(left.stream()
+              .filter(one -> !config.layout().fitsInPlace(one.version()))
+              .toList());
+      assertThat(store.records(StoreDatabase.SIZES))
+          .hasSameSizeAs(left.stream()
+              .filter(one -> one.version().value().length() >= config.layout().blobBytes())
+              .toList());
     }
   }
 

@@ -28,10 +28,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +43,7 @@ import org.rocksdb.WriteBatch;
  * Clients send writes with idempotency keys and retry those with an unknown outcome. Attempts arrive late, twice and in
  * any order. Three replicas apply the same log: one never restarts, one restarts before every entry, and one is
  * sometimes replaced by a snapshot. The region is split and merged, its GC safe point rises, and old versions are
- * removed. Every replica must return the outcomes of a model that remembers everything, and hold the same data.
+ * removed. Each store changes its layout at a time of its own. Every replica must return the outcomes of a model that remembers everything, and hold the same data.
  */
 final class IdempotentWritesProperties {
   private static final RegionId REGION = new RegionId(7);
@@ -55,7 +57,11 @@ final class IdempotentWritesProperties {
   @BeforeEach
   void open() {
     for (int i = 0; i < 3; i++) {
-      stores.add(new TestStore(directory.resolve("store-" + i), SharedStoreConfig.defaults()));
+      stores.add(new TestStore(
+          directory.resolve("store-" + i),
+          SharedStoreConfig.defaults()
+              .withLayout(i == 2 ? TestStore.SMALL_LIMITS : LayoutLimits.DEFAULT),
+          i == 1 ? TestStore.Layout.DATA_ONLY : TestStore.Layout.HEAD_INDEX));
     }
   }
 
@@ -105,6 +111,10 @@ final class IdempotentWritesProperties {
     final List<RegionStore> replicas = new ArrayList<>();
     final List<Write> writes = new ArrayList<>();
     final Map<Long, Outcome> known = new HashMap<>();
+
+    /** Revisions of the writes that changed something, by their sequence numbers. */
+    final Map<Long, Long> changedAt = new HashMap<>();
+
     EtcdModel model;
     long revision = 1;
     long index = 1;
@@ -162,11 +172,17 @@ final class IdempotentWritesProperties {
         if (before instanceof Outcome.Done) {
           model.evaluated(loggedCommand.revision());
         }
-        return before;
+        // What a write at the GC safe point has replaced may be removed.
+        return changedAt.getOrDefault(key.sequence(), Long.MAX_VALUE) <= model.gcSafePoint()
+            ? new Outcome.Forgotten(loggedCommand.revision())
+            : before;
       }
       int versions = versions();
       Outcome outcome = model.apply(loggedCommand);
       boolean changed = versions() != versions;
+      if (changed) {
+        changedAt.put(key.sequence(), loggedCommand.revision());
+      }
       // A command that cannot write anything needs no dedupe record.
       boolean reported = DedupeView.place(loggedCommand.command().writes()).isPresent()
           && (outcome instanceof Outcome.Done
@@ -206,6 +222,26 @@ final class IdempotentWritesProperties {
       assertThat(actual.get(0)).as("%s", batch).isEqualTo(expected);
       assertThat(actual.get(1)).as("restarted: %s", batch).isEqualTo(expected);
       assertThat(actual.get(2)).as("from snapshots: %s", batch).isEqualTo(expected);
+    }
+
+    /** Lets one store learn of the feature level, or convert some keys. */
+    void convert() {
+      int store = random.nextInt(stores.size());
+      if (random.nextInt(6) == 0) {
+        stores.get(store).use(TestStore.Layout.IN_PLACE);
+      }
+      replicas.get(store).indexHeads().ifPresent(indexer -> indexer.step(1 + random.nextInt(14)));
+    }
+
+    void compareChecksums() {
+      Set<RegionChecksum.Sum> sums = new HashSet<>();
+      for (RegionStore replica : replicas) {
+        try (RegionChecksum checksum = replica.sum(index, 0)) {
+          sums.add(checksum.run());
+          assertThat(checksum.wronglyIndexedKeys()).isEmpty();
+        }
+      }
+      assertThat(sums).hasSize(1);
     }
 
     void restart(int store) {
@@ -276,7 +312,9 @@ final class IdempotentWritesProperties {
       for (int i = 1 + world.random.nextInt(3); i > 0; i--) {
         batch.add(world.draw());
       }
+      world.convert();
       world.apply(batch);
+      world.compareChecksums();
     }
     for (Bytes key : world.commands.keys()) {
       var versions = world.model.history().getOrDefault(key, List.of());
@@ -320,6 +358,7 @@ final class IdempotentWritesProperties {
   @Seeds(15)
   void writeIsDeduplicatedAfterSplitAndMerge(long seed) {
     World world = new World(seed);
+    stores.get(0).use(TestStore.Layout.IN_PLACE);
     Bytes key = world.commands.key();
     Put put = new Put(key, Bytes.utf8("once"), 0, true, false, false);
     IdempotencyKey idempotencyKey = new IdempotencyKey(5, 1, 1, false);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.Bytes;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.cache.NewestCache;
+import io.quorate.region.storage.format.Head;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -52,21 +53,18 @@ final class NewestCacheTest {
       switch (random.nextInt(3)) {
         case 0 -> {
           newest[at] = version(step, LENGTHS[random.nextInt(LENGTHS.length)]);
-          cache.written(key, newest[at], /* marked= */ false);
+          cache.written(key, Head.withValue(newest[at]));
         }
         case 1 -> {
-          cache.fill(key, is, () -> true);
+          cache.fill(key, Head.withValue(is), () -> true);
           assertThat(cache.get(key)).isEqualTo(is);
         }
 
-        default -> cache.fill(key, version(step, 5), () -> false);
+        default -> cache.fill(key, Head.withValue(version(step, 5)), () -> false);
       }
       Version now = newest[at] == null ? Version.NONE : newest[at];
       assertThat(cache.get(key)).isIn(null, now);
-      Version head = cache.head(key);
-      if (head != null) {
-        assertThat(head.withoutValue()).isEqualTo(now.withoutValue());
-      }
+      assertThat(cache.head(key)).isIn(null, Head.withValue(now));
     }
   }
 
@@ -74,7 +72,7 @@ final class NewestCacheTest {
   @Test
   void remembersThatAKeyIsAbsent() {
     NewestCache cache = new NewestCache(1 << 20);
-    cache.fill(key(1), Version.NONE, () -> true);
+    cache.fill(key(1), Head.withValue(Version.NONE), () -> true);
     assertThat(cache.get(key(1))).isEqualTo(Version.NONE);
   }
 
@@ -82,8 +80,8 @@ final class NewestCacheTest {
   void laterWritesAreCountedToo() {
     NewestCache cache = new NewestCache(200_000);
     for (int i = 0; i < 500; i++) {
-      cache.written(key(i), version(i + 1, 1000), /* marked= */ false);
-      cache.fill(key(i), version(i + 1, 1000), () -> true);
+      cache.fill(key(i), Head.NONE, () -> true);
+      cache.written(key(i), Head.withValue(version(i + 1, 1000)));
     }
     long kept = IntStream.range(0, 500).filter(i -> cache.get(key(i)) != null).count();
     assertThat(kept).isBetween(1L, 200L);
@@ -111,7 +109,7 @@ final class NewestCacheTest {
         if (seen == null) {
           long mark = sequence.mark();
           seen = stored.get(at);
-          cache.fill(key(at), seen, () -> sequence.isUnchanged(mark));
+          cache.fill(key(at), Head.withValue(seen), () -> sequence.isUnchanged(mark));
         } else {
           hits++;
         }
@@ -130,7 +128,7 @@ final class NewestCacheTest {
         Version next = version(revision, LENGTHS[random.nextInt(LENGTHS.length)]);
         sequence.begin();
         stored.set(at, next);
-        cache.written(key(at), next, /* marked= */ false);
+        cache.written(key(at), Head.withValue(next));
         sequence.end();
         done.set(at, revision);
       }

@@ -183,6 +183,12 @@ final class RegionSamples {
         ChangeRecord::decode);
     add("head", Head.of(VERSION.withTtl(39)), Head::encode, Head::decode);
     add("head-of-long-value", new Head(VERSION.withoutValue(), 300), Head::encode, Head::decode);
+    add("head-in-place", Head.inPlace(VERSION, -5, 6), Head::encode, Head::decode);
+    add(
+        "snapshot-description-with-heads",
+        new SnapshotDescription(Map.of((byte) 'i', KEY), true),
+        SnapshotDescription::encode,
+        SnapshotDescription::decode);
     add("head-of-hot-key", Head.SEARCH, Head::encode, Head::decode);
     add("head-of-deleted-key", Head.of(Version.tombstone(1, 2)), Head::encode, Head::decode);
     add(
@@ -366,7 +372,7 @@ final class RegionSamples {
     add("merge-state", merge, MergeRecord::encode, MergeRecord::decode);
     add(
         "snapshot-description",
-        new SnapshotDescription(Map.of((byte) 'a', KEY, (byte) 'b', VALUE)),
+        new SnapshotDescription(Map.of((byte) 'a', KEY, (byte) 'b', VALUE), false),
         SnapshotDescription::encode,
         SnapshotDescription::decode);
   }

@@ -49,7 +49,10 @@ final class RegionStoreProperties {
         directory.resolve("cached"), SharedStoreConfig.defaults().withCountedBlockKeys(2));
     uncached = new TestStore(
         directory.resolve("uncached"),
-        SharedStoreConfig.defaults().withCacheBytes(0).withCountedBlockKeys(3));
+        SharedStoreConfig.defaults()
+            .withCacheBytes(0)
+            .withCountedBlockKeys(3)
+            .withLayout(TestStore.SMALL_LIMITS));
   }
 
   @AfterAll

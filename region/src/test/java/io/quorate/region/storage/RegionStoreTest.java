@@ -17,6 +17,7 @@ import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.cache.NewestCache;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,6 +78,14 @@ final class RegionStoreTest {
 
   @Test
   void aCorruptVersionIsNeverServed() throws RocksDBException {
+    try (ApplySession session = region.begin()) {
+      LoggedCommand replacing = new LoggedCommand(99, 1, IdempotencyKey.NONE, Put.of(KEY, KEY));
+      session.apply(
+          region.appliedIndex() + 1,
+          1,
+          LogCommands.of(region.descriptor().epoch(), List.of(replacing)));
+      session.commit();
+    }
     overwrite("data", VersionKey.encode(Keyspace.USER, KEY, 5, 0, false), 12);
     region = store.store().open(new RegionId(7));
     assertThatThrownBy(
@@ -196,11 +205,11 @@ final class RegionStoreTest {
     assertThat(sequence.isUnchanged(before)).isFalse();
     assertThat(sequence.isUnchanged(during)).isFalse();
     sequence.end();
-    cache.fill(KEY, region.newest(KEY), () -> sequence.isUnchanged(before));
-    cache.fill(KEY, region.newest(KEY), () -> sequence.isUnchanged(during));
+    cache.fill(KEY, Head.withValue(region.newest(KEY)), () -> sequence.isUnchanged(before));
+    cache.fill(KEY, Head.withValue(region.newest(KEY)), () -> sequence.isUnchanged(during));
     assertThat(cache.get(KEY)).isNull();
     long after = sequence.mark();
-    cache.fill(KEY, region.newest(KEY), () -> sequence.isUnchanged(after));
+    cache.fill(KEY, Head.withValue(region.newest(KEY)), () -> sequence.isUnchanged(after));
     assertThat(cache.get(KEY)).isEqualTo(region.newest(KEY));
   }
 

@@ -18,7 +18,8 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Split;
 import io.quorate.region.storage.column.NewestReader;
-import io.quorate.region.storage.column.PointLookup;
+import io.quorate.region.storage.column.RocksWalk;
+import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.RegionMeta;
 import java.nio.file.Path;
@@ -211,9 +212,11 @@ final class SplitWriteTest {
     assertThat(log.seeded).isEmpty();
     assertThat(store.store().regions()).extracting(RegionDescriptor::id).containsExactly(PARENT);
     assertThat(parent.newest(HIGH).isLive()).isTrue();
-    try (PointLookup lookup = new PointLookup(store.store().database())) {
-      assertThat(lookup.at(LOW, Long.MAX_VALUE, true).isLive()).isFalse();
-    }
+
+    assertThat(RocksWalk.first(
+                VersionCursor.of(store.store().database(), KeyRange.single(LOW)), Long.MAX_VALUE)
+            .isLive())
+        .isFalse();
   }
 
   @Test

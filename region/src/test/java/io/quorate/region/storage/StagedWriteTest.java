@@ -12,6 +12,7 @@ import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
+import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,14 +128,15 @@ class StagedWriteTest {
   }
 
   private static List<List<String>> records(TestStore disk) {
-    return List.of(
-            StoreDatabase.DATA,
-            StoreDatabase.HEADS,
-            StoreDatabase.CHANGES,
-            StoreDatabase.LEASE,
-            StoreDatabase.META)
-        .stream()
-        .map(disk::records)
+    // A crash may leave copies of versions in place in data.
+    List<String> versions = TestStore.versions(disk.store(), KeyRange.ALL).stream()
+        .map(KeyVersion::toString)
         .toList();
+    return List.of(
+        versions,
+        disk.records(StoreDatabase.HEADS),
+        disk.records(StoreDatabase.CHANGES),
+        disk.records(StoreDatabase.LEASE),
+        disk.records(StoreDatabase.META));
   }
 }

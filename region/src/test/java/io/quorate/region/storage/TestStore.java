@@ -7,6 +7,9 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.storage.RaftDatabaseConfig;
+import io.quorate.region.mvcc.KeyVersion;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.VersionCursor;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -18,24 +21,39 @@ import org.rocksdb.WriteBatch;
 
 /** A shared store on a real database in a directory, for tests. Can be reopened. */
 public final class TestStore implements AutoCloseable {
+  /** What the feature level allows a store. */
+  enum Layout {
+    DATA_ONLY,
+    HEAD_INDEX,
+    IN_PLACE
+  }
+
+  /** Limits with which the values of {@link Commands} are in heads, in {@code data} and in blob files. */
+  static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50);
+
   private final Path directory;
   private final SharedStoreConfig config;
   private RaftDatabase database;
   private SharedStore store;
 
   public TestStore(Path directory, SharedStoreConfig config) {
-    this(directory, config, /* headIndex= */ true);
+    this(directory, config, Layout.IN_PLACE);
   }
 
-  /** @param headIndex false for a store below feature level 6 */
-  TestStore(Path directory, SharedStoreConfig config, boolean headIndex) {
+  TestStore(Path directory, SharedStoreConfig config, Layout layout) {
     this.directory = directory;
     this.config = config;
     this.database =
         RaftDatabase.open(directory, StoreFamilies.all(), RaftDatabaseConfig.defaults());
     this.store = SharedStore.on(database, config);
-    if (headIndex) {
-      store.useHeadIndex(database);
+    use(layout);
+  }
+
+  void use(Layout layout) {
+    switch (layout) {
+      case DATA_ONLY -> {}
+      case HEAD_INDEX -> store.useHeadIndex(database);
+      case IN_PLACE -> store.useVersionsInPlace(database);
     }
   }
 
@@ -64,7 +82,7 @@ public final class TestStore implements AutoCloseable {
   SharedStore observed(Consumer<WriteBatch> beforeWrite) {
     SharedStore observed = new SharedStore(
         database.db(), database::family, beforeWrite.andThen(database::write), config);
-    observed.useHeadIndex(database);
+    observed.useVersionsInPlace(database);
     return observed;
   }
 
@@ -79,6 +97,17 @@ public final class TestStore implements AutoCloseable {
       }
     }
     return records;
+  }
+
+  /** Returns the versions of a range in storage order, wherever they are stored. */
+  public static List<KeyVersion> versions(SharedStore store, KeyRange range) {
+    List<KeyVersion> found = new ArrayList<>();
+    try (VersionCursor at = VersionCursor.of(store.database(), range)) {
+      for (at.start(); at.isValid(); at.next()) {
+        found.add(new KeyVersion(VersionKey.key(at.place()), at.version(true)));
+      }
+    }
+    return found;
   }
 
   /** Creates a region whose log starts after index 1 and term 1. */

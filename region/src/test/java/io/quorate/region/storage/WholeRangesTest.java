@@ -93,7 +93,7 @@ class WholeRangesTest {
     Random random = new Random(from);
     return new Import(IntStream.range(from, to)
         .mapToObj(number -> {
-          byte[] value = new byte[number % 100 == 0 ? 0 : 1000];
+          byte[] value = new byte[number % 100 == 0 ? number * 5 : 1000];
           random.nextBytes(value);
           return new Import.Entry(key(number), Bytes.wrap(value));
         })
@@ -157,7 +157,7 @@ class WholeRangesTest {
   private long fileBytes() {
     return DataRange.fileBytes(
         store.store().database().db(),
-        store.store().database().data(),
+        store.store().database().family(StoreDatabase.HEADS),
         DataRange.lower(KeyRange.ALL),
         DataRange.upper(Bytes.EMPTY));
   }
@@ -273,7 +273,8 @@ class WholeRangesTest {
     apply(Put.of(utf8("other"), utf8("stays")));
     try (ApplySession session = region.begin()) {
       var unused = session.apply(region.appliedIndex() + 1, 1, entry(batch(0, KEYS)));
-      Objects.requireNonNull(store.store().ingestion()).ingest(ID, session.mutations());
+      Objects.requireNonNull(store.store().ingestion())
+          .ingest(ID, session.mutations(), new VersionWrite(store.store()));
     }
     assertThat(read(revision).items()).hasSize(1 + KEYS);
     if (snapshot) {
@@ -329,20 +330,6 @@ class WholeRangesTest {
     assertThat(fileBytes()).isGreaterThan(2_000_000);
     compactor.compactUnowned();
     assertThat(fileBytes()).isZero();
-  }
-
-  @Test
-  void aHotKeyNeedsNoHeadAndIsFoundWithoutTheCache() {
-    for (int i = 0; i < 10; i++) {
-      apply(Put.of(key(1), utf8("v" + i)));
-    }
-    assertThat(Objects.requireNonNull(store.store().database().heads()).getAll(List.of(key(1))))
-        .containsExactly(Head.SEARCH);
-    restart();
-    assertThat(region.head(key(1)).version()).isEqualTo(10);
-    apply(Put.of(key(1), utf8("cold")));
-    assertThat(Objects.requireNonNull(store.store().database().heads()).getAll(List.of(key(1))))
-        .containsExactly(Head.of(region.newest(key(1))));
   }
 
   /** Collects garbage in steps of a few records, and returns the number of versions that remain. */
@@ -460,6 +447,7 @@ class WholeRangesTest {
   @Test
   void aCheckFindsAHeadThatDiffersFromItsVersions() throws Exception {
     apply(batch(0, 10));
+    apply(Put.of(key(3), Bytes.wrap(new byte[Head.MAX_IN_PLACE_BYTES + 1])));
     store
         .store()
         .database()

@@ -26,14 +26,16 @@ public final class DataRange {
     return end.isEmpty() ? VersionKey.endOf(Keyspace.USER) : VersionKey.bound(Keyspace.USER, end);
   }
 
-  static long bytes(RocksDB db, ColumnFamilyHandle data, KeyRange range) {
-    try (Slice from = new Slice(lower(range));
-        Slice to = new Slice(upper(range.end()))) {
-      long[] sizes = db.getApproximateSizes(
-          data,
-          List.of(new Range(from, to)),
-          SizeApproximationFlag.INCLUDE_FILES,
-          SizeApproximationFlag.INCLUDE_MEMTABLES);
+  static long bytes(StoreDatabase database, RegionColumnRanges.FamilySlice slice) {
+    try (Slice from = new Slice(slice.lower().unsafeArray());
+        Slice to = new Slice(slice.upper().unsafeArray())) {
+      long[] sizes = database
+          .db()
+          .getApproximateSizes(
+              database.family(slice.family()),
+              List.of(new Range(from, to)),
+              SizeApproximationFlag.INCLUDE_FILES,
+              SizeApproximationFlag.INCLUDE_MEMTABLES);
       return sizes[0];
     }
   }

@@ -36,8 +36,10 @@ public final class HeadCheck {
             .setFillCache(false)
             .setIterateUpperBound(upper);
         RocksIterator heads = database.db().newIterator(database.family(slice.family()), options);
-        KeyWalk keys =
-            new RocksWalk(database, range, VersionSource.NEWEST, /* values= */ true, snapshot)) {
+        KeyWalk keys = new RocksWalk(
+            VersionCursor.pinned(database, range, snapshot),
+            VersionSource.NEWEST,
+            /* values= */ true)) {
       heads.seek(slice.lower().unsafeArray());
       List<Bytes> found = new ArrayList<>();
       while (found.size() < MAX_KEYS) {
@@ -70,6 +72,8 @@ public final class HeadCheck {
     }
     Head head = Head.decode(heads.value());
     heads.next();
-    return head.equals(Head.SEARCH) || head.equals(Head.of(keys.version()));
+    return head.inPlace()
+        ? head.version().equals(keys.version())
+        : head.equals(Head.SEARCH) || head.equals(Head.of(keys.version()));
   }
 }

@@ -14,8 +14,8 @@ import org.rocksdb.ColumnFamilyHandle;
 
 /**
  * The column family {@code heads}: {@code keyspace ‖ user key → } {@link Head}. It finds the newest version of a key of any
- * length with one filtered point read. Each replica derives it from {@code data}, so snapshots do not contain it.
- * Thread-safe.
+ * length with one filtered point read. A head either describes a version in {@code data}, or holds it
+ * {@linkplain Head#inPlace in place}. Thread-safe.
  */
 /*
  * Once the family exists, every apply write contains the heads of its keys. So a head that exists is the newest version, or

@@ -1,7 +1,9 @@
 package io.quorate.region.storage.column;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.Keyspace;
+import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
@@ -38,21 +40,19 @@ public final class NewestReader {
     List<@Nullable Head> found =
         index == null ? Collections.nCopies(keys.size(), null) : index.getAll(keys);
     List<Head> heads = new ArrayList<>(keys.size());
-    try (PointLookup search = new PointLookup(database)) {
-      for (int i = 0; i < keys.size(); i++) {
-        Head head = found.get(i);
-        if (head == null ? !complete : head.equals(Head.SEARCH)) {
-          heads.add(Head.of(search.at(keys.get(i), VersionSource.NEWEST, true)));
-        } else {
-          heads.add(head == null ? Head.NONE : head);
-        }
+    for (int i = 0; i < keys.size(); i++) {
+      Head head = found.get(i);
+      if (head == null ? !complete : head.equals(Head.SEARCH)) {
+        heads.add(Head.of(search(keys.get(i))));
+      } else {
+        heads.add(head == null ? Head.NONE : head);
       }
     }
     return heads;
   }
 
   /** Returns the newest versions of the first keys with their values: of at least one, and of all unless the values are large. */
-  public List<Version> versions(List<Bytes> keys) {
+  public List<Head> versions(List<Bytes> keys) {
     List<Head> heads = heads(keys);
     List<byte[]> wanted = new ArrayList<>(keys.size());
     int count = 0;
@@ -65,13 +65,13 @@ public final class NewestReader {
     }
 
     List<byte @Nullable []> records = database.readAll(database.data(), wanted);
-    List<Version> versions = new ArrayList<>(keys.size());
+    List<Head> versions = new ArrayList<>(keys.size());
     int next = 0;
     for (int i = 0; i < count; i++) {
       if (heads.get(i).hasValue()) {
-        versions.add(heads.get(i).version());
+        versions.add(heads.get(i));
       } else {
-        versions.add(decode(keys.get(i), wanted.get(next), records.get(next)));
+        versions.add(Head.withValue(decode(keys.get(i), wanted.get(next), records.get(next))));
         next++;
       }
     }
@@ -79,12 +79,18 @@ public final class NewestReader {
   }
 
   private Version decode(Bytes key, byte[] storageKey, byte @Nullable [] record) {
-    if (record != null) {
-      return VersionRecord.decode(storageKey, record, true);
-    }
-    // The version was replaced and collected after its head was read.
-    try (PointLookup search = new PointLookup(database)) {
-      return search.at(key, VersionSource.NEWEST, true);
-    }
+    // Since its head was read, the version may have been moved into it, or replaced and collected.
+    return record == null ? search(key) : VersionRecord.decode(storageKey, record, true);
+  }
+
+  private Version search(Bytes key) {
+    return RocksWalk.first(VersionCursor.of(database, KeyRange.single(key)), VersionSource.NEWEST);
+  }
+
+  /** Iterates over a range, see {@link VersionSource#walk}. */
+  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+    return database.hasVersionsInPlace() && indexed.getAsBoolean()
+        ? new HeadWalk(database, range, revision, values)
+        : new RocksWalk(VersionCursor.of(database, range), revision, values);
   }
 }

@@ -22,7 +22,12 @@ public final class RegionColumnRanges {
    * @param lower first key
    * @param upper first key after the range
    */
-  public record FamilySlice(String family, Bytes lower, Bytes upper) {}
+  public record FamilySlice(String family, Bytes lower, Bytes upper) {
+    /** Returns the same range in another family. */
+    public FamilySlice in(String other) {
+      return new FamilySlice(other, lower, upper);
+    }
+  }
 
   /** Returns all ranges of a region, except its meta records and its leases (see {@link LeaseColumnFamily}). */
   public static List<FamilySlice> of(RegionId region, KeyRange range) {
@@ -42,9 +47,19 @@ public final class RegionColumnRanges {
         new FamilySlice(StoreDatabase.DEDUPE, lower, upper));
   }
 
-  /** Returns the ranges of records that each replica derives itself. Snapshots do not contain them. */
-  public static List<FamilySlice> derived(StoreDatabase database, KeyRange range) {
+  /** Returns the ranges of records stored by user key in those families that feature levels have added to this store. */
+  public static List<FamilySlice> optional(StoreDatabase database, KeyRange range) {
+    if (database.hasVersionsInPlace()) {
+      return List.of(HeadIndex.slice(range), byKey(range).get(0).in(StoreDatabase.SIZES));
+    }
     return database.heads() == null ? List.of() : List.of(HeadIndex.slice(range));
+  }
+
+  /** Adds the deletion of all versions in the range to the batch. */
+  public static void deleteVersions(StoreDatabase database, WriteBatch batch, KeyRange range)
+      throws RocksDBException {
+    delete(database, batch, byKey(range).subList(0, 1));
+    delete(database, batch, optional(database, range));
   }
 
   /** Returns the range of the change index that belongs to the region ids from {@code first} up to {@code end}, exclusive. */
@@ -56,7 +71,7 @@ public final class RegionColumnRanges {
   public static void deleteKeys(StoreDatabase database, WriteBatch batch, KeyRange range)
       throws RocksDBException {
     delete(database, batch, byKey(range));
-    delete(database, batch, derived(database, range));
+    delete(database, batch, optional(database, range));
   }
 
   private static void delete(StoreDatabase database, WriteBatch batch, List<FamilySlice> slices)
@@ -78,7 +93,7 @@ public final class RegionColumnRanges {
       StoreDatabase database, WriteBatch batch, RegionId region, KeyRange range) {
     try {
       delete(database, batch, of(region, range));
-      delete(database, batch, derived(database, range));
+      delete(database, batch, optional(database, range));
       LeaseColumnFamily.delete(database, batch, region, range);
     } catch (RocksDBException e) {
       throw StoreDatabase.failed("deleting region " + region, e);

@@ -19,7 +19,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /** Reads and writes the column families that the regions of a store share. Thread-safe. Blocks on disk I/O. */
-public final class StoreDatabase implements AutoCloseable {
+public final class StoreDatabase {
   public static final String DATA = "data";
   public static final String LOCK = "lock";
   public static final String TXN = "txn";
@@ -28,6 +28,9 @@ public final class StoreDatabase implements AutoCloseable {
   public static final String LEASE = "lease";
   public static final String META = "meta";
   public static final String HEADS = "heads";
+
+  /** See {@link BlobFiles}. This family also keeps builds that know no versions in place from opening the database. */
+  public static final String SIZES = "sizes";
 
   private final RocksDB db;
   private final Consumer<WriteBatch> writer;
@@ -40,7 +43,7 @@ public final class StoreDatabase implements AutoCloseable {
   private final int changesId;
   private final int metaId;
   private final int leaseId;
-  private final ReadOptions pointOptions = new ReadOptions().setPrefixSameAsStart(true);
+  private volatile @Nullable BlobFiles blobs;
   private volatile @Nullable HeadIndex heads;
 
   public StoreDatabase(
@@ -70,6 +73,21 @@ public final class StoreDatabase implements AutoCloseable {
 
   public void useHeads(ColumnFamilyHandle family) {
     heads = new HeadIndex(this, family);
+  }
+
+  /** Allows versions in place and blob files. Needs the heads. */
+  public void useVersionsInPlace(ColumnFamilyHandle sizes, int blobBytes) {
+    blobs = BlobFiles.enable(this, sizes, blobBytes);
+  }
+
+  /** Returns whether {@code data} may lack newest versions. Becomes true before the first one is missing, and stays so. */
+  public boolean hasVersionsInPlace() {
+    return blobs != null;
+  }
+
+  /** Returns the blob files; null unless the store {@link #hasVersionsInPlace}. */
+  public @Nullable BlobFiles blobs() {
+    return blobs;
   }
 
   /** Deletes all meta records of the region except its tombstone. */
@@ -214,9 +232,13 @@ public final class StoreDatabase implements AutoCloseable {
     return leaseId;
   }
 
-  /** Returns the options for iterators that look up a single key. */
-  public ReadOptions pointOptions() {
-    return pointOptions;
+  /** Returns a numeric property of a family. Reads only memory. */
+  public long property(String family, String name) {
+    try {
+      return db.getLongProperty(family(family), name);
+    } catch (RocksDBException e) {
+      throw failed("reading " + name, e);
+    }
   }
 
   public void write(WriteBatch batch) {
@@ -245,18 +267,20 @@ public final class StoreDatabase implements AutoCloseable {
     return new DiskFailedException(doing + " failed: " + cause.getMessage(), cause);
   }
 
-  /** Estimates the size of the range's versions on disk and in memory, in bytes. */
-  public long approximateBytes(KeyRange range) {
-    return DataRange.bytes(db, data, range);
+  /**
+   * Estimates the size of the range's versions on disk and in memory, in bytes.
+   *
+   * @param blobBytes size of its long values
+   */
+  public long approximateBytes(KeyRange range, long blobBytes) {
+    // No sum: RocksDB also counts long values while they are in memtables or in ingested files.
+    long bytes = Math.max(
+        blobBytes, DataRange.bytes(this, RegionColumnRanges.byKey(range).get(0)));
+    return hasVersionsInPlace() ? bytes + DataRange.bytes(this, HeadIndex.slice(range)) : bytes;
   }
 
   /** Counts deletions that are not compacted yet, see {@link DataRange#removals}. */
   public long removals(KeyRange range) {
     return DataRange.removals(db, data, range);
-  }
-
-  @Override
-  public void close() {
-    pointOptions.close();
   }
 }

@@ -9,18 +9,14 @@ import io.quorate.region.command.Append;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
-import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.column.VersionCursor;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
  * Finds the stored version that carries an idempotency key. One for each store. Thread-safe. Blocks on disk I/O.
@@ -201,35 +197,24 @@ public final class IdempotencyKeySearch {
     if (range.isEmpty()) {
       return null;
     }
-    try (Slice lower = new Slice(DataRange.lower(range));
-        Slice upper = new Slice(DataRange.upper(range.end()));
-        ReadOptions options = new ReadOptions()
-            .setTotalOrderSeek(true)
-            .setIterateLowerBound(lower)
-            .setIterateUpperBound(upper);
-        RocksIterator versions = database.db().newIterator(database.data(), options)) {
-      byte[] head = new byte[VersionRecord.HEAD_BYTES];
-      versions.seekToFirst();
+    try (VersionCursor versions = VersionCursor.of(database, range)) {
+      versions.start();
       while (versions.isValid()) {
-        byte[] place = versions.key();
+        byte[] place = versions.place();
         long revision = VersionKey.revision(place);
         versionsRead.increment();
         if (revision > upTo) {
-          versions.seek(VersionKey.seekFrom(place, upTo));
+          versions.advanceTo(VersionKey.seekFrom(place, upTo));
         } else if (revision <= after) {
-          versions.seek(VersionKey.after(place));
+          versions.advanceTo(VersionKey.after(place));
         } else {
-          int unused = versions.value(head);
-          if (matches.test(place, head)) {
+          if (matches.test(place, versions.recordStart())) {
             return place;
           }
           versions.next();
         }
       }
-      versions.status();
       return null;
-    } catch (RocksDBException e) {
-      throw database.readFailed("searching an idempotency key", e);
     }
   }
 

@@ -24,7 +24,7 @@ public final class RegionMeta {
   /** Exists while the data may contain a file of entries that are not applied, see {@code Ingestion}. */
   public static final byte INGESTING = 'g';
 
-  /** Exists if every key of the replica is in the {@code HeadIndex}. */
+  /** Exists if every key of the replica is in the {@code HeadIndex}. Contains its {@code ReplicaIndex.Stage}. */
   public static final byte INDEXED = 'i';
 
   /** The parts of a write that is too large for one batch, see {@code StagedWrite}. Their numbers follow the region id. */
@@ -128,7 +128,7 @@ public final class RegionMeta {
     return open(record, what, FORMAT);
   }
 
-  private static ByteReader open(byte[] record, String what, int expected) {
+  static ByteReader open(byte[] record, String what, int expected) {
     ByteReader in = new ByteReader(record, what).checkWhole();
     int format = in.takeByte();
     if (format != expected) {

@@ -15,29 +15,35 @@ import org.jspecify.annotations.Nullable;
  * before it fetches the files.
  *
  * @param records records as stored
+ * @param withHeads whether the files contain heads, with versions in place. Older builds refuse such a header
  */
-public record SnapshotDescription(Map<Byte, Bytes> records) {
+public record SnapshotDescription(Map<Byte, Bytes> records, boolean withHeads) {
   private static final int FORMAT = 1;
+  private static final int FORMAT_WITH_HEADS = 2;
 
   public SnapshotDescription {
     records = Map.copyOf(records);
   }
 
   public byte[] encode() {
-    ByteWriter out = new ByteWriter(256).putByte(FORMAT).putVarint(records.size());
+    ByteWriter out = new ByteWriter(256)
+        .putByte(withHeads ? FORMAT_WITH_HEADS : FORMAT)
+        .putVarint(records.size());
     new TreeMap<>(records).forEach((kind, record) -> out.putByte(kind).putBytes(record));
     return out.putChecksum(0).toByteArray();
   }
 
   public static SnapshotDescription decode(byte[] description) {
-    ByteReader in = RegionMeta.open(description, "snapshot description");
+    boolean withHeads = description.length > 0 && description[0] == FORMAT_WITH_HEADS;
+    ByteReader in = RegionMeta.open(
+        description, "snapshot description", withHeads ? FORMAT_WITH_HEADS : FORMAT);
     int count = in.takeCount();
     Map<Byte, Bytes> records = new TreeMap<>();
     for (int i = 0; i < count; i++) {
       byte kind = (byte) in.takeByte();
       records.put(kind, in.takeBytes());
     }
-    return new SnapshotDescription(records);
+    return new SnapshotDescription(records, withHeads);
   }
 
   public RegionDescriptor descriptor() {

@@ -1,0 +1,107 @@
+package io.quorate.region.storage;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.Keyspace;
+import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.Head;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies versions in place to {@code data} before a write replaces their heads. The conversion must not write from the first
+ * call until that write. Not
+ * thread-safe. Blocks on disk I/O.
+ */
+/*
+ * A short command can replace many long values. So copies beyond a limit are written ahead, in batches of their own. That changes
+ * no read, also if a crash loses the write itself: a version may be both in its head and in data.
+ */
+final class ReplacedHeads {
+
+  private final StoreDatabase database;
+  private final List<Bytes> unread = new ArrayList<>();
+  private final List<Copy> copies = new ArrayList<>();
+  private final long maxBytes;
+  private final Consumer<WriteBatchEncoder> writeAhead;
+  private int bytes;
+
+  private record Copy(Bytes key, Head head) {}
+
+  /** @param maxBytes size of the copies that may wait for the write */
+  ReplacedHeads(StoreDatabase database, long maxBytes, Consumer<WriteBatchEncoder> writeAhead) {
+    this.maxBytes = maxBytes;
+    this.writeAhead = writeAhead;
+    this.database = database;
+  }
+
+  /** @param known the stored head of the key, if it was read before */
+  void add(Bytes key, @Nullable Head known) {
+    if (known != null && known.isSufficient()) {
+      copy(key, known);
+    } else if (database.hasVersionsInPlace()) {
+      unread.add(key);
+      if (unread.size() == StoredVersions.BATCH_KEYS) {
+        read();
+      }
+    }
+  }
+
+  private void read() {
+    List<@Nullable Head> stored = Objects.requireNonNull(database.heads()).getAll(unread);
+    for (int i = 0; i < stored.size(); i++) {
+      copy(unread.get(i), stored.get(i));
+    }
+    unread.clear();
+  }
+
+  private void copy(Bytes key, @Nullable Head head) {
+    if (head == null || !head.inPlace()) {
+      return;
+    }
+    copies.add(new Copy(key, head));
+    bytes += VersionKey.PREFIX_BYTES + VersionRecord.HEAD_BYTES + key.length() + head.valueBytes();
+    if (bytes >= maxBytes) {
+      writeCopies();
+    }
+  }
+
+  /** Adds the remaining copies to the batch that replaces the heads. */
+  void finishIn(WriteBatchEncoder batch) {
+    if (!unread.isEmpty()) {
+      read();
+    }
+    drainTo(batch);
+  }
+
+  /** Writes the remaining copies. */
+  void finish() {
+    WriteBatchEncoder batch = new WriteBatchEncoder(bytes);
+    finishIn(batch);
+    if (batch.length() > 0) {
+      writeAhead.accept(batch);
+    }
+  }
+
+  private void writeCopies() {
+    WriteBatchEncoder batch = new WriteBatchEncoder(bytes);
+    drainTo(batch);
+    writeAhead.accept(batch);
+  }
+
+  private void drainTo(WriteBatchEncoder batch) {
+    for (Copy copy : copies) {
+      batch.put(
+          database.dataId(),
+          VersionKey.encode(Keyspace.USER, copy.key(), copy.head().version()),
+          copy.head().toVersionRecord());
+    }
+    copies.clear();
+    bytes = 0;
+  }
+}

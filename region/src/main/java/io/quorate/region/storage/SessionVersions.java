@@ -1,0 +1,111 @@
+package io.quorate.region.storage;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.RegionId;
+import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.command.Mutation;
+import io.quorate.region.mvcc.PendingVersions;
+import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.RegionMeta;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+
+/** The versions that one {@link ApplySession} lists, on their way to the database and to the cache. Not thread-safe. */
+final class SessionVersions {
+  /** Size by which the replaced versions in a batch may exceed the new ones. */
+  private static final int EXTRA_COPY_BYTES = 1 << 20;
+
+  private final SharedStore store;
+  private final RegionStore region;
+  private final StoredVersions stored;
+  private final PendingVersions pending;
+  private final List<Mutation> mutations;
+  private final VersionWrite layout;
+  private final long indexUpdates;
+  private boolean incomplete;
+
+  SessionVersions(
+      SharedStore store,
+      RegionStore region,
+      StoredVersions stored,
+      PendingVersions pending,
+      List<Mutation> mutations) {
+    this.store = store;
+    this.region = region;
+    this.stored = stored;
+    this.pending = pending;
+    this.mutations = mutations;
+    this.layout = new VersionWrite(store);
+    this.indexUpdates = region.index().updates();
+  }
+
+  /**
+   * Adds the versions and those that they replace. Blocks on disk I/O.
+   *
+   * @param owned whether the caller holds the replica's ownership, so that copies may be written ahead
+   */
+  void addTo(WriteBatchEncoder batch, boolean owned) {
+    for (Mutation mutation : mutations) {
+      layout.add(batch, mutation, pending.isNewest(mutation.key(), mutation.version()));
+    }
+    ReplacedHeads replaced = new ReplacedHeads(
+        store.database(),
+        (long) batch.length() + EXTRA_COPY_BYTES,
+        owned ? store.database()::writeReplayable : copies -> incomplete = true);
+    for (Iterator<Bytes> keys = pending.keys().iterator(); keys.hasNext() && !incomplete; ) {
+      Bytes key = keys.next();
+      replaced.add(key, stored.known(key));
+    }
+    replaced.finishIn(batch);
+  }
+
+  /** Returns whether the records that {@link #addTo} has added without the ownership are complete and still right. */
+  boolean isValid() {
+    return !incomplete && layout.isCurrent() && indexUpdates == region.index().updates();
+  }
+
+  /** Returns the mutations in key order if they can be ingested as files, otherwise none. */
+  List<Mutation> sortedForIngestion() {
+    if (mutations.stream()
+            .mapToLong(one -> one.key().length() + one.version().value().length())
+            .sum()
+        < store.ingestBytes()) {
+      return List.of();
+    }
+    List<Mutation> sorted =
+        mutations.stream().sorted(Comparator.comparing(Mutation::key)).toList();
+    boolean distinct = sorted.stream().allMatch(one -> pending.isNewest(one.key(), one.version()));
+    return distinct && Ingestion.isEmpty(stored, Ingestion.span(sorted)) ? sorted : List.of();
+  }
+
+  /** Ingests the versions, and adds to the batch what completes that. The caller holds the replica's ownership. */
+  void ingest(Ingestion ingestion, List<Mutation> sorted, WriteBatchEncoder batch) {
+    RegionId id = region.descriptor().id();
+    ingestion.ingest(id, sorted, layout);
+    sorted.forEach(mutation -> layout.addIngested(batch, mutation));
+    batch.delete(store.database().metaId(), RegionMeta.key(RegionMeta.INGESTING, id));
+  }
+
+  /**
+   * Called after the write.
+   *
+   * @param evict whether to remove the keys from the cache instead of updating them
+   */
+  void written(boolean evict) {
+    region.size().blobsChanged(layout.blobBytes());
+    for (Mutation mutation : mutations) {
+      if (evict) {
+        store.cache().remove(mutation.key());
+      } else if (pending.isNewest(mutation.key(), mutation.version())) {
+        store
+            .cache()
+            .written(
+                mutation.key(),
+                layout.isInPlace(mutation)
+                    ? layout.head(mutation)
+                    : Head.withValue(mutation.version()));
+      }
+    }
+  }
+}

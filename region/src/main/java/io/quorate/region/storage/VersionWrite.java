@@ -1,0 +1,96 @@
+package io.quorate.region.storage;
+
+import io.quorate.model.Keyspace;
+import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.command.Mutation;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.column.BlobFiles;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.format.Head;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the versions of one apply write in {@code data} and {@code heads}. Keeps the layout that the store had at its
+ * creation. Not thread-safe.
+ */
+final class VersionWrite {
+  private final SharedStore store;
+  private final @Nullable HeadIndex heads;
+  private final @Nullable BlobFiles blobs;
+  private long blobBytes;
+
+  VersionWrite(SharedStore store) {
+    this.store = store;
+    // In this order: a store with blob files has heads.
+    this.blobs = store.database().blobs();
+    this.heads = store.database().heads();
+  }
+
+  /** Returns whether the store still has this layout. The {@link HeadIndexer} relies on it for every later write. */
+  boolean isCurrent() {
+    return Objects.equals(blobs, store.database().blobs())
+        && Objects.equals(heads, store.database().heads());
+  }
+
+  /** Returns whether the version is stored only in its head while it is the newest. */
+  boolean isInPlace(Mutation mutation) {
+    return blobs != null && store.layout().fitsInPlace(mutation.version());
+  }
+
+  Head head(Mutation mutation) {
+    return isInPlace(mutation)
+        ? Head.inPlace(
+            mutation.version(), mutation.name().client(), mutation.name().sequence())
+        : Head.of(mutation.version());
+  }
+
+  static byte[] dataKey(Mutation mutation) {
+    return VersionKey.encode(Keyspace.USER, mutation.key(), mutation.version());
+  }
+
+  static byte[] dataRecord(Mutation mutation) {
+    return VersionRecord.encode(
+        mutation.version(), mutation.name().client(), mutation.name().sequence());
+  }
+
+  /**
+   * Adds a version. The caller passes its key to {@link ReplacedHeads}.
+   *
+   * @param newest whether the write has no later version of the key
+   */
+  void add(WriteBatchEncoder batch, Mutation mutation, boolean newest) {
+    if (!newest || !isInPlace(mutation)) {
+      batch.put(store.database().dataId(), dataKey(mutation), dataRecord(mutation));
+      addLength(batch, mutation);
+    }
+    if (newest && heads != null) {
+      heads.put(batch, mutation.key(), head(mutation));
+    }
+  }
+
+  /** Returns whether an {@link Ingestion} includes the heads. Older builds would not undo that. */
+  boolean ingestsHeads() {
+    return blobs != null;
+  }
+
+  /** Adds what the files of an {@link Ingestion} do not contain. */
+  void addIngested(WriteBatchEncoder batch, Mutation mutation) {
+    addLength(batch, mutation);
+    if (heads != null && !ingestsHeads()) {
+      heads.put(batch, mutation.key(), head(mutation));
+    }
+  }
+
+  private void addLength(WriteBatchEncoder batch, Mutation mutation) {
+    if (blobs != null) {
+      blobBytes += blobs.add(batch, mutation.key(), mutation.version());
+    }
+  }
+
+  /** Returns the size of the long values that were added. */
+  long blobBytes() {
+    return blobBytes;
+  }
+}

@@ -1,0 +1,141 @@
+package io.quorate.region.storage.column;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Keyspace;
+import io.quorate.raft.storage.WriteBatchEncoder;
+import io.quorate.region.mvcc.Version;
+import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
+import io.quorate.region.storage.format.RegionMeta;
+import java.util.List;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+/**
+ * The blob files in which RocksDB keeps the long values of {@code data}, so that compactions do not rewrite them. RocksDB does not
+ * know their size for a key range. So the family {@code sizes} has the length of each under its {@link VersionKey}. It serves only
+ * estimates. Thread-safe. Blocks on disk I/O.
+ */
+public final class BlobFiles {
+  /** Share of garbage above which the oldest files are rewritten. Doing that at all times would almost double the writes. */
+  private static final double MAX_GARBAGE = 0.4;
+
+  /** Number of lengths from which the rest of a range is extrapolated. */
+  private static final int SAMPLE = 16_384;
+
+  private final StoreDatabase database;
+  private final ColumnFamilyHandle sizes;
+  private final int sizesId;
+  private final int minBytes;
+
+  @GuardedBy("this")
+  private boolean collecting;
+
+  private BlobFiles(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
+    this.database = database;
+    this.sizes = sizes;
+    this.sizesId = sizes.getID();
+    this.minBytes = minBytes;
+  }
+
+  /** Lets flushes and compactions write values from this length on to blob files, until the database is closed. */
+  static BlobFiles enable(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
+    BlobFiles files = new BlobFiles(database, sizes, minBytes);
+    // RocksDB's limit is for the whole record. No shorter value may reach it.
+    files.set(MutableColumnFamilyOptions.builder()
+        .setEnableBlobFiles(true)
+        .setMinBlobSize((long) minBytes + VersionRecord.HEAD_BYTES + Integer.BYTES)
+        .build());
+    return files;
+  }
+
+  /** Records the length of a version's value if it is long. Returns the recorded length, otherwise 0. */
+  public int add(WriteBatchEncoder batch, Bytes key, Version version) {
+    int length = version.value().length();
+    if (length < minBytes) {
+      return 0;
+    }
+    batch.put(sizesId, VersionKey.encode(Keyspace.USER, key, version), RegionMeta.number(length));
+    return length;
+  }
+
+  /** Deletes the lengths of versions in a range, and returns their sum. */
+  public long remove(WriteBatchEncoder batch, KeyRange range, List<byte[]> versions) {
+    if (estimate(range, 1) == 0) {
+      return 0;
+    }
+    long bytes = 0;
+    for (byte[] version : versions) {
+      byte[] length = database.read(StoreDatabase.SIZES, version);
+      if (length != null) {
+        batch.delete(sizesId, version);
+        bytes += decode(length);
+      }
+    }
+    return bytes;
+  }
+
+  /** Estimates the length of all long values in the range. */
+  public long estimate(KeyRange range) {
+    return estimate(range, SAMPLE);
+  }
+
+  private long estimate(KeyRange range, int sample) {
+    byte[] lower = DataRange.lower(range);
+    byte[] upper = DataRange.upper(range.end());
+    try (Slice end = new Slice(upper);
+        ReadOptions options = new ReadOptions().setIterateUpperBound(end);
+        RocksIterator lengths = database.db().newIterator(sizes, options)) {
+      long bytes = 0;
+      lengths.seek(lower);
+      for (int seen = 0; StoreDatabase.isValid(lengths); seen++, lengths.next()) {
+        if (seen == sample) {
+          double part = (double) DataRange.fileBytes(database.db(), sizes, lower, lengths.key());
+          return part == 0
+              ? bytes
+              : (long) (bytes
+                  * Math.max(1, DataRange.fileBytes(database.db(), sizes, lower, upper) / part));
+        }
+        bytes += decode(lengths.value());
+      }
+      return bytes;
+    } catch (RocksDBException e) {
+      throw database.readFailed("estimating the size of a range", e);
+    }
+  }
+
+  private static long decode(byte[] length) {
+    return RegionMeta.number(length, "length of a value");
+  }
+
+  /** Returns the size of all blob files, with their garbage. */
+  public long fileBytes() {
+    return database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-size");
+  }
+
+  /** Starts or stops the rewriting of the oldest files, by the share of garbage. Must be called regularly. */
+  public synchronized void limitGarbage() {
+    boolean much = database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-garbage-size")
+        > MAX_GARBAGE * fileBytes();
+    if (much != collecting) {
+      set(MutableColumnFamilyOptions.builder()
+          .setEnableBlobGarbageCollection(much)
+          .build());
+      collecting = much;
+    }
+  }
+
+  private void set(MutableColumnFamilyOptions options) {
+    try {
+      database.db().setOptions(database.data(), options);
+    } catch (RocksDBException e) {
+      throw StoreDatabase.failed("setting the options of blob files", e);
+    }
+  }
+}
