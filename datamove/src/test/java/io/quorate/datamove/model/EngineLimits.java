@@ -30,7 +30,9 @@ final class EngineLimits {
                 .store()
                 .withCountedBlockKeys(oneOf(random, 2, 16, 256))
                 .withLayout(new LayoutLimits(
-                    oneOf(random, 0, 16, 2_048, 2_048), oneOf(random, 2_049, 8_192)))
+                    oneOf(random, 0, 16, 2_048, 2_048),
+                    oneOf(random, 2_049, 8_192),
+                    oneOf(random, 1, 1, 8)))
                 .withIngestBytes(oneOf(random, 1, 512 << 10)),
             usual.tick(),
             usual.moves(),

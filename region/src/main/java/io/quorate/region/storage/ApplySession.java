@@ -17,6 +17,7 @@ import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.RegionView;
 import io.quorate.region.command.Restore;
+import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseView;
@@ -30,6 +31,7 @@ import io.quorate.region.storage.column.LockColumnFamilies;
 import io.quorate.region.storage.column.StoredLeases;
 import io.quorate.region.storage.dedupe.DedupeCache;
 import io.quorate.region.storage.dedupe.PendingDedupeEntries;
+import io.quorate.region.storage.format.HeadHints;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
@@ -104,7 +106,12 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** Decodes and applies an entry. */
   public List<Outcome> applyEntry(LogEntry entry) {
-    return apply(entry.index(), entry.term(), LogCodec.decode(entry.data().unsafeArray()));
+    HintedCommands hinted = LogCodec.decodeHinted(entry.data().unsafeArray());
+    stored.accept(
+        HeadHints.decode(hinted.hints(), hinted.entry().commands()),
+        region.recentWrites(),
+        pending);
+    return apply(entry.index(), entry.term(), hinted.entry());
   }
 
   /**
@@ -320,6 +327,11 @@ public final class ApplySession implements RegionView, AutoCloseable {
       region.counts().reset(lastRevision);
     }
     versions.written(/* evict= */ bulkLoad || !deletions.isEmpty());
+    if (deletions.isEmpty()) {
+      region.recentWrites().add(index, pending.keys());
+    } else {
+      region.recentWrites().reset(index);
+    }
     dedupeEntries.written(lastRevision);
     if (changesLocks()) {
       region.limitSettledRevision(before.position().lastRevision());

@@ -44,6 +44,7 @@ public final class RegionStore {
   private final RegionChanges changes;
   private final ReplicaIndex index;
   private final ReplicaSize size;
+  private final RecentWrites recentWrites;
   private volatile State state;
   private volatile long settledLimit = Long.MAX_VALUE;
 
@@ -89,6 +90,7 @@ public final class RegionStore {
     this.size = new ReplicaSize(store.database());
     this.store = store;
     this.state = state;
+    this.recentWrites = new RecentWrites(state.position().index());
     this.counts = new KeyCounts(
         store.countedBlockKeys(), state.position().lastRevision(), store::hasCapacityForCounts);
     this.versions = new RocksView(
@@ -268,6 +270,7 @@ public final class RegionStore {
       store.forget(old);
       State installed = store.load(descriptor().id());
       counts.reset(installed.position().lastRevision());
+      recentWrites.reset(installed.position().index());
       state = installed;
       index.setStage(ReplicaIndex.recorded(store, descriptor().id()));
     }
@@ -349,6 +352,14 @@ public final class RegionStore {
     return !retired
         && isWholeSince(mark.readMark())
         && descriptor().epoch().version() == mark.region().epoch().version();
+  }
+
+  public HintReader hints() {
+    return new HintReader(store, this, versions);
+  }
+
+  RecentWrites recentWrites() {
+    return recentWrites;
   }
 
   ReplicaSize size() {
@@ -477,6 +488,7 @@ public final class RegionStore {
   void moveTo(State next) {
     if (!next.descriptor().range().equals(state.descriptor().range())) {
       counts.reset(next.position().lastRevision());
+      recentWrites.reset(next.position().index());
     }
     state = next;
   }

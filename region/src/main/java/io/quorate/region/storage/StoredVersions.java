@@ -9,15 +9,18 @@ import io.quorate.region.command.Restore;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.cache.NewestCache;
 import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.HeadHints;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,28 @@ final class StoredVersions implements VersionSource {
         addAll(batch.entries().stream().map(Import.Entry::key).toList(), missing);
       }
     }
+    read(missing);
+  }
+
+  /** Reads the heads of the keys in one batch. */
+  void prefetchKeys(List<Bytes> keys) {
+    read(keys.stream().filter(key -> known(key) == null).toList());
+  }
+
+  /** Uses those hints that describe the stored state. */
+  void accept(HeadHints hints, RecentWrites recent, PendingVersions pending) {
+    // The leader may have applied entries that are only pending here.
+    if (pending.deletions().isEmpty()) {
+      Set<Bytes> written = pending.keys();
+      hints.heads().forEach((key, head) -> {
+        if (!written.contains(key) && recent.isUnchanged(key, hints.index())) {
+          remember(key, head);
+        }
+      });
+    }
+  }
+
+  private void read(List<Bytes> missing) {
     for (int from = 0; from < missing.size(); from += BATCH_KEYS) {
       List<Head> found =
           stored.heads(missing.subList(from, Math.min(missing.size(), from + BATCH_KEYS)));

@@ -6,6 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import io.quorate.raft.sim.SimScheduler;
 import io.quorate.raft.storage.FamilySpec;
 import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.region.storage.LayoutLimits;
 import io.quorate.region.storage.SharedStore;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.StoreFamilies;
@@ -70,7 +71,9 @@ final class SimDisk {
           assertThat(crashes).as("a crashed store writes").isEqualTo(life);
           write(batch);
         },
-        SharedStoreConfig.defaults().withCacheBytes(1 << 20));
+        SharedStoreConfig.defaults()
+            .withCacheBytes(1 << 20)
+            .withLayout(new LayoutLimits(2_048, 8_192, /* hintedPuts= */ 2)));
     store.useVersionsInPlace(database);
     return store;
   }

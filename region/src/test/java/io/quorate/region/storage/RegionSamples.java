@@ -39,6 +39,7 @@ import io.quorate.region.command.Txn;
 import io.quorate.region.command.Update;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.command.codec.ControlCodec;
+import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.command.lease.LeaseKeyCommand;
@@ -63,6 +64,7 @@ import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.dedupe.DedupeStore;
 import io.quorate.region.storage.format.Head;
+import io.quorate.region.storage.format.HeadHints;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
@@ -82,6 +84,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** One value of every format that a region stores. */
 final class RegionSamples {
@@ -189,6 +192,15 @@ final class RegionSamples {
         new SnapshotDescription(Map.of((byte) 'i', KEY), true),
         SnapshotDescription::encode,
         SnapshotDescription::decode);
+    List<LoggedCommand> puts = Stream.of(KEY, VALUE)
+        .map(key -> new LoggedCommand(9, 1, IdempotencyKey.NONE, Put.of(key, VALUE)))
+        .toList();
+    add(
+        "entry-with-hints",
+        new HeadHints(7, Map.of(KEY, Head.inPlace(VERSION, -5, 6))),
+        hints -> LogCodec.encodeHinted(
+            new HintedCommands(LogCommands.of(RegionEpoch.FIRST, puts), hints.encode(puts))),
+        entry -> HeadHints.decode(LogCodec.decodeHinted(entry).hints(), puts));
     add("head-of-hot-key", Head.SEARCH, Head::encode, Head::decode);
     add("head-of-deleted-key", Head.of(Version.tombstone(1, 2)), Head::encode, Head::decode);
     add(

@@ -29,7 +29,7 @@ public final class TestStore implements AutoCloseable {
   }
 
   /** Limits with which the values of {@link Commands} are in heads, in {@code data} and in blob files. */
-  static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50);
+  static final LayoutLimits SMALL_LIMITS = new LayoutLimits(40, 50, 1);
 
   private final Path directory;
   private final SharedStoreConfig config;

@@ -41,6 +41,9 @@ public final class LogCodec {
   /** First byte of an entry with commands. {@link ControlCodec} encodes control entries. */
   static final int FORMAT = 1;
 
+  /** Has hints after the commands. */
+  private static final int FORMAT_WITH_HINTS = 3;
+
   private static final int PUT = 1;
   private static final int DELETE = 2;
   private static final int READ = 3;
@@ -85,12 +88,17 @@ public final class LogCodec {
   private LogCodec() {}
 
   public static byte[] encode(LogCommands entry) {
-    int estimate = 32;
+    return encodeHinted(new HintedCommands(entry, Bytes.EMPTY));
+  }
+
+  public static byte[] encodeHinted(HintedCommands hinted) {
+    LogCommands entry = hinted.entry();
+    int estimate = 32 + hinted.hints().length();
     for (LoggedCommand loggedCommand : entry.commands()) {
       estimate += weight(loggedCommand.command());
     }
     ByteWriter out = new ByteWriter(estimate);
-    out.putByte(FORMAT)
+    out.putByte(hinted.hints().isEmpty() ? FORMAT : FORMAT_WITH_HINTS)
         .putVarint(entry.ruleVersion())
         .putVarint(entry.epoch().version())
         .putVarint(entry.epoch().membership())
@@ -104,7 +112,7 @@ public final class LogCodec {
       }
       write(out, loggedCommand.command());
     }
-    return out.putChecksum(0).toByteArray();
+    return out.putRaw(hinted.hints()).putChecksum(0).toByteArray();
   }
 
   /** Decodes an entry of any kind. */
@@ -118,9 +126,14 @@ public final class LogCodec {
    * @throws IllegalStateException if it is corrupt, or has a format or rule version that this build does not support
    */
   public static LogCommands decode(byte[] entry) {
+    return decodeHinted(entry).entry();
+  }
+
+  /** Like {@link #decode}, with the hints. */
+  public static HintedCommands decodeHinted(byte[] entry) {
     ByteReader in = new ByteReader(entry, "log entry");
     int format = in.takeByte();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITH_HINTS) {
       throw in.corrupt("format " + format + " is not supported by this version; run a newer one");
     }
     in.checkWhole();
@@ -142,10 +155,10 @@ public final class LogCodec {
       }
       commands.add(new LoggedCommand(revision, epochVersion, idempotencyKey, command));
     }
-    if (!in.isDone()) {
+    if (format == FORMAT && !in.isDone()) {
       throw in.corrupt("unexpected trailing bytes");
     }
-    return new LogCommands((int) rules, epoch, commands);
+    return new HintedCommands(new LogCommands((int) rules, epoch, commands), in.takeRest());
   }
 
   private static void write(ByteWriter out, IdempotencyKey idempotencyKey) {

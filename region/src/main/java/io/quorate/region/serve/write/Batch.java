@@ -1,12 +1,21 @@
 package io.quorate.region.serve.write;
 
+import io.quorate.model.Bytes;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
+import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
+import io.quorate.region.command.Put;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.codec.HintedCommands;
+import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.oracle.RevisionBatch;
 import io.quorate.region.order.InFlightBatch;
 import io.quorate.region.serve.call.Call;
+import io.quorate.region.serve.call.RegionContext;
+import io.quorate.region.storage.HintReader;
+import io.quorate.region.storage.format.HeadHints;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +48,8 @@ final class Batch {
   private @Nullable RevisionBatch revisionBatch;
   /** The proposed calls, in the order of the entry's commands. */
   List<Call> proposed = List.of();
+
+  private HeadHints hints = HeadHints.NONE;
 
   /**
    * @param calls commands in order; an empty list creates a fence, an entry that changes nothing
@@ -114,5 +125,24 @@ final class Batch {
   /** Returns the command of a fence, which changes nothing. */
   LoggedCommand fence(long epochVersion) {
     return new LoggedCommand(revisionBatch().first(), epochVersion, IdempotencyKey.NONE, NOTHING);
+  }
+
+  /** Lets the mailbox read the heads of the puts while PD assigns the revisions. A failed read stops the replica, as in apply. */
+  void requestHints(RegionContext context) {
+    List<Bytes> keys = new ArrayList<>(calls.size());
+    for (Call call : calls) {
+      if (call.command() instanceof Put put) {
+        keys.add(put.key());
+      }
+    }
+    HintReader reader = context.store().hints();
+    if (reader.isWorthReading(keys.size())) {
+      context.post(() -> hints = reader.read(keys));
+    }
+  }
+
+  /** Encodes the log entry, with the hints that were read. */
+  byte[] encode(LogCommands entry) {
+    return LogCodec.encodeHinted(new HintedCommands(entry, hints.encode(entry.commands())));
   }
 }

@@ -7,7 +7,6 @@ import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
-import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.oracle.Oracle;
 import io.quorate.region.oracle.OracleException;
 import io.quorate.region.oracle.RevisionBatch;
@@ -197,6 +196,7 @@ public final class WriteLoop implements WriteQueue {
     Batch batch = new Batch(calls, inFlightBatch, now);
     inFlight.add(batch);
     awaitingProposal.addLast(batch);
+    batch.requestHints(context);
     var unused = oracle
         .next(Math.max(1, calls.size()), Call.traces(calls))
         .whenComplete((revisionBatch, failure) ->
@@ -263,7 +263,7 @@ public final class WriteLoop implements WriteQueue {
     calls.forEach(call -> call.reached(StageTimes.Stage.REVISION, now));
     boolean handled = batch.hasOutcomeHandler();
     var unused = raft.propose(
-            LogCodec.encode(LogCommands.of(context.descriptor().epoch(), commands)), term)
+            batch.encode(LogCommands.of(context.descriptor().epoch(), commands)), term)
         .whenComplete((result, failure) -> {
           Runnable task = () -> onProposed(batch, result, failure);
           // Outcome handlers may read leases from disk.

@@ -82,7 +82,8 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
     return out.putChecksum(0).toByteArray();
   }
 
-  private void write(ByteWriter out) {
+  /** Writes everything except the checksum. */
+  void write(ByteWriter out) {
     out.putByte(inPlace ? FORMAT_IN_PLACE : FORMAT)
         .putVarint(version.modRevision())
         .putVarint(version.sub())
@@ -106,7 +107,7 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
     return read(new ByteReader(record, "head record").checkWhole());
   }
 
-  private static Head read(ByteReader in) {
+  static Head read(ByteReader in) {
     int format = in.takeByte();
     if (format != FORMAT && format != FORMAT_IN_PLACE) {
       throw in.corrupt("format " + format + " is not supported by this version; run a newer one");

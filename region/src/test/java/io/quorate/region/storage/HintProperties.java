@@ -1,0 +1,150 @@
+package io.quorate.region.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionEpoch;
+import io.quorate.model.RegionId;
+import io.quorate.raft.LogEntry;
+import io.quorate.raft.storage.RaftDatabase;
+import io.quorate.region.command.Command;
+import io.quorate.region.command.IdempotencyKey;
+import io.quorate.region.command.LogCommands;
+import io.quorate.region.command.LoggedCommand;
+import io.quorate.region.command.Outcome;
+import io.quorate.region.command.Put;
+import io.quorate.region.command.codec.HintedCommands;
+import io.quorate.region.command.codec.LogCodec;
+import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.storage.format.HeadHints;
+import io.quorate.testing.Seeds;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+/**
+ * A leader reads hints of any age, and applies its entries without them. A follower with another layout uses them, in batches of
+ * any size. Both must have the same outcomes and versions.
+ */
+final class HintProperties {
+  private static final RegionId ID = new RegionId(1);
+
+  @TempDir
+  Path directory;
+
+  private TestStore leaderStore;
+  private TestStore followerStore;
+  private RegionStore leader;
+  private RegionStore follower;
+  private final List<LogEntry> unapplied = new ArrayList<>();
+  private final List<List<Outcome>> expected = new ArrayList<>();
+  private long revision = 1;
+
+  @BeforeEach
+  void open() {
+    leaderStore = new TestStore(
+        directory.resolve("leader"),
+        SharedStoreConfig.defaults().withLayout(new LayoutLimits(80, 90, 1)));
+    followerStore = new TestStore(
+        directory.resolve("follower"), new SharedStoreConfig(0), TestStore.Layout.HEAD_INDEX);
+    leader = leaderStore.create(ID.value(), KeyRange.ALL);
+    follower = followerStore.create(ID.value(), KeyRange.ALL);
+  }
+
+  @AfterEach
+  void close() {
+    leaderStore.close();
+    followerStore.close();
+  }
+
+  private void propose(List<Command> commands, HeadHints hints) {
+    List<LoggedCommand> logged = commands.stream()
+        .map(command -> new LoggedCommand(
+            ++revision, 1, new IdempotencyKey(5, revision, revision - 1, false), command))
+        .toList();
+    LogCommands entry = LogCommands.of(RegionEpoch.FIRST, logged);
+    ApplySession session = leader.begin();
+    expected.add(session.apply(leader.appliedIndex() + 1, 1, entry));
+    session.commit();
+    unapplied.add(new LogEntry(
+        leader.appliedIndex(),
+        1,
+        Bytes.wrap(LogCodec.encodeHinted(new HintedCommands(entry, hints.encode(logged))))));
+  }
+
+  private void follow(long deletionBudget) {
+    ApplySession session = follower.begin(deletionBudget);
+    assertThat(unapplied.stream().map(session::applyEntry)).isEqualTo(expected);
+    session.commit();
+    unapplied.clear();
+    expected.clear();
+  }
+
+  private void sendSnapshot() throws Exception {
+    Path files = Files.createTempDirectory(directory, "snapshot");
+    SnapshotInstaller installer =
+        new SnapshotInstaller(followerStore.store(), followerStore.database());
+    try (RangeSnapshot pinned = RangeSnapshot.of(leaderStore.store(), ID)) {
+      pinned.write(files);
+      follower.replace(() -> installer.run(
+          files, 1, Optional.empty(), pinned.index(), 1, pinned.description(), batch -> {}));
+    }
+    unapplied.clear();
+    expected.clear();
+  }
+
+  @Seeds(8)
+  void hintsChangeNothing(long seed) throws Exception {
+    Random random = new Random(seed);
+    Commands commands = new Commands(random, Bytes.utf8("k/"));
+    List<HeadHints> read = new ArrayList<>();
+    for (int step = 1; step <= 300; step++) {
+      read.add(0, leader.hints().read(commands.keys()));
+      propose(
+          Stream.generate(() -> commands.command(revision))
+              .limit(1 + random.nextInt(3))
+              .toList(),
+          read.get(random.nextInt(Math.min(read.size(), random.nextBoolean() ? 2 : 14))));
+      if (step == 40) {
+        followerStore.use(TestStore.Layout.IN_PLACE);
+      }
+      if (step % 110 == 0) {
+        sendSnapshot();
+      } else if (random.nextBoolean()) {
+        follow(random.nextInt(3) == 0 ? 0 : Long.MAX_VALUE);
+        assertThat(TestStore.versions(followerStore.store(), KeyRange.ALL))
+            .isEqualTo(TestStore.versions(leaderStore.store(), KeyRange.ALL));
+      } else if (random.nextInt(10) == 0) {
+        follower = followerStore.store().open(ID);
+        TestStore.index(follower);
+      }
+    }
+  }
+
+  @Test
+  void aFollowerDoesNotReadAKeyWithAHint() throws RocksDBException {
+    Put put = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
+    propose(List.of(put), HeadHints.NONE);
+    follow(0);
+    RaftDatabase database = followerStore.database();
+    database
+        .db()
+        .put(database.family(StoreDatabase.HEADS), HeadIndex.storageKey(put.key()), new byte[1]);
+
+    propose(List.of(put), leader.hints().read(List.of(put.key())));
+    follow(0);
+
+    assertThat(follower.newest(put.key()).version()).isEqualTo(2);
+  }
+}
