@@ -71,8 +71,11 @@ record BackgroundWork(QuorateClient client, LightSamples light, double quietMill
             Duration.ofNanos(Math.max(1, due - System.nanoTime()))));
     TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
     long began = System.nanoTime();
-    while (client.count(KeyRange.prefix(Bytes.utf8("c/"))).join() > 0) {
-      TimeUnit.MILLISECONDS.sleep(500);
+    // Counting all keys would be a load of its own.
+    for (int i = 0; i < EXPIRING_KEYS; i += EXPIRING_KEYS / 50) {
+      while (client.get(Bytes.utf8("c/" + i)).join().isPresent()) {
+        TimeUnit.MILLISECONDS.sleep(100);
+      }
     }
     print("expiry", EXPIRING_KEYS, began);
   }
