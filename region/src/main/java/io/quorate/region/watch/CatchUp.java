@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * the hub. Thread-safe. Blocks on disk I/O.
  */
 final class CatchUp {
+  /** Number of revisions from which reading their index costs more than reading the first versions of a range. */
+  private static final int MANY_REVISIONS = 64;
+
+  private static final int FEW_CHANGES = 8;
+
   private final RegionStore store;
   private final WatchLimits limits;
   private final WatchMeters meters;
@@ -126,6 +131,16 @@ final class CatchUp {
 
   /** Returns null if a version was missing. */
   private @Nullable Slice readSlice(WatchSpec spec, Job job, long mark) {
+    if (job.after().isEnd()
+        && job.next() == spec.start()
+        && job.upTo() - job.next() >= MANY_REVISIONS) {
+      // Otherwise each watch of a burst would read all that was written while it waited.
+      VersionScan own = store.changeReader().scan(spec.range(), job.after(), job.upTo());
+      List<NotedChange> few = own.step(FEW_CHANGES);
+      if (own.isDone()) {
+        return fill(spec, job, few);
+      }
+    }
     Optional<ChangeScan> index = store.changeReader().changes(job.after(), job.upTo());
     if (index.isPresent()) {
       try (ChangeScan changes = index.get()) {
@@ -140,11 +155,7 @@ final class CatchUp {
     VersionScan versions = store.changeReader().scan(spec.range(), job.after(), job.upTo());
     List<NotedChange> first = versions.step(limits.sweepChanges());
     if (versions.isDone()) {
-      // Keys of a restore share positions. As in the index, each position counts once.
-      TreeMap<ChangeRevision, NotedChange> all = new TreeMap<>();
-      first.forEach(change -> all.put(change.place(), change));
-      ArrayDeque<NotedChange> left = new ArrayDeque<>(all.values());
-      Slice slice = fill(spec, job, left::peek, left::poll, job.upTo());
+      Slice slice = fill(spec, job, first);
       if (slice == null || slice.complete()) {
         return slice;
       }
@@ -177,6 +188,15 @@ final class CatchUp {
         throw e;
       }
     }
+  }
+
+  /** Fills one slice from all changes of a job. Returns null if a version was missing. */
+  private @Nullable Slice fill(WatchSpec spec, Job job, List<NotedChange> changes) {
+    // Keys of a restore share positions. As in the index, each position counts once.
+    TreeMap<ChangeRevision, NotedChange> all = new TreeMap<>();
+    changes.forEach(change -> all.put(change.place(), change));
+    ArrayDeque<NotedChange> left = new ArrayDeque<>(all.values());
+    return fill(spec, job, left::peek, left::poll, job.upTo());
   }
 
   /**

@@ -572,6 +572,21 @@ class WatchHubTest {
     return events;
   }
 
+  @Test
+  void aNewWatchOfFewKeysDoesNotReadTheChangesOfOthers() {
+    long first = put("b2", "1");
+    List<String> others = putScattered();
+    long second = put("b1", "2");
+
+    watch(1, KeyRange.prefix(Bytes.utf8("b")), 1);
+    assertThat(reported(1)).containsExactly("put " + first + " b2=1<", "put " + second + " b1=2<");
+    assertThat(metrics.counter("quorate.watch.changes.read").count()).isEqualTo(2);
+
+    watch(2, KeyRange.prefix(Bytes.utf8("a")), 1);
+    assertThat(reported(2)).isEqualTo(others);
+    assertThat(fullScans()).isZero();
+  }
+
   private double fullScans() {
     return metrics.counter("quorate.watch.full.scans").count();
   }
