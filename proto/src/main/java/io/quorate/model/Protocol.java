@@ -67,6 +67,9 @@ public final class Protocol {
   /** Feature level from which a write may exceed {@link #MAX_REQUEST_BYTES}. Older builds may be unable to receive its log entry. */
   public static final int LARGE_REQUESTS = 10;
 
+  /** Feature level from which stores send each other the remaining times of leases. */
+  public static final int LEASE_HANDOVER = 10;
+
   /** Feature level from which a store coordinates a transaction for a client. */
   public static final int DELEGATED_TXNS = 10;
 

@@ -104,7 +104,7 @@ public final class RaftHost implements AutoCloseable {
         threads.senders(),
         created::get);
     StoreLiveness liveness = new StoreLiveness(config.electionTimeout().toMillis());
-    this.scanner = new SleepScanner(config, groups);
+    this.scanner = new SleepScanner(config, groups, liveness);
     this.inbound = new HostInbound(
         config.storeId(),
         config.transport(),

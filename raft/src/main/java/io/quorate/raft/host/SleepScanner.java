@@ -3,7 +3,9 @@ package io.quorate.raft.host;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.raft.Membership;
 import io.quorate.raft.jraft.JraftThreads;
+import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.sleep.WakeOrder;
+import io.quorate.raft.sleep.WakeReason;
 import io.quorate.raft.transport.RaftTransport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,19 +17,31 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Sends the store heartbeats of a host, and checks which of its replicas must sleep or wake. Thread-safe. */
 final class SleepScanner {
+  /** Sleeping replicas are checked in every scan of this many, and as soon as the epoch of a store has changed. */
+  private static final int FULL_SCAN_EVERY = 5;
+
   private final long self;
   private final long electionMillis;
   private final Map<Long, Group> groups;
+  private final StoreLiveness liveness;
   private final ReentrantLock scanning = new ReentrantLock();
 
   /** Replicas that woke after their start, and when. They leave when they have a leader, or after a failed election. */
   @GuardedBy("scanning")
   private final Map<Group, Long> firstElections = new HashMap<>();
 
+  /** The epochs of the partners at the last scan. */
+  @GuardedBy("scanning")
+  private Map<Long, Long> epochs = Map.of();
+
+  @GuardedBy("scanning")
+  private int scansUntilFull;
+
   /** The other stores with a member of one of this host's groups. */
   private volatile Set<Long> partners = Set.of();
 
-  SleepScanner(RaftConfig config, Map<Long, Group> groups) {
+  SleepScanner(RaftConfig config, Map<Long, Group> groups, StoreLiveness liveness) {
+    this.liveness = liveness;
     this.self = config.storeId();
     this.electionMillis =
         config.electionTimeout().plus(config.maxElectionDelay()).toMillis();
@@ -59,14 +73,19 @@ final class SleepScanner {
   @GuardedBy("scanning")
   private void scan(long now) {
     List<WakeOrder.Due<Group>> due = new ArrayList<>();
-    Set<Long> stores = new HashSet<>();
+    boolean full = isFullScanDue(now);
+    Set<Long> stores = new HashSet<>(full ? Set.of() : partners);
     for (Group group : groups.values()) {
-      if (group.ready()) {
+      if (group.ready() && (full || !group.sleep().state().isAsleep())) {
         Membership members = group.membership();
         members.voters().forEach(member -> stores.add(member.store()));
         members.learners().forEach(member -> stores.add(member.store()));
         group.sleep().check(now).ifPresent(reason -> due.add(new WakeOrder.Due<>(group, reason)));
       }
+    }
+    if (due.stream().anyMatch(one -> one.reason() != WakeReason.REFRESH)) {
+      // One scan wakes only some of them.
+      scansUntilFull = 0;
     }
     stores.remove(self);
     partners = stores;
@@ -80,5 +99,17 @@ final class SleepScanner {
       }
       next.replica().elections().wake(next.reason());
     }
+  }
+
+  @GuardedBy("scanning")
+  private boolean isFullScanDue(long now) {
+    Map<Long, Long> current = new HashMap<>();
+    partners.forEach(store -> current.put(store, liveness.epoch(store, now)));
+    boolean due = --scansUntilFull <= 0 || !current.equals(epochs);
+    epochs = current;
+    if (due) {
+      scansUntilFull = FULL_SCAN_EVERY;
+    }
+    return due;
   }
 }

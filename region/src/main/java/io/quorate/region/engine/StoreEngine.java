@@ -25,6 +25,7 @@ import io.quorate.region.replica.ReplicaLifecycle;
 import io.quorate.region.replica.ReplicaRecovery;
 import io.quorate.region.replica.SplitElectionMetrics;
 import io.quorate.region.replica.SplitRegionStarter;
+import io.quorate.region.serve.ActiveRegions;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStateMachine;
 import io.quorate.region.serve.StoreServices;
@@ -82,8 +83,7 @@ public final class StoreEngine implements AutoCloseable {
   private final WatchFactory watchFactory;
   private final BatchCounter readRounds = new BatchCounter();
   private final BackgroundBudget background = new BackgroundBudget();
-  private final int ticksToResolve;
-  private int ticks;
+  private final EngineTicks ticks;
   private boolean started;
   private boolean closed;
 
@@ -104,7 +104,6 @@ public final class StoreEngine implements AutoCloseable {
     this.threads = new EngineThreads(config, parts.metrics());
     this.watchFactory =
         new WatchFactory(config.watch(), parts.metrics(), Spool.in(database.directory()));
-    this.ticksToResolve = (int) Math.max(1, config.resolveEvery().dividedBy(config.tick()));
     SplitElectionMetrics leaders =
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
     this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
@@ -142,7 +141,9 @@ public final class StoreEngine implements AutoCloseable {
         parts.space(),
         readRounds,
         throttle.throttle(),
-        background);
+        background,
+        new ActiveRegions());
+    this.ticks = new EngineTicks(config, hosts, services, merges, raft);
     this.compactions = new CompactionHost(store);
     this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions, background);
   }
@@ -212,25 +213,16 @@ public final class StoreEngine implements AutoCloseable {
     found.forEach((id, region) -> life.start(region));
     life.startEmpty();
     raft.setStoreMessageListener((from, bytes) -> {
-      if (!services.resolved().onStoreMessage(from, bytes)) {
+      if (!services.resolved().onStoreMessage(from, bytes)
+          && !leases().times().onStoreMessage(from, bytes)) {
         merges.heard(from, bytes);
       }
     });
-    threads.everyTick(this::tick);
+    threads.everyTick(ticks);
     history.start();
     compactions.start();
     throttle.start();
     LOG.info("store engine started: store={} regions={}", self, hosts.size());
-  }
-
-  /** Called on the tick thread. */
-  private void tick() {
-    hosts.values().forEach(RegionHost::tick);
-    merges.wake();
-    ticks++;
-    if (ticks % ticksToResolve == 0) {
-      services.resolved().wantAll(hosts.values());
-    }
   }
 
   /** Opens a connection for watches of this store's regions. The caller must close it. */
@@ -428,6 +420,11 @@ public final class StoreEngine implements AutoCloseable {
     return hosts.values().stream().filter(RegionHost::leading).toList();
   }
 
+  /** Returns those of the leaders that have work or a deadline, such as locks or leases. */
+  public List<RegionHost> activeLeaders() {
+    return ticks.active().stream().filter(RegionHost::leading).toList();
+  }
+
   /** Returns the regions with a permanently removed replica on this store. */
   public List<RegionId> tombstones() {
     return store.tombstones();
@@ -467,6 +464,9 @@ public final class StoreEngine implements AutoCloseable {
     }
     if (featureLevel >= Protocol.VERSIONS_IN_PLACE) {
       store.useVersionsInPlace(database);
+    }
+    if (featureLevel >= Protocol.LEASE_HANDOVER) {
+      leases().times().connect((to, message) -> raft.sendStoreMessage(to.value(), message));
     }
   }
 

@@ -11,6 +11,7 @@ import io.quorate.region.serve.call.OutcomeResponder;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.expiry.KeyExpirer;
+import io.quorate.region.serve.lease.LeaseHandover;
 import io.quorate.region.serve.lease.LeaseLoop;
 import io.quorate.region.serve.lease.LeaseRegistrar;
 import io.quorate.region.serve.read.ReadLoop;
@@ -39,11 +40,13 @@ final class RequestPaths {
   private final ReadLoop reads;
   private final Handover handover;
   private final LeaseLoop leases;
+  private final LeaseHandover leaseHandover;
   private final LeaseRegistrar registrar;
   private final KeyExpirer expirer;
   private final TxnLoop txns;
   private final WatchAdmission watches;
   private final AdmissionController admission;
+  private final ActiveRegions.Member activity;
   /** Whether the next tick has work. */
   private volatile boolean busy;
 
@@ -73,6 +76,8 @@ final class RequestPaths {
         new InternalCommands(context, writes, services.leases().config().callTimeout());
     BackgroundTurns turns = new BackgroundTurns(context, services.background(), services.alarm());
     this.leases = new LeaseLoop(context, services.leases(), commands, turns);
+    this.leaseHandover = new LeaseHandover(
+        context, leases, services.leases().times(), raft.self().store());
     this.registrar = new LeaseRegistrar(
         context, services.leases(), writes, commands, config.maxRevisionRetries());
     this.expirer = new KeyExpirer(
@@ -108,6 +113,7 @@ final class RequestPaths {
             writes, reads, reader, resolver, leases, registrar, txns.turns(), deletions, waiting),
         load,
         raft.self().replica());
+    this.activity = services.active().member(context.descriptor().id(), this::needsTicks);
   }
 
   private void respondToLeaseQuery(Call call) {
@@ -158,6 +164,16 @@ final class RequestPaths {
     return busy || leases.isDue(now) || expirer.isDue(now) || !txns.isIdle();
   }
 
+  /** Returns whether the replica has work or a deadline. On a leader, only a task of the mailbox leads to that. Thread-safe. */
+  private boolean needsTicks() {
+    return busy
+        || leases.count() > 0
+        || expirer.hasDeadline()
+        || !txns.isIdle()
+        || context.store().mergeState().isUnderWay()
+        || watches.needsTicks();
+  }
+
   /** Checks deadlines. */
   void tick() {
     long now = context.now();
@@ -181,20 +197,22 @@ final class RequestPaths {
     reads.pump();
     queuedWrites = writes.queued();
     busy = !writes.isIdle() || !reads.isIdle() || !registrar.isIdle() || handover.isUnderWay();
+    activity.update();
   }
 
   /** Called when this replica is the leader of the term and has applied everything that earlier terms committed. */
   void onLeading(long term) {
     writes.onLeading(term);
-    leases.onLeading();
+    leaseHandover.onLeading(term);
     expirer.restart();
     reads.release();
   }
 
   void onLeadershipLost() {
+    boolean planned = handover.isUnderWay();
     handover.onLeadershipLost();
     registrar.onLeadershipLost();
-    leases.onLeadershipLost();
+    leaseHandover.onLeadershipLost(planned);
     expirer.stop();
     txns.onLeadershipLost();
     writes.onLeadershipLost();
@@ -205,7 +223,7 @@ final class RequestPaths {
   void onRangeChanged() {
     if (context.term() != 0) {
       writes.onSplit();
-      leases.onRangeChanged();
+      leaseHandover.onRangeChanged();
       expirer.restart();
     }
     reads.release();
@@ -225,5 +243,6 @@ final class RequestPaths {
   /** Responds to calls with a pending proposal before the replica is closed. */
   void abandon() {
     writes.abandon();
+    activity.close();
   }
 }

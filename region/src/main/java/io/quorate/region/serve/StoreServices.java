@@ -30,6 +30,7 @@ import java.util.function.LongSupplier;
  * @param readRounds counts the reads that share a confirmation of leadership
  * @param throttle delays writes while compactions are behind
  * @param background limits background work while clients are active
+ * @param active the replicas that timers must visit
  */
 public record StoreServices(
     RegionHostConfig config,
@@ -47,7 +48,8 @@ public record StoreServices(
     SpaceGate space,
     BatchCounter readRounds,
     WriteThrottle throttle,
-    BackgroundBudget background) {
+    BackgroundBudget background,
+    ActiveRegions active) {
   /** Creates services with a new budget for background work. */
   public StoreServices(
       RegionHostConfig config,
@@ -81,7 +83,8 @@ public record StoreServices(
         space,
         readRounds,
         throttle,
-        new BackgroundBudget());
+        new BackgroundBudget(),
+        new ActiveRegions());
   }
 
   /** Creates services that never delay writes. */
@@ -116,6 +119,7 @@ public record StoreServices(
         space,
         readRounds,
         new WriteThrottle(),
-        new BackgroundBudget());
+        new BackgroundBudget(),
+        new ActiveRegions());
   }
 }

@@ -124,7 +124,7 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   private void scan() {
     long now = System.nanoTime();
     Set<Identity> seen = new HashSet<>();
-    for (RegionHost region : engine.led()) {
+    for (RegionHost region : engine.activeLeaders()) {
       for (LeaseRecord lease : region.revoking()) {
         Identity identity = new Identity(lease.id(), lease.grantRevision());
         seen.add(identity);

@@ -76,7 +76,7 @@ public final class LockReaperLoop implements AutoCloseable {
 
   private void scan(long now) {
     pausedUntil.values().removeIf(until -> now - until >= 0);
-    for (RegionHost region : engine.led()) {
+    for (RegionHost region : engine.activeLeaders()) {
       for (TxnLoop.Overdue one : region.txns().overdue(MAX_RUNNING)) {
         TransactionId id = new TransactionId(one.txn().toBytes(), one.start(), one.primary());
         if (running.size() < MAX_RUNNING && !pausedUntil.containsKey(id) && running.add(id)) {

@@ -126,6 +126,11 @@ public final class KeyExpirer {
     return ExpiryClock.millis(nanos) >= nextAt;
   }
 
+  /** Returns whether {@link #tick} will have work. Thread-safe. */
+  public boolean hasDeadline() {
+    return nextAt != ExpiryQueue.NEVER;
+  }
+
   public void tick() {
     if (work != null) {
       propose(work);

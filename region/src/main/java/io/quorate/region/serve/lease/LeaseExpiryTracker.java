@@ -4,6 +4,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.lease.LeaseConfig;
 import io.quorate.region.lease.LeaseRecord;
+import io.quorate.region.serve.lease.LeaseTimesMessage.Remaining;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -63,6 +64,8 @@ public final class LeaseExpiryTracker {
     long timerAt;
 
     boolean forgotten;
+    /** Whether the deadline is only an upper bound for that of the previous leader. */
+    boolean inherited;
 
     Entry(LeaseRecord lease, State state) {
       this.lease = lease;
@@ -109,7 +112,30 @@ public final class LeaseExpiryTracker {
    */
   public void inherit(LeaseRecord lease, long now) {
     if (!leases.containsKey(lease.id())) {
-      add(lease, now, config.grace().toMillis());
+      add(lease, now, config.grace().toMillis()).inherited = true;
+    }
+  }
+
+  /** Returns the times for the next leader. It omits a lease with a proposal in progress, which may still extend it. */
+  List<Remaining> remainingTimes(long now) {
+    return leases.values().stream()
+        .filter(entry -> entry.state != State.REVOKING && !entry.checkpointing)
+        .map(entry -> new Remaining(
+            entry.lease.id(),
+            entry.lease.grantRevision(),
+            Math.max(0, entry.deadline - lowerBound(now))))
+        .toList();
+  }
+
+  /** Gives an inherited lease the time that it had at the previous leader, unless it was renewed here. */
+  void shorten(Remaining time, long now) {
+    Entry entry = find(time.id(), time.grantRevision());
+    long deadline = ceil(now) + time.millis();
+    if (entry != null && entry.inherited && deadline < entry.deadline) {
+      entry.deadline = deadline;
+      if (entry.next() < entry.timerAt) {
+        schedule(entry);
+      }
     }
   }
 
@@ -128,7 +154,7 @@ public final class LeaseExpiryTracker {
     }
   }
 
-  private void add(LeaseRecord lease, long now, long grace) {
+  private Entry add(LeaseRecord lease, long now, long grace) {
     Entry entry = new Entry(lease, lease.revoking() ? State.REVOKING : State.LIVE);
     long seconds = lease.remaining() > 0 ? lease.remaining() : lease.ttl();
     entry.deadline = ceil(now) + 1000 * seconds + grace;
@@ -136,6 +162,7 @@ public final class LeaseExpiryTracker {
     entry.checkpointAt = nextCheckpoint(lease, ceil(now));
     leases.put(lease.id(), entry);
     schedule(entry);
+    return entry;
   }
 
   private long nextCheckpoint(LeaseRecord lease, long now) {
@@ -189,6 +216,7 @@ public final class LeaseExpiryTracker {
   }
 
   private void restart(Entry entry, long seconds, long now) {
+    entry.inherited = false;
     entry.deadline = ceil(now) + 1000 * seconds;
     entry.checkpointAt = nextCheckpoint(entry.lease, ceil(now));
     if (entry.next() < entry.timerAt) {

@@ -19,6 +19,7 @@ import io.quorate.region.serve.call.BackgroundTurns;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
+import io.quorate.region.serve.lease.LeaseTimesMessage.Remaining;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.wire.LeaseMessages;
 import java.util.ArrayList;
@@ -144,6 +145,22 @@ public final class LeaseLoop {
     revokers.values().forEach(calls -> calls.forEach(call -> call.fail(continues())));
     revokers.clear();
     settle();
+  }
+
+  List<Remaining> remainingTimes() {
+    return tracker == null ? List.of() : tracker.remainingTimes(context.now());
+  }
+
+  boolean owns(long id) {
+    return tracker != null && tracker.lease(id) != null;
+  }
+
+  void shorten(List<Remaining> times) {
+    LeaseExpiryTracker led = tracker;
+    if (led != null) {
+      times.forEach(time -> led.shorten(time, context.now()));
+      settle();
+    }
   }
 
   private static RegionError continues() {

@@ -23,6 +23,7 @@ public final class SharedLeaseContext {
   private final LeaseConfig config;
   private final LeaseQuota quota;
   private final ExpiryClock expiryClock = new ExpiryClock();
+  private final LeaseTimesExchange times = new LeaseTimesExchange();
   private volatile LeaseOwnerClient ownerClient = LeaseOwnerClient.NONE;
   private volatile Runnable reaper = () -> {};
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
@@ -70,6 +71,10 @@ public final class SharedLeaseContext {
   /** Returns the clock for keys with a time to live of their own. */
   public ExpiryClock expiryClock() {
     return expiryClock;
+  }
+
+  public LeaseTimesExchange times() {
+    return times;
   }
 
   public LeaseOwnerClient homes() {

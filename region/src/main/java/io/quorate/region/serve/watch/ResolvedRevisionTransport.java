@@ -227,6 +227,9 @@ public final class ResolvedRevisionTransport {
     for (ResolvedRevisionMessage.Entry revisions : message.revisions()) {
       regions
           .apply(revisions.region())
+          // An idle region repeats its revision. Only a watcher may be waiting for it.
+          .filter(host -> !host.resolver().newest().equals(revisions.resolvedRevision())
+              || host.watches().isUsed())
           .ifPresent(host -> host.resolver().onLeaderResolved(revisions.resolvedRevision()));
     }
     return true;

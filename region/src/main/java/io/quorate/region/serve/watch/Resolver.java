@@ -114,7 +114,7 @@ public final class Resolver {
     raft.sendCommitIndex(store.value());
   }
 
-  private boolean isWaiting() {
+  boolean isWaiting() {
     return awaitingApply.revision() > 0;
   }
 

@@ -52,6 +52,11 @@ public final class WatchAdmission {
     return resolver;
   }
 
+  /** Returns whether {@link #tick} may have work. Thread-safe. */
+  public boolean needsTicks() {
+    return resolver.isWaiting() || isUsed();
+  }
+
   /** Returns whether this replica has watchers. Thread-safe. */
   boolean isUsed() {
     return hub.isWatched();

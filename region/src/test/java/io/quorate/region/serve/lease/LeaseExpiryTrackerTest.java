@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.region.lease.KeyRanges;
 import io.quorate.region.lease.LeaseConfig;
 import io.quorate.region.lease.LeaseRecord;
+import io.quorate.region.serve.lease.LeaseTimesMessage.Remaining;
 import org.junit.jupiter.api.Test;
 
 /** Remaining time of a lease, from its grant until its keys are deleted. */
@@ -71,5 +72,35 @@ class LeaseExpiryTrackerTest {
     tracker.inherit(LEASE.ended(), 0);
 
     assertThat(tracker.secondsLeft(LEASE.id(), SECOND)).isZero();
+  }
+
+  @Test
+  void aLeaseEndsOnTimeAlthoughItsLeaderChangesEverySecond() {
+    tracker.learn(LEASE, 0);
+    LeaseExpiryTracker leader = tracker;
+    for (long now = SECOND; now < 10 * SECOND; now += SECOND) {
+      LeaseExpiryTracker next = new LeaseExpiryTracker(LeaseConfig.defaults(), now);
+      next.inherit(LEASE, now);
+      next.shorten(leader.remainingTimes(now).get(0), now);
+      leader = next;
+    }
+    assertThat(leader.step(10 * SECOND - 1, 100).expired()).isEmpty();
+    assertThat(leader.step(10 * SECOND, 100).expired()).containsExactly(LEASE);
+  }
+
+  @Test
+  void aLateHandoverShortensNeitherARenewedLeaseNorAnotherGrant() {
+    tracker.inherit(LEASE, 0);
+    tracker.shorten(new Remaining(LEASE.id(), LEASE.grantRevision() - 1, 0), 0);
+    assertThat(tracker.renew(LEASE.id(), SECOND)).isEqualTo(LeaseExpiryTracker.Renewal.RENEWED);
+    tracker.shorten(new Remaining(LEASE.id(), LEASE.grantRevision(), 0), SECOND);
+    assertThat(tracker.secondsLeft(LEASE.id(), SECOND)).isEqualTo(10);
+  }
+
+  @Test
+  void aLeaseThatMayBeHeldIsNotHandedOver() {
+    tracker.learn(LEASE, 0);
+    tracker.hold(LEASE.id(), 3600, SECOND);
+    assertThat(tracker.remainingTimes(SECOND)).isEmpty();
   }
 }
