@@ -42,6 +42,9 @@ public final class GcLoop implements AutoCloseable {
    */
   private static final int IDLE_TICK_FACTOR = 5;
 
+  /** An idle store checks about so many replicas per tick, by skipping ticks. A new target ends that at once. */
+  private static final int IDLE_REPLICAS_PER_TICK = 50;
+
   /** Compacts the files of regions on a thread of its own, one at a time. */
   public interface Compactor {
     /** Starts a compaction unless one is in progress. Returns whether it was started. */
@@ -87,6 +90,7 @@ public final class GcLoop implements AutoCloseable {
   private final Set<RegionId> served = new HashSet<>();
   private final IndexingTurns indexing = new IndexingTurns(toRewrite::add);
   private boolean indexes;
+  private int skippedTicks;
   private long written;
   private long removed;
   private double records;
@@ -136,15 +140,30 @@ public final class GcLoop implements AutoCloseable {
 
   private void tickOrLog() {
     try {
-      tick();
+      if (!skipsTick()) {
+        tick();
+      }
     } catch (RuntimeException | LinkageError e) {
       // The top of the thread: one bad look must not end all later ones, nor a method that the
       // database's bindings promise and do not have.
       failures.failed(e);
       passes.clear();
     }
-    boolean idle = !indexes && toRewrite.isEmpty() && progress.settled() == target.get();
-    again(limits.tick().toNanos() * (idle ? IDLE_TICK_FACTOR : 1));
+
+    again(limits.tick().toNanos() * (isIdle() ? IDLE_TICK_FACTOR : 1));
+  }
+
+  private boolean isIdle() {
+    return !indexes && toRewrite.isEmpty() && progress.settled() == target.get();
+  }
+
+  private boolean skipsTick() {
+    boolean skips = isIdle()
+        && progress.behind() == 0
+        && progress.uncleaned() == 0
+        && skippedTicks < clean.size() / IDLE_REPLICAS_PER_TICK;
+    skippedTicks = skips ? skippedTicks + 1 : 0;
+    return skips;
   }
 
   private void tick() {
