@@ -181,21 +181,16 @@ public final class JraftFields {
   }
 
   /** Makes jraft assume that the JVM has no signals. The field is static and final, so only {@code Unsafe} can clear it. */
-  static void disableSignals() {
+  static void disableSignals() throws ReflectiveOperationException {
     if (!SignalHelper.supportSignal()) {
       return;
     }
-    Class<?> type = type("sun.misc.Unsafe");
+    Class<?> type = Class.forName("sun.misc.Unsafe");
     Object unsafe = get(field(type, "theUnsafe", type), type);
-    try {
-      Object base = method(type, "staticFieldBase", Field.class).invoke(unsafe, SIGNAL_ACCESSOR);
-      Object offset =
-          method(type, "staticFieldOffset", Field.class).invoke(unsafe, SIGNAL_ACCESSOR);
-      method(type, "putObjectVolatile", Object.class, long.class, Object.class)
-          .invoke(unsafe, base, offset, null);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(SIGNAL_ACCESSOR + " is not accessible", e);
-    }
+    Object base = method(type, "staticFieldBase", Field.class).invoke(unsafe, SIGNAL_ACCESSOR);
+    Object offset = method(type, "staticFieldOffset", Field.class).invoke(unsafe, SIGNAL_ACCESSOR);
+    method(type, "putObjectVolatile", Object.class, long.class, Object.class)
+        .invoke(unsafe, base, offset, null);
   }
 
   private static Class<?> type(String name) {

@@ -1,9 +1,12 @@
 package io.quorate.raft.jraft;
 
 import io.quorate.raft.mailbox.DisruptorGuard;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks and applies the patches that affect jraft in the whole process. Thread-safe. */
 public final class JraftPatches {
+  private static final Logger LOG = LoggerFactory.getLogger(JraftPatches.class);
   private static final String BUFFERS_PER_THREAD = "jraft.max_collector_size_per_thread";
   private static final String OLD_MESSAGES_ACCEPTED =
       "com.google.protobuf.use_unsafe_pre22_gencode";
@@ -29,11 +32,21 @@ public final class JraftPatches {
     }
     DisruptorGuard.check();
     try {
-      // The first node would take SIGUSR2, with which the JVM suspends threads for Flight Recorder.
-      JraftFields.disableSignals();
+      keepSignal();
       JraftThreads.adopt();
     } catch (ExceptionInInitializerError e) {
       throw new IllegalStateException("unsupported version of jraft: " + e.getCause(), e);
+    }
+  }
+
+  /** The first node would take SIGUSR2, with which the JVM suspends threads for Flight Recorder. */
+  private static void keepSignal() {
+    try {
+      JraftFields.disableSignals();
+    } catch (ReflectiveOperationException | IllegalStateException e) {
+      LOG.warn(
+          "jraft takes SIGUSR2, do not use Flight Recorder in this process: cause={}",
+          String.valueOf(e.getCause() == null ? e : e.getCause()));
     }
   }
 }
