@@ -269,7 +269,11 @@ final class LeaderFinder {
               Status status = Status.fromThrowable(failure);
               round.failed(endpoint, factory.explain(status));
             } else {
-              round.onResponse(endpoint, response);
+              try {
+                round.onResponse(endpoint, response);
+              } catch (RuntimeException e) { // All requests to PD wait for the end of this round.
+                round.failed(endpoint, "invalid response: " + e.getMessage());
+              }
             }
           });
     });

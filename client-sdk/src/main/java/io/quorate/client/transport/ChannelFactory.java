@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.quorate.api.Internal;
+import io.quorate.model.HostNames;
 import io.quorate.model.PlacementTraffic;
 import java.util.List;
 import java.util.Set;
@@ -121,7 +122,7 @@ public final class ChannelFactory implements AutoCloseable {
 
   private NettyChannelBuilder overNetwork(Endpoint endpoint, EventLoop loop) {
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port(), credentials);
+        NettyChannelBuilder.forTarget(HostNames.target(endpoint.toString()), credentials);
     if (config.keepAlive().isZero()) {
       return threads.connect(builder, loop, null).directExecutor();
     }

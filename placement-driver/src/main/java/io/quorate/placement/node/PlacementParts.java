@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.model.HostNames;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.security.PeerNameInterceptor;
 import io.quorate.raft.transport.ChannelFactory;
@@ -134,7 +135,7 @@ public record PlacementParts(
         // With a fixed window, gRPC sends no pings to measure the bandwidth.
         address -> NettyServerBuilder.forAddress(address, listening)
             .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW),
-        hostPort -> NettyChannelBuilder.forTarget(hostPort, connecting)
+        hostPort -> NettyChannelBuilder.forTarget(HostNames.target(hostPort), connecting)
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveWithoutCalls(true)
             .flowControlWindow(PlacementTraffic.WINDOW_BYTES)

@@ -1,0 +1,53 @@
+package io.quorate.client.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Server;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses a separate process, because the JDK chooses its source of names only once. */
+class HostNamesTest {
+  @Test
+  void aNameWithAnUnderscoreIsResolved(@TempDir Path directory) throws Exception {
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 app_store_1\n");
+    Process process = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-Djdk.net.hosts.file=" + hosts,
+            "-cp",
+            System.getProperty("java.class.path"),
+            Connecting.class.getName(),
+            "app_store_1",
+            "app_store_2",
+            "no name")
+        .redirectErrorStream(true)
+        .start();
+    assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .contains("app_store_1: true", "app_store_2: false", "no name: false");
+  }
+
+  /** Prints for each name whether it leads to a server of this process. */
+  static final class Connecting {
+    private Connecting() {}
+
+    public static void main(String[] names) throws Exception {
+      Server server = TlsSamples.listen(InsecureServerCredentials.create());
+      try (ChannelFactory channels =
+          new ChannelFactory(TransportConfig.defaults().withKeepAlive(Duration.ZERO), "test")) {
+        for (String name : names) {
+          System.out.println(name + ": "
+              + TlsSamples.connects(
+                  channels.open(new Endpoint(name, server.getPort())).channel()));
+        }
+      } finally {
+        server.shutdownNow();
+      }
+    }
+  }
+}
