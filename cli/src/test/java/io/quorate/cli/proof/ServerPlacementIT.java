@@ -9,6 +9,7 @@ import io.quorate.cli.ServerLines;
 import io.quorate.cli.node.ServerNode;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.RecoveryClient;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.concurrent.Termination;
 import io.quorate.model.Bytes;
@@ -17,6 +18,8 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
 import io.quorate.proto.ChangeMemberResponse;
 import io.quorate.proto.MemberStatus;
+import io.quorate.proto.RebuildRequest;
+import io.quorate.proto.RebuildResponse;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
@@ -90,12 +93,29 @@ class ServerPlacementIT {
   }
 
   @Test
-  void singleServerThatHasGrownCreatesNoSecondClusterWithoutItsDisk() {
-    ServerNode first = server("a", 10, "");
+  void singleServerThatHasGrownCreatesNoSecondClusterWithoutItsData() throws Exception {
+    ServerNode first = server("a", 10, "--replicas=1");
     server("b", 20, "--join http://" + address(11));
-    write(client(20));
+    QuorateClient client = client(20);
+    write(client);
 
     first.close();
+    Files.move(directory.resolve("a/pd-1"), directory.resolve("lost"));
+    assertThatThrownBy(() -> server("a", 10, "")).hasMessageContaining("--rebuild");
+    ServerNode rebuilt = server("a", 10, "--replicas=1 --rebuild=r1");
+    RecoveryClient recovery = client.placement().recovery();
+    ConditionFactory retrying = await().atMost(TIMEOUT).ignoreExceptions();
+    retrying.until(
+        () -> recovery.rebuild(RebuildRequest.getDefaultInstance()).join().getStoresCount() == 2);
+    // The response to the request that finishes it may be lost.
+    retrying.until(() -> recovery
+        .rebuild(RebuildRequest.newBuilder().setFinish(true).build())
+        .thenApply(RebuildResponse::getFinished)
+        .exceptionally(failure -> failure.toString().contains("no rebuild is in progress"))
+        .join());
+    write(client);
+
+    rebuilt.close();
     assertThatThrownBy(() -> server("empty", 10, "")).hasMessageContaining("existing cluster");
     stopAll();
     assertThatThrownBy(() -> server("empty", 10, "")).hasMessageContaining("existing cluster");
