@@ -94,3 +94,10 @@ groups:
         annotations:
           summary: "The database of {{ $labels.instance }} reported an error in the background"
           action: "Read the log of the store. If the disk fails, replace the store: start one with an empty data directory on another disk."
+      - alert: QuorateNamespaceNearQuota
+        expr: quorate_namespace_quota_used > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The namespace {{ $labels.name }} has used {{ $value | humanizePercentage }} of its quota"
+          action: "Delete keys, or run 'quorate namespace set NAME --quota SIZE'. At the quota it refuses writes."

@@ -49,6 +49,8 @@ tests:
       - {series: 'quorate_request_memory_refusals_total{job="db",instance="s1"}', values: 0+5x120}
       - {series: 'quorate_transaction_lock_age_oldest_milliseconds{job="db",instance="s1"}', values: 90000x120}
       - {series: 'quorate_rocksdb_background_errors{job="db",instance="s1"}', values: 0x100 1x20}
+      - {series: 'quorate_namespace_quota_used{job="db",instance="pd1",name="shop"}', values: 0.9x120}
+      - {series: 'quorate_namespace_quota_used{job="db",instance="pd1",name="blog"}', values: 0.7x120}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 110m
@@ -66,6 +68,7 @@ tests:
           - {labels: '{alertname="QuorateRequestsRefused"}', value: 1}
           - {labels: '{alertname="QuorateOldLocks"}', value: 1}
           - {labels: '{alertname="QuorateStorageError"}', value: 1}
+          - {labels: '{alertname="QuorateNamespaceNearQuota"}', value: 1}
 
   - name: no placement driver can be scraped
     interval: 1m

@@ -4,6 +4,7 @@ import io.quorate.bench.BenchCommand;
 import io.quorate.cli.admin.CompactCommand;
 import io.quorate.cli.admin.InspectCommand;
 import io.quorate.cli.admin.LocksCommand;
+import io.quorate.cli.admin.NamespaceCommand;
 import io.quorate.cli.admin.OperatorCommand;
 import io.quorate.cli.admin.PdMemberCommands;
 import io.quorate.cli.admin.RecoverCommand;
@@ -63,6 +64,7 @@ final class Commands {
       Map.entry("pd", PdCommand.class),
       Map.entry("store", StoreCommand.class),
       Map.entry("gateway", GatewayCommand.class),
+      Map.entry("namespace", NamespaceCommand.class),
       Map.entry("region", RegionCommand.class),
       Map.entry("operator", OperatorCommand.class),
       Map.entry("scheduler", SchedulerCommand.class),

@@ -11,7 +11,7 @@ final class NotationOptions {
   private static final List<String> NAMES = List.of("--hex", "--tuple");
 
   private static final Pattern WITHOUT_KEYS = Pattern.compile(
-      "quorate ((pd|store|operator|scheduler|safepoint|user|auth) .*|status|compact|backup|archive|migrate"
+      "quorate ((pd|store|namespace|operator|scheduler|safepoint|user|auth) .*|status|compact|backup|archive|migrate"
           + "|recover pd|region (merge|move-peer|transfer-leader|why)|lease (grant|keep-alive|list|revoke)|role (add|delete|list))");
 
   private NotationOptions() {}
@@ -22,7 +22,10 @@ final class NotationOptions {
         && WITHOUT_KEYS.matcher(command.qualifiedName()).matches();
     // Files have no notation for tuples.
     boolean refused = option.longestName().equals("--tuple") && command.name().equals("import");
-    return !option.hidden() && !withoutEffect && !refused;
+    // These commands have the namespace as their parameter.
+    boolean replaced = option.longestName().equals("--namespace")
+        && command.qualifiedName().startsWith("quorate namespace ");
+    return !option.hidden() && !withoutEffect && !refused && !replaced;
   }
 
   /** Creates the help of a command. That changes the order of its options, so it must not be executed afterwards. */

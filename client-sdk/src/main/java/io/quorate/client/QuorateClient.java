@@ -29,13 +29,18 @@ import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Client of a Quorate cluster. It presents one keyspace and routes each request to the regions that hold the keys. One
@@ -58,17 +63,29 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   private final CallbackPool callbacks;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private QuorateClient(ClientConfig config) {
+  /** The client whose threads this one uses; null if it has its own. */
+  private final @Nullable QuorateClient parent;
+
+  private final Set<QuorateClient> children = ConcurrentHashMap.newKeySet();
+  private volatile boolean ownsParent;
+
+  private QuorateClient(
+      ClientConfig config, @Nullable QuorateClient parent, int namespace, boolean cleaner) {
+    this.parent = parent;
     this.config = config;
     long clientId = new SecureRandom().nextLong();
     // Validate the configuration before anything is opened that would have to be closed on failure.
     PlacementClientConfig placementConfig = ClientParts.placementConfig(config, clientId);
-    this.callbacks = CallbackPool.of(config);
-    this.channels = new ChannelFactory(config.transport(), "quorate-client-io");
+    this.callbacks = parent == null ? CallbackPool.of(config) : parent.callbacks;
+    this.channels = parent == null
+        ? new ChannelFactory(config.transport(), "quorate-client-io")
+        : new ChannelFactory(parent.channels, namespace, cleaner);
     this.placement = PlacementClient.connect(placementConfig, channels);
-    config
-        .credentials()
-        .ifPresent(proof -> channels.authenticate(ClientParts.tokens(proof, placement.auth())));
+    if (parent == null) {
+      config
+          .credentials()
+          .ifPresent(proof -> channels.authenticate(ClientParts.tokens(proof, placement.auth())));
+    }
     this.regions = new RegionClient(
         config, placement, channels, callbacks, new ClientMetrics(config.metrics()), clientId);
     this.leaseCalls =
@@ -82,8 +99,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
         config.commitSteps());
     this.operations =
         new OperationDispatcher(regions, transactions, placement.oracle(), callbacks, config);
-    this.regions.directory().startPush();
-    this.watches = new WatchClient(new WatchClient.Surroundings(
+    WatchClient.Surroundings ofWatches = new WatchClient.Surroundings(
         placement,
         channels,
         regions.directory(),
@@ -91,7 +107,9 @@ public final class QuorateClient implements KvClient, AutoCloseable {
         config.watch(),
         clientId,
         config.user(),
-        callbacks));
+        callbacks);
+    this.watches =
+        parent == null ? new WatchClient(ofWatches) : new WatchClient(ofWatches, parent.watches);
   }
 
   /**
@@ -107,7 +125,65 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   /** Creates a client with the given settings. */
   public static QuorateClient open(ClientConfig config) {
     LibraryVersions.require();
-    return new QuorateClient(config);
+    return new QuorateClient(config, null, NamespaceKeys.DEFAULT, false).withRegionPush();
+  }
+
+  /**
+   * Creates a client of a namespace. Blocks like {@link #namespace}.
+   *
+   * @param namespace empty: that of the user, without blocking
+   */
+  public static QuorateClient open(ClientConfig config, String namespace) {
+    QuorateClient parent = open(config);
+    if (namespace.isEmpty()) {
+      return parent;
+    }
+    try {
+      QuorateClient client = parent.namespace(namespace);
+      client.ownsParent = true;
+      return client;
+    } catch (RuntimeException e) {
+      parent.close();
+      throw e;
+    }
+  }
+
+  private QuorateClient withRegionPush() {
+    regions.directory().startPush();
+    return this;
+  }
+
+  /**
+   * Opens a client of a namespace, with the credentials and the threads of this one. It is closed with this one at the
+   * latest. Blocks until the placement driver has found the namespace. The user must be root of {@code default}, or a user of
+   * the namespace, named {@code NAMESPACE/USER}.
+   *
+   * @throws io.quorate.client.placement.PlacementException if the user has no such namespace
+   */
+  public QuorateClient namespace(String name) {
+    try {
+      return inNamespace(namespaces().show(name).join().getInfo().getId(), /* cleaner= */ false)
+          .withRegionPush();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /** Returns the administration of namespaces. */
+  public Namespaces namespaces() {
+    return parent == null ? new Namespaces(this, callbacks) : parent.namespaces();
+  }
+
+  /** Opens a client of a namespace without blocking. It finds changed regions only by lookups. */
+  QuorateClient inNamespace(int id, boolean cleaner) {
+    synchronized (children) {
+      if (isClosed()) {
+        throw RegionClient.closedNow();
+      }
+      QuorateClient child = new QuorateClient(config, this, id, cleaner);
+      children.add(child);
+      return child;
+    }
   }
 
   /** Returns the client of the placement driver. It is closed with this client. */
@@ -237,12 +313,23 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    List<QuorateClient> open;
+    synchronized (children) {
+      open = List.copyOf(children);
+    }
+    open.forEach(QuorateClient::close);
     watches.close();
     leases.close();
     regions.close();
     placement.close();
     channels.close();
-    callbacks.close();
+    if (parent == null) {
+      callbacks.close();
+    } else if (ownsParent) {
+      parent.close();
+    } else {
+      parent.children.remove(this);
+    }
   }
 
   /** Returns the result of the future, or fails after the request timeout. */

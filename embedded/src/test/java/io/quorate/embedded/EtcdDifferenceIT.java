@@ -11,6 +11,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.KVGrpc;
@@ -69,7 +70,18 @@ class EtcdDifferenceIT {
     assumeTrue(program.isPresent(), "no etcd here: install the package etcd-server to compare");
     etcd = EtcdProcess.start(program.get(), directory, FreePorts.take(2));
     cluster = EmbeddedCluster.builder().start();
-    ours = NettyChannelBuilder.forTarget(cluster.storeAddress(1)).usePlaintext().build();
+    String address = cluster.storeAddress(1);
+    if (Boolean.getBoolean("namespace")) {
+      int port = FreePorts.take(1).get(0);
+      cluster
+          .client()
+          .namespaces()
+          .create("shop", NamespaceSettings.newBuilder().setPort(port).build())
+          .join();
+      address = "127.0.0.1:" + port;
+    }
+    ours = NettyChannelBuilder.forTarget(address).usePlaintext().build();
+    NamespaceCluster.awaitServing(ours);
   }
 
   @AfterAll

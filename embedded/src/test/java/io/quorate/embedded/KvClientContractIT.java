@@ -131,7 +131,25 @@ class KvClientContractIT {
       SUBJECTS.add(new Subject("client, " + user + ", " + regions, client, "app/"));
       SUBJECTS.add(new Subject("view, " + user + ", " + regions, view, ""));
     }
+    if (splitKeys.length > 0) {
+      addNamespace(config, splitKeys);
+    }
     return config.withCredentials(Credentials.user("web", "secret"));
+  }
+
+  private static void addNamespace(ClientConfig config, String... splitKeys) throws ParseException {
+    QuorateClient operator =
+        QuorateClient.open(config.withCredentials(Credentials.user("root", "secret")));
+    OPEN.add(0, operator);
+    operator.namespaces().create("shop").join();
+    QuorateClient shop = operator.namespace("shop");
+    shop.blocking().putAll(Map.of(Bytes.utf8("app."), ONE, Bytes.utf8("app0"), ONE));
+    NamespaceCluster.split(shop, splitKeys);
+    Users.add(shop, "web", "READWRITE");
+    QuorateClient user =
+        QuorateClient.open(config.withCredentials(Credentials.user("shop/web", "secret")));
+    OPEN.add(0, user);
+    SUBJECTS.add(new Subject("client, web, namespace", user, "app/"));
   }
 
   @AfterAll

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -34,13 +35,20 @@ import io.quorate.gateway.lock.WaiterQueue;
 import io.quorate.gateway.maintenance.ClusterService;
 import io.quorate.gateway.maintenance.HealthService;
 import io.quorate.gateway.maintenance.MaintenanceService;
+import io.quorate.gateway.namespace.NamespaceRouter;
+import io.quorate.gateway.namespace.NamespaceSelector;
+import io.quorate.gateway.namespace.RateInterceptor;
 import io.quorate.gateway.watch.WatchService;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.Bytes;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.NamespaceInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,13 +70,15 @@ public final class EtcdGateway implements AutoCloseable {
   private static final int PAGE_KEYS = 8192;
 
   private final QuorateClient client;
-  private final List<ServerServiceDefinition> services;
-  private final Access access;
+  private final Surroundings context;
+  private final NamespaceSelector selector;
+  private final NamespaceRouter router;
+  private final List<ServerServiceDefinition> ofDefault;
+  private final Port shared;
   private final LeaderProbe leader;
   private final LongLivedCallInterceptor endless = new LongLivedCallInterceptor();
   private final FairGate gate = new FairGate();
-  private final Server inside;
-  private final ManagedChannel channel;
+
   private final EtcdPages pages;
   private final RequestMemory requestMemory;
 
@@ -79,13 +89,22 @@ public final class EtcdGateway implements AutoCloseable {
   private EtcdGateway(Surroundings context, QuorateClient client) {
     this.client = client;
     this.requestMemory = context.memory();
-    ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
-    this.access = new Access(client, context.key().isPresent());
-    WaiterQueue line = new WaiterQueue(client);
+    this.context = context;
     this.leader = new LeaderProbe(client);
+    this.selector = new NamespaceSelector(client.placement());
+    this.router = new NamespaceRouter(client, this::servicesOf);
+    this.ofDefault = servicesOf(NamespaceKeys.DEFAULT, client);
+    this.pages = new EtcdPages(client, context.trouble(), context.alarm(), context.metrics());
+    this.shared = new Port(0, pages);
+  }
+
+  private List<ServerServiceDefinition> servicesOf(int namespace, QuorateClient client) {
+    ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
+    Access access = new Access(client, context.key().isPresent());
+    WaiterQueue line = new WaiterQueue(client);
     MemoryGate memory = new MemoryGate(context.memory());
-    FairShareInterceptor turns =
-        new FairShareInterceptor(gate, Tenants.BY_USER_OR_CLIENT, ForkJoinPool.commonPool());
+    FairShareInterceptor turns = new FairShareInterceptor(
+        gate, Tenants.BY_USER_OR_CLIENT.in(namespace), ForkJoinPool.commonPool());
     Stream<ServerServiceDefinition> data = Stream.of(
         new KvService(client, headers, context.memory(), disk).definition(),
         new WatchService(client, headers, access, context.progressEvery(), context.memory(), disk)
@@ -99,29 +118,89 @@ public final class EtcdGateway implements AutoCloseable {
             new AuthService(client, headers, access),
             new HealthService(context.trouble()))
         .map(BindableService::bindService);
-    this.services = Stream.concat(data, others)
-        .map(service -> access.isOpen()
-            ? ServerInterceptors.interceptForward(service, memory, endless, leader, turns)
-            : ServerInterceptors.interceptForward(
-                service, memory, endless, leader, new AccessGate(access), turns))
-        .toList();
-    this.pages = new EtcdPages(client, context.trouble(), context.alarm(), context.metrics());
-    String name = InProcessServerBuilder.generateName();
-    // The superclass of this builder differs between versions of gRPC.
-    ServerBuilder<?> server = InProcessServerBuilder.forName(name).directExecutor();
-    services.forEach(server::addService);
-    context
-        .key()
-        .ifPresent(key -> server.intercept(Callers.proving(key, /* certificates= */ false)));
-    try {
-      this.inside = server.build().start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    List<ServerInterceptor> gates = new ArrayList<>(List.of(memory, endless, leader));
+    if (!access.isOpen()) {
+      gates.add(new AccessGate(access));
     }
-    this.channel = InProcessChannelBuilder.forName(name)
-        .directExecutor()
-        .maxInboundMessageSize(Integer.MAX_VALUE)
-        .build();
+    if (namespace != NamespaceKeys.DEFAULT) {
+      gates.add(new RateInterceptor(
+          () -> namespaces()
+              .find(namespace)
+              .map(info -> info.getSettings().getRate())
+              .orElse(0L),
+          context.memory().pool(Part.CALLS).limit() / 2));
+    }
+    gates.add(turns);
+    return Stream.concat(data, others)
+        .map(service -> ServerInterceptors.interceptForward(service, gates))
+        .toList();
+  }
+
+  /** The services of one listening port. Its JSON calls have a channel of their own, so no header can change their namespace. */
+  public final class Port implements AutoCloseable {
+    private final List<ServerServiceDefinition> services;
+    private final EtcdPages ownPages;
+    private final Server inside;
+    private final ManagedChannel channel;
+
+    private Port(int number, EtcdPages ownPages) {
+      this.ownPages = ownPages;
+      this.services = ofDefault.stream()
+          .map(service ->
+              ServerInterceptors.interceptForward(service, selector.ofEtcd(number), router))
+          .toList();
+      String name = InProcessServerBuilder.generateName();
+      // The superclass of this builder differs between versions of gRPC.
+      ServerBuilder<?> server = InProcessServerBuilder.forName(name).directExecutor();
+      services.forEach(server::addService);
+      context
+          .key()
+          .ifPresent(key -> server.intercept(Callers.proving(key, /* certificates= */ false)));
+      try {
+        this.inside = server.build().start();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      this.channel = InProcessChannelBuilder.forName(name)
+          .directExecutor()
+          .maxInboundMessageSize(Integer.MAX_VALUE)
+          .build();
+    }
+
+    public List<ServerServiceDefinition> services() {
+      return services;
+    }
+
+    /** Creates the handler of an HTTP/1.1 connection. */
+    public HttpConnection http() {
+      return new HttpConnection(channel, ownPages, requestMemory);
+    }
+
+    @Override
+    public void close() {
+      channel.shutdownNow();
+      inside.shutdownNow();
+    }
+  }
+
+  /** Opens the services for the port of a namespace. It shows no metrics, which concern all namespaces. */
+  public Port openPort(int number) {
+    Supplier<String> alarm =
+        () -> namespaces().onPort(number).filter(NamespaceInfo::getNoSpace).isPresent()
+            ? NO_SPACE_ALARM
+            : "";
+    return new Port(
+        number, new EtcdPages(client, context.trouble(), Optional.of(alarm), Optional.empty()));
+  }
+
+  /** Returns the namespaces as of the last response of PD's oracle. */
+  public NamespaceTable namespaces() {
+    return client.placement().oracle().namespaces();
+  }
+
+  /** Ends the streams of dropped namespaces, and frees their services. Blocks. */
+  public void closeDroppedNamespaces() {
+    router.closeDropped(namespaces());
   }
 
   /**
@@ -182,12 +261,12 @@ public final class EtcdGateway implements AutoCloseable {
 
   /** Returns the services for the client port. */
   public List<ServerServiceDefinition> services() {
-    return services;
+    return shared.services;
   }
 
   /** Creates the handler of an HTTP/1.1 connection on the client port. */
   public HttpConnection http() {
-    return http(channel);
+    return shared.http();
   }
 
   /** Creates the handler of an HTTP/1.1 connection whose requests go to other services than these. */
@@ -197,7 +276,7 @@ public final class EtcdGateway implements AutoCloseable {
 
   /** Returns a channel to these services, within the process. */
   public Channel inside() {
-    return channel;
+    return shared.channel;
   }
 
   /**
@@ -237,8 +316,7 @@ public final class EtcdGateway implements AutoCloseable {
   public void close() {
     leader.close();
     client.close();
-    channel.shutdownNow();
-    inside.shutdownNow();
+    shared.close();
     disk.shutdown();
   }
 }

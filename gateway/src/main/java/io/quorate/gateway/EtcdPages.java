@@ -88,7 +88,7 @@ final class EtcdPages implements HttpPages {
         .map(own -> CompletableFuture.completedFuture(own.get()))
         .orElseGet(() -> client
             .placement()
-            .listStores()
+            .stores()
             .orTimeout(HEALTH_WAIT.toMillis(), TimeUnit.MILLISECONDS)
             .handle((stores, failure) ->
                 failure == null && !Alarms.of(stores).isEmpty() ? EtcdGateway.NO_SPACE_ALARM : ""));

@@ -2,6 +2,7 @@ package io.quorate.admission;
 
 import io.quorate.api.Internal;
 import io.quorate.auth.Principal;
+import io.quorate.namespace.NamespaceKeys;
 
 /**
  * Chooses the unit of fairness. Implementations are thread-safe.
@@ -21,4 +22,10 @@ public interface Tenants {
    * @param client id of an SDK client, or the address of a connection
    */
   String of(Principal caller, String client);
+
+  /** Returns the shares in a namespace. All clients of another one than {@code default} have one share. */
+  default Tenants in(int namespace) {
+    String name = "namespace " + namespace;
+    return namespace == NamespaceKeys.DEFAULT ? this : (caller, client) -> name;
+  }
 }

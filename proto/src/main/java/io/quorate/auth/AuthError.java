@@ -29,7 +29,9 @@ public enum AuthError {
   NOT_ENABLED(Status.FAILED_PRECONDITION, "authentication is not enabled"),
   INVALID_TOKEN(Status.UNAUTHENTICATED, "invalid auth token"),
   INVALID_MANAGEMENT(Status.INVALID_ARGUMENT, "invalid auth management"),
-  TOO_MANY_REQUESTS(Status.RESOURCE_EXHAUSTED, "too many requests");
+  TOO_MANY_REQUESTS(Status.RESOURCE_EXHAUSTED, "too many requests"),
+  /** Not an error of etcd. */
+  NAMESPACE_NOT_FOUND(Status.FAILED_PRECONDITION, "namespace not found");
 
   @SuppressWarnings("ImmutableEnumChecker") // Status is immutable.
   private final Status status;
@@ -48,7 +50,7 @@ public enum AuthError {
 
   /** Returns the error in a message if it means that the caller has no or wrong credentials, so that retries are useless. */
   public static Optional<AuthError> ofLogin(@Nullable String message) {
-    return Stream.of(USER_EMPTY, AUTH_FAILED)
+    return Stream.of(USER_EMPTY, AUTH_FAILED, NAMESPACE_NOT_FOUND)
         .filter(error -> message != null && message.contains(error.text()))
         .findFirst();
   }

@@ -51,6 +51,11 @@ public final class Callers {
     return principal == null ? Principal.ANONYMOUS : principal;
   }
 
+  /** Returns the current context with another caller. */
+  public static Context contextOf(Principal caller) {
+    return Context.current().withValue(PRINCIPAL, caller);
+  }
+
   /** Returns the wall clock in seconds since 1970. */
   public static long now() {
     return System.currentTimeMillis() / MILLIS;

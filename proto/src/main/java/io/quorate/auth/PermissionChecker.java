@@ -41,7 +41,7 @@ public final class PermissionChecker {
    * disabled.
    */
   public Optional<AuthError> refusal(Principal principal) {
-    if (!image.enabled() || principal.isSystem()) {
+    if (isUnchecked(principal)) {
       return Optional.empty();
     }
     if (principal.kind() == Principal.Kind.ANONYMOUS) {
@@ -53,9 +53,7 @@ public final class PermissionChecker {
     User user = image.users().get(principal.name());
     if (user == null) {
       return Optional.of(
-          principal.since() == Long.MAX_VALUE
-              ? AuthError.PERMISSION_DENIED
-              : AuthError.INVALID_TOKEN);
+          principal.isCertified() ? AuthError.PERMISSION_DENIED : AuthError.INVALID_TOKEN);
     }
     return principal.since() < user.since()
         ? Optional.of(AuthError.INVALID_TOKEN)
@@ -111,11 +109,16 @@ public final class PermissionChecker {
 
   /** Returns whether the principal has all permissions. Only for principals that {@link #refusal} does not reject. */
   private boolean isRoot(Principal principal) {
-    if (!image.enabled() || principal.isSystem()) {
+    if (isUnchecked(principal)) {
       return true;
     }
     User user = image.users().get(principal.name());
     return user != null && user.isRoot();
+  }
+
+  /** A user who selects a namespace by name is always checked: that port is open to the users of all namespaces. */
+  private boolean isUnchecked(Principal principal) {
+    return principal.isSystem() || (!image.enabled() && principal.namespace() == 0);
   }
 
   private Reach reach(String name) {

@@ -8,11 +8,17 @@ import io.quorate.api.Internal;
  * @param kind the type of caller
  * @param name user name; empty for other kinds
  * @param since auth revision at which the user was authenticated; a password that is set later invalidates it
+ * @param namespace id of the namespace that has the user
  *
  * @hidden
  */
 @Internal
-public record Principal(Kind kind, String name, long since) {
+public record Principal(Kind kind, String name, long since, int namespace) {
+  /** Creates a caller of the namespace {@code default}. */
+  public Principal(Kind kind, String name, long since) {
+    this(kind, name, since, 0);
+  }
+
   /** The types of caller. */
   public enum Kind {
     /** A process of the cluster, which has the cluster key. */
@@ -40,5 +46,14 @@ public record Principal(Kind kind, String name, long since) {
 
   public boolean isSystem() {
     return kind == Kind.SYSTEM;
+  }
+
+  public boolean isCertified() {
+    return since == Long.MAX_VALUE;
+  }
+
+  /** Returns the caller with this name in a namespace. */
+  public Principal in(int id) {
+    return new Principal(kind, name, since, id);
   }
 }

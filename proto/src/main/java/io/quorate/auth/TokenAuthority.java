@@ -142,6 +142,9 @@ public final class TokenAuthority {
     claims.addProperty("revision", user.since());
     claims.addProperty("exp", now() + ttl.toSeconds());
     claims.addProperty("ttl", ttl.toSeconds());
+    if (user.namespace() != 0) {
+      claims.addProperty("namespace", user.namespace());
+    }
     return key.seal(claims);
   }
 
@@ -161,11 +164,13 @@ public final class TokenAuthority {
             ? Verdict.of(Principal.SYSTEM)
             : new Verdict(Principal.UNPROVEN, Optional.of(statement()));
       }
-      case USER ->
-        Verdict.of(
-            isUsable(token, claims)
-                ? Principal.user(text(claims, "username"), number(claims, "revision"))
-                : Principal.UNPROVEN);
+      case USER -> {
+        Principal user = isUsable(token, claims)
+            ? Principal.user(text(claims, "username"), number(claims, "revision"))
+            : Principal.UNPROVEN;
+        // An expired token keeps its namespace, so that its calls never reach `default`.
+        yield Verdict.of(user.in((int) number(claims, "namespace")));
+      }
       default -> Verdict.of(Principal.UNPROVEN);
     };
   }

@@ -64,6 +64,9 @@ public final class Protocol {
   /** Feature level from which a deleted range gets its tombstones in short steps, which may begin at any of its keys. */
   public static final int SHORT_DELETION_STEPS = 9;
 
+  /** Feature level from which the cluster can have namespaces and quotas. */
+  public static final int NAMESPACES = 10;
+
   /** Feature level from which a write may exceed {@link #MAX_REQUEST_BYTES}. Older builds may be unable to receive its log entry. */
   public static final int LARGE_REQUESTS = 10;
 

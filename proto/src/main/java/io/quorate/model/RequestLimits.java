@@ -58,4 +58,9 @@ public record RequestLimits(int bytes, int txnOperations) {
   public static int featureLevel(int bytes) {
     return bytes > DEFAULT.bytes ? Protocol.LARGE_REQUESTS : Protocol.FEATURE_LEVEL;
   }
+
+  /** Returns the limits for a request whose keys have received the prefix of a namespace after its size was checked. */
+  public RequestLimits withRoomForPrefixes() {
+    return new RequestLimits(bytes + (2 << 20), txnOperations);
+  }
 }

@@ -33,13 +33,17 @@ public class QuorateAutoConfiguration implements EnvironmentAware {
   /** The addresses if they are given as a list, which the properties cannot hold. */
   private @Nullable String listedPlacement;
 
+  /** {@code quorate.namespace}, which the released record of properties cannot gain. */
+  private String namespace = "";
+
   @Override
   public void setEnvironment(Environment environment) {
     tlsDisabled =
         !Binder.get(environment).bind("quorate.tls.enabled", Boolean.class).orElse(true);
+    namespace = Binder.get(environment).bind("quorate.namespace", String.class).orElse("");
     listedPlacement = PlacementCondition.addresses(environment).orElse(null);
   }
-  /** Connects with the first request. */
+  /** Connects with the first request, or at once to find a namespace. */
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   public QuorateClient quorateClient(
@@ -54,7 +58,7 @@ public class QuorateAutoConfiguration implements EnvironmentAware {
     for (ClientConfigCustomizer customizer : customizers.orderedStream().toList()) {
       config = customizer.apply(config);
     }
-    return QuorateClient.open(config);
+    return QuorateClient.open(config, namespace);
   }
 
   private ClientConfig config(QuorateProperties properties) {

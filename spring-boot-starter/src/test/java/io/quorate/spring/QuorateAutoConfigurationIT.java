@@ -104,6 +104,17 @@ class QuorateAutoConfigurationIT {
   }
 
   @Test
+  void theClientMayBeThatOfANamespace(QuorateClient operator) {
+    Bytes key = Bytes.utf8("in shop");
+    operator.namespaces().create("shop").join();
+    application
+        .withPropertyValues("quorate.namespace=shop")
+        .run(context -> context.getBean(QuorateClient.class).blocking().put(key, key));
+    assertThat(operator.namespace("shop").blocking().get(key)).isPresent();
+    assertThat(operator.blocking().get(key)).isEmpty();
+  }
+
+  @Test
   void nothingIsMadeWithoutAnAddress() {
     application
         .withPropertyValues("quorate.placement=false")

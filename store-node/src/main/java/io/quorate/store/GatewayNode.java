@@ -1,7 +1,6 @@
 package io.quorate.store;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
@@ -19,12 +18,12 @@ import io.quorate.model.HostPort;
 import io.quorate.store.listen.AuthInterceptors;
 import io.quorate.store.listen.GrpcMetrics;
 import io.quorate.store.listen.ListenerHost;
+import io.quorate.store.listen.NamespacePorts;
 import io.quorate.store.listen.NetworkBytes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +42,7 @@ public final class GatewayNode implements AutoCloseable {
   private final IoThreads io;
   private final ListenerHost clients;
   private final EtcdGateway gateway;
+  private final NamespacePorts namespacePorts;
   private final String address;
   private final Optional<ForwardingHost> forwarding;
 
@@ -155,9 +155,7 @@ public final class GatewayNode implements AutoCloseable {
     try {
       address =
           setup.advertise().orElse(setup.listen().withPort(clients.port())).toString();
-      Optional<Supplier<String>> scrape = metrics instanceof PrometheusMeterRegistry registry
-          ? Optional.of(registry::scrape)
-          : Optional.empty();
+
       RequestMemory memory = setup.memory();
       StoreMetrics.bind(metrics, memory);
       ClientConfig cluster =
@@ -173,7 +171,7 @@ public final class GatewayNode implements AutoCloseable {
               setup.key(),
               setup.progressEvery(),
               () -> "",
-              scrape,
+              StoreMetrics.scrape(metrics),
               Optional.empty(),
               memory));
     } catch (RuntimeException e) {
@@ -194,6 +192,8 @@ public final class GatewayNode implements AutoCloseable {
         .forEach(clients::serve);
     clients.onStop(gateway::endStreams);
     http.serve(() -> forwarding.map(to -> gateway.http(to.inside())).orElseGet(gateway::http));
+    namespacePorts = new NamespacePorts(gateway, new GrpcMetrics(metrics), clients);
+    namespacePorts.poll();
     LOG.info("gateway started: address={}", address);
   }
 
@@ -232,6 +232,7 @@ public final class GatewayNode implements AutoCloseable {
   public void close() {
     forwarding.ifPresent(ForwardingHost::close);
     clients.close(CLOSE_GRACE);
+    namespacePorts.close();
     gateway.close();
     io.close();
     LOG.info("gateway stopped: address={}", address);

@@ -3,6 +3,7 @@ package io.quorate.store;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.gateway.EtcdGateway;
@@ -17,6 +18,7 @@ import io.quorate.store.serve.FairShareMetrics;
 import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.WatchService;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Registers the metrics that belong to no single component of the store. Owner: {@link StoreNode}. Thread-safe. */
@@ -186,5 +188,12 @@ final class StoreMetrics {
             "quorate.lease." + name, engine, store -> store.leases().counted(what))
         .description(words + ", in lease owner regions led by this store")
         .register(registry);
+  }
+
+  /** Returns the source of the page {@code /metrics}, if the registry has one. */
+  static Optional<Supplier<String>> scrape(MeterRegistry metrics) {
+    return metrics instanceof PrometheusMeterRegistry registry
+        ? Optional.of(registry::scrape)
+        : Optional.empty();
   }
 }

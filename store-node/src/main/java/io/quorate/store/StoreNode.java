@@ -3,11 +3,9 @@ package io.quorate.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.admission.Tenants;
 import io.quorate.api.Api;
 import io.quorate.client.ClientConfig;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.transport.ChannelFactory;
@@ -17,6 +15,7 @@ import io.quorate.gateway.EtcdGateway;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.Spool;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DataLossException;
 import io.quorate.raft.storage.DiskSpaceLoop;
@@ -27,8 +26,6 @@ import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionListener;
-import io.quorate.store.background.LeaseReaperLoop;
-import io.quorate.store.background.LockReaperLoop;
 import io.quorate.store.background.SplitLoop;
 import io.quorate.store.health.IsolationLoop;
 import io.quorate.store.health.LeadershipHandoverLoop;
@@ -55,10 +52,8 @@ import io.quorate.store.serve.WatchService;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,6 +83,7 @@ public final class StoreNode implements AutoCloseable {
   private final StoreEngine engine;
   private final EngineDispatch dispatch;
   private final AccessGuard guard;
+  private final StoreNamespaces namespaces;
   private final StoreService exchange;
   private final WatchService watches;
   private final InProcessStoreServer own;
@@ -172,12 +168,18 @@ public final class StoreNode implements AutoCloseable {
         dispatch,
         config.key().map(key -> new AuthView(placement, System::nanoTime)),
         DataAudit.of(config.requestLog()));
+    namespaces = new StoreNamespaces(dispatch, guard, placement, space.gate(), memory, this::self);
     EnvelopeCheck envelopes = new EnvelopeCheck(identity);
     exchange = new StoreService(
-        envelopes, guard, config.limits(), memory, processors::isBusy, Tenants.BY_USER_OR_CLIENT);
-    watches = new WatchService(envelopes, guard, engine::connect);
+        envelopes,
+        namespaces.guards()::guard,
+        config.limits(),
+        memory,
+        processors::isBusy,
+        Tenants.BY_USER_OR_CLIENT);
+    watches = new WatchService(envelopes, namespaces.guards()::watches);
     own = new InProcessStoreServer(
-        config.key(), List.of(exchange, watches), ports.clients().placement());
+        config.key(), namespaces.selecting(exchange, watches), ports.clients().placement());
     opened.push(own);
     StoreMetrics.bind(metrics, engine, exchange, watches);
     heartbeatLoop = startServing(addresses, reporter, metrics, opened);
@@ -270,11 +272,15 @@ public final class StoreNode implements AutoCloseable {
         addresses,
         space,
         recovery,
-        new CommitLatency(metrics).andThen(dispatch::addTo).andThen(tenants::addTo),
+        new CommitLatency(metrics)
+            .andThen(dispatch::addTo)
+            .andThen(tenants::addTo)
+            .andThen(namespaces::addTo),
         processors,
         response -> {
           space.setFullStores(response.getFullStoresList());
           engine.history().target(response.getFloor());
+          namespaces.onHeartbeat(response);
           orders[0].take(response.getOrdersList());
         },
         this::stopIfClusterKeyIsMissing);
@@ -288,23 +294,18 @@ public final class StoreNode implements AutoCloseable {
         heartbeats::sendFullHeartbeat);
     opened.push(heartbeats);
     opened.push(splits);
-    LeaseReaperLoop leases = new LeaseReaperLoop(engine, () -> QuorateClient.open(self()));
-    opened.push(leases);
-    LockReaperLoop locks = new LockReaperLoop(engine, leases::client);
-    opened.push(locks);
+    namespaces.loops().forEach(opened::push);
     opened.push(orders[0]);
     reporter.reportTo(heartbeats);
     engine.start();
     tenants.include("sdk", exchange.gate());
-    ports.clients().serve(exchange);
-    ports.clients().serve(watches);
+    namespaces.selecting(exchange, watches).forEach(ports.clients()::serve);
     serveEtcd(metrics, opened);
     heartbeats.start(placement);
     StoreMetrics.bindEtcdNames(metrics, engine, heartbeats, space);
     space.follow(engine, heartbeats::wake);
     splits.start();
-    leases.start();
-    locks.start();
+    namespaces.start();
     return heartbeats;
   }
 
@@ -321,9 +322,7 @@ public final class StoreNode implements AutoCloseable {
   }
 
   private void serveEtcd(MeterRegistry metrics, Deque<AutoCloseable> opened) {
-    Optional<Supplier<String>> scrape = metrics instanceof PrometheusMeterRegistry registry
-        ? Optional.of(registry::scrape)
-        : Optional.empty();
+
     EtcdGateway gateway = EtcdGateway.open(
         self(),
         new EtcdGateway.Surroundings(
@@ -332,19 +331,20 @@ public final class StoreNode implements AutoCloseable {
             config.key(),
             config.watchProgress(),
             this::failedParts,
-            scrape,
+            StoreMetrics.scrape(metrics),
             Optional.of(space::alarm),
             memory));
     opened.push(gateway);
     tenants.include("etcd", gateway.gate());
     StoreMetrics.bind(metrics, gateway);
     StoreMetrics.bind(metrics, memory);
-    guard.start(gateway.client(), engine, memory);
+    guard.start(NamespaceKeys.DEFAULT, gateway.client(), engine, memory);
     gateway.services().stream()
         .map(new GrpcMetrics(metrics)::observe)
         .forEach(ports.clients()::serve);
     ports.clients().onStop(gateway::endStreams);
     ports.http().serve(gateway::http);
+    opened.push(namespaces.listen(gateway, new GrpcMetrics(metrics), ports.clients()));
   }
 
   /** Returns the configuration of the store's own client, which it uses for requests to other regions. */

@@ -31,6 +31,6 @@ final class RegionListCommand implements Callable<Integer> {
 
   /** Returns all regions, read page by page. */
   static List<Located> all(PlacementClient placement) {
-    return placement.listRegions().join();
+    return placement.listAllRegions().join();
   }
 }

@@ -87,6 +87,7 @@ public final class ArchiveCommand implements Callable<Integer> {
     FileStorage target = storage.open(to);
     int parallel = transfer.parallel();
     return cluster.withClient(client -> {
+      cluster.requireNamespaceChosen(client, "and run one archive for each");
       Archive.of(client, target)
           .name(name)
           .baseEvery(baseEvery)

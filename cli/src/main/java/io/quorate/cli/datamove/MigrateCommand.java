@@ -99,7 +99,9 @@ public final class MigrateCommand implements Callable<Integer> {
       cluster.withClient(client -> client.delete(gateway).join());
       return ExitCode.OK;
     }
-    return cluster.withClient(finish ? this::finish : this::migrate);
+    return finish || from == null
+        ? cluster.withClient(finish ? this::finish : this::migrate)
+        : cluster.withNewNamespace(this::migrate);
   }
 
   private int finish(QuorateClient client) {
@@ -139,7 +141,8 @@ public final class MigrateCommand implements Callable<Integer> {
           .run();
       err.println("This cluster continues after revision " + last + " of etcd.");
       err.println("To keep a way back, copy its changes into the old cluster:");
-      err.println("  quorate mirror --to-etcd " + from + " --from-revision " + last);
+      err.println("  quorate mirror --to-etcd " + from + " --from-revision " + last
+          + (cluster.namespace().isEmpty() ? "" : " --namespace " + cluster.namespace()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

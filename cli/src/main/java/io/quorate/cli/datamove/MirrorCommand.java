@@ -69,6 +69,13 @@ public final class MirrorCommand implements Callable<Integer> {
   private String toUser = "";
 
   @Option(
+      names = "--to-namespace",
+      paramLabel = "NAME",
+      defaultValue = "",
+      description = "Namespace in the target cluster. Default: that of --to-user.")
+  private String toNamespace = "";
+
+  @Option(
       names = "--into-prefix",
       paramLabel = "KEY",
       description = "Replace the prefix by this one in the target.")
@@ -112,6 +119,9 @@ public final class MirrorCommand implements Callable<Integer> {
     Bytes from = cluster.bytes(prefix);
     Bytes replaced = into == null ? from : cluster.bytes(into);
     return cluster.withClient(source -> {
+      if (from.isEmpty()) {
+        cluster.requireNamespaceChosen(source, "and run one mirror for each");
+      }
       if (target.toEtcd != null) {
         try (EtcdClient to = etcd.open(target.toEtcd)) {
           return run(Mirror.of(source, to).prefix(from, replaced));
@@ -120,6 +130,7 @@ public final class MirrorCommand implements Callable<Integer> {
       return cluster.withClient(
           String.valueOf(target.to),
           toUser,
+          toNamespace,
           to -> run(Mirror.of(source, to).prefix(from, replaced)));
     });
   }

@@ -4,9 +4,12 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.Restore;
 import io.quorate.datamove.archive.ArchiveSource;
 import io.quorate.datamove.backup.BackupSource;
+import io.quorate.datamove.backup.BackupStore;
+import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
@@ -15,6 +18,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Restores a backup into a new cluster. Keys keep their revisions, versions and leases, users their passwords. New revisions start above them.",
       "No client may write to the cluster during the restore.",
+      "--namespace restores into a namespace, which is created if it is missing. The others keep serving.",
       "--prefix restores some keys into a cluster that is in use. They get new revisions."
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -91,6 +96,18 @@ public final class RestoreCommand implements Callable<Integer> {
           "Time to live of the leases in a snapshot of an older version, which does not record it. Default: 10m.")
   private Duration leaseTtl = SnapshotSource.UNKNOWN_LEASE_TTL;
 
+  @Option(
+      names = "--replace",
+      description =
+          "With --namespace: restore beside the namespace, then drop it and take its place.")
+  private boolean replace;
+
+  @Option(
+      names = "--all-namespaces",
+      description =
+          "Restore what 'backup --all-namespaces' wrote, with the settings of each namespace.")
+  private boolean all;
+
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
@@ -102,10 +119,33 @@ public final class RestoreCommand implements Callable<Integer> {
     if (intoPrefix != null && prefix == null) {
       throw new IllegalArgumentException("--into-prefix needs --prefix");
     }
+    if (replace && (cluster.namespace().isEmpty() || prefix != null)) {
+      throw new IllegalArgumentException(
+          "--replace needs --namespace, and cannot be used with --prefix");
+    }
     int parallel = transfer.parallel();
+    if (all) {
+      return restoreAll(parallel);
+    }
     try (BackupSource source = from.archive().map(this::openArchive).orElseGet(this::openBackup)) {
       return restore(source, parallel);
     }
+  }
+
+  private int restoreAll(int parallel) {
+    if (replace || prefix != null || revision != 0 || time != null) {
+      throw new IllegalArgumentException(
+          "--all-namespaces cannot be used with --replace, --prefix, --to-revision or --to-time");
+    }
+    FileStorage backup = from.allNamespaces()
+        .orElseThrow(() -> new BackupException(from + " is no complete backup of all namespaces"));
+    Map<String, Restore.Result> each = cluster.withOperator(client -> new NamespaceCopies(client)
+        .restoreAll(
+            backup,
+            (target, folder) ->
+                prepare(BackupStore.open(folder), target, parallel).run()));
+    output.print(each, out -> each.forEach((name, one) -> out.println(name + ": " + text(one))));
+    return ExitCode.OK;
   }
 
   private BackupSource openArchive(FileStorage archive) {
@@ -160,16 +200,22 @@ public final class RestoreCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
 
-    Restore.Result restored =
-        cluster.withClient(client -> prepare(source, client, parallel).run());
+    Function<QuorateClient, Restore.Result> restore =
+        client -> prepare(source, client, parallel).run();
+    Restore.Result restored = replace
+        ? cluster.withOperator(client ->
+            new NamespaceCopies(client).replace(cluster.namespace(), resume, withoutAuth, restore))
+        : cluster.withNewNamespace(restore);
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("revision", restored.revision());
     json.put("keys", restored.keys());
     json.put("leases", restored.leases());
-    output.print(
-        json,
-        out -> out.println("restored " + restored.keys() + " keys and " + restored.leases()
-            + " leases of revision " + restored.revision()));
+    output.print(json, out -> out.println(text(restored)));
     return ExitCode.OK;
+  }
+
+  private static String text(Restore.Result restored) {
+    return "restored " + restored.keys() + " keys and " + restored.leases() + " leases of revision "
+        + restored.revision();
   }
 }

@@ -6,6 +6,7 @@ import io.quorate.datamove.archive.ArchiveSource;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.EtcdSnapshotSource;
+import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import java.io.IOException;
@@ -37,6 +38,13 @@ final class SourceOptions {
   @Mixin
   private StorageOptions storage = new StorageOptions();
 
+  /** Returns the place if it contains a backup of all namespaces. */
+  Optional<FileStorage> allNamespaces() {
+    return Files.isRegularFile(path)
+        ? Optional.empty()
+        : Optional.of(storage.open(path)).filter(NamespaceCopies::isBackupOfAll);
+  }
+
   /** Returns the place if it contains an archive. */
   Optional<FileStorage> archive() {
     return Files.isRegularFile(path)
@@ -51,6 +59,10 @@ final class SourceOptions {
    */
   BackupSource open(Duration unknownLeaseTtl) {
     if (!Files.isRegularFile(path)) {
+      if (allNamespaces().isPresent()) {
+        throw new BackupException(path
+            + " has all namespaces: give the folder of one, or restore it with --all-namespaces");
+      }
       return BackupStore.open(storage.open(path));
     }
     byte[] start = start();

@@ -22,6 +22,7 @@ import java.util.function.Function;
  * @param engine further limits of the store
  * @param placements returns the configuration of a PD member for its directory, without its id and group
  * @param tokenTtl how long a user's token stays valid after its last use
+ * @param backendQuota quota of the namespace {@code default} in bytes; 0: none
  */
 public record ServerConfig(
     Path dataDir,
@@ -32,7 +33,8 @@ public record ServerConfig(
     Function<List<Endpoint>, StoreConfig> stores,
     StoreEngineConfig engine,
     Function<Path, PlacementConfig> placements,
-    Duration tokenTtl) {
+    Duration tokenTtl,
+    long backendQuota) {
   /** Reports invalid options before the server writes or waits for anything. */
   public ServerConfig {
     var unusedStore = stores.apply(List.of(Endpoint.parse(cluster.self())));

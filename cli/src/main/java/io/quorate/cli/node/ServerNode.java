@@ -150,7 +150,8 @@ public final class ServerNode implements AutoCloseable {
         .withChannels(ports::openToMember)
         .withCertificates(
             storeConfig.security().clients().map(ListenerTls::namesUsers).orElse(false))
-        .withTokenTtl(config.tokenTtl());
+        .withTokenTtl(config.tokenTtl())
+        .withBackendQuota(config.backendQuota());
     String clientAddress =
         storeConfig.addresses().advertisedClient().orElseThrow().toString();
     PlacementNode node = PlacementNode.start(

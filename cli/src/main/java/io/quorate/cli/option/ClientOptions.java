@@ -16,6 +16,7 @@ import io.quorate.client.json.TupleText;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementException;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.time.Duration;
@@ -60,6 +61,14 @@ public final class ClientOptions {
           "User name, if authentication is enabled. Without a password, QUORATE_PASSWORD is used, else the command prompts for it. Default: QUORATE_USER.")
   private String user = "";
 
+  @Option(
+      names = "--namespace",
+      paramLabel = "NAME",
+      defaultValue = "${env:QUORATE_NAMESPACE:-}",
+      description =
+          "Namespace, for root of 'default'. Its own users select it by --user NAMESPACE/NAME. Default: QUORATE_NAMESPACE.")
+  private String namespace = "";
+
   @Mixin
   private ClientTlsOptions tls = new ClientTlsOptions();
 
@@ -76,11 +85,42 @@ public final class ClientOptions {
 
   /** Runs a function with a client of the cluster. */
   public <T> T withClient(Function<QuorateClient, T> work) {
-    return withClient(pd, user, work);
+    return withClient(pd, user, namespace, work);
+  }
+
+  /** Returns the selected namespace; empty if it is that of the user. */
+  public String namespace() {
+    return namespace;
+  }
+
+  /** Runs a function with a client of the user's own namespace, whichever is selected. */
+  public <T> T withOperator(Function<QuorateClient, T> work) {
+    return withClient(pd, user, "", work);
+  }
+
+  /** Runs a function with a client of the selected namespace, which is created if it does not exist. */
+  public <T> T withNewNamespace(Function<QuorateClient, T> work) {
+    return withOperator(client -> namespace.isEmpty()
+        ? work.apply(client)
+        : new NamespaceCopies(client).fill(namespace, work));
+  }
+
+  /**
+   * Refuses a copy of the cluster that would leave namespaces out.
+   *
+   * @param advice ends the message
+   */
+  public void requireNamespaceChosen(QuorateClient client, String advice) {
+    if (namespace.isEmpty() && client.namespaces().list().join().size() > 1) {
+      throw new IllegalArgumentException(
+          "the cluster has several namespaces: choose one with --namespace, such as 'default', "
+              + advice);
+    }
   }
 
   /** Runs the work with a client of another cluster, with the same timeouts and certificates. */
-  public <T> T withClient(String pd, String user, Function<QuorateClient, T> work) {
+  public <T> T withClient(
+      String pd, String user, String namespace, Function<QuorateClient, T> work) {
     TransportConfig transport = tls.transport();
     if (transport.tls().isEmpty() && pd.contains("https://")) {
       throw new IllegalArgumentException("'" + pd + "' requires TLS: set --cacert");
@@ -91,7 +131,7 @@ public final class ClientOptions {
     ClientConfig config = user.isEmpty()
         ? anonymous
         : anonymous.withCredentials(Credentials.user(Passwords.name(user), Passwords.of(user)));
-    try (QuorateClient client = QuorateClient.open(config)) {
+    try (QuorateClient client = QuorateClient.open(config, namespace)) {
       return work.apply(client);
     } catch (RuntimeException e) {
       Failure failure = Failure.of(e);

@@ -136,7 +136,8 @@ public final class PdRunCommand implements Callable<Integer> {
                         PlacementParts.of(listening, connecting, registry, shared)
                             .withCertificates(certificates)
                             .withPeerNames(peerNames)
-                            .withTokenTtl(placement.tokenTtl()),
+                            .withTokenTtl(placement.tokenTtl())
+                            .withBackendQuota(placement.backendQuota()),
                         FoundingGuard.DELAY),
                     PlacementNode::failure,
                     PlacementNode::trouble,

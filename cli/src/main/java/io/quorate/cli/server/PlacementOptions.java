@@ -1,8 +1,10 @@
 package io.quorate.cli.server;
 
+import io.quorate.cli.text.Quantities;
 import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.placement.node.PlacementConfig;
 import java.time.Duration;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -17,11 +19,24 @@ final class PlacementOptions {
           "Validity of a user's token after its last use. Default: ${DEFAULT-VALUE}, as in etcd.")
   private Duration authTokenTtl = Duration.ZERO;
 
+  @Option(
+      names = "--quota-backend-bytes",
+      paramLabel = "SIZE",
+      defaultValue = "0",
+      converter = Quota.class,
+      description =
+          "Size of the live keys and values of the namespace 'default' from which writes are refused with NOSPACE. Default: no limit.")
+  private long backendQuota;
+
   @Mixin
   private RetentionOptions retention = new RetentionOptions();
 
   @Mixin
   private ShapeOptions shape = new ShapeOptions();
+
+  long backendQuota() {
+    return backendQuota;
+  }
 
   Duration tokenTtl() {
     return authTokenTtl;
@@ -40,5 +55,13 @@ final class PlacementOptions {
         .withTracer(ConfiguredTracer.get())
         .withTimings(raft.electionTimeout(), config.tick())
         .withBootstrap(bootstrapStores, shape.shape().keys(), shape.shape().replicas());
+  }
+
+  /** As in etcd, a negative number means no quota. */
+  static final class Quota implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      return text.matches("-\\d+") ? 0 : Quantities.bytes(text);
+    }
   }
 }

@@ -149,7 +149,8 @@ public final class ServerRunCommand implements Callable<Integer> {
         stores,
         store.engine(),
         placements,
-        placement.tokenTtl());
+        placement.tokenTtl(),
+        placement.backendQuota());
   }
 
   private StoreConfig storeConfig(List<Endpoint> pd) {

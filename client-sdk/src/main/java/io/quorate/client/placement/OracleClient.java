@@ -2,6 +2,7 @@ package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
 import io.quorate.auth.AuthError;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.OracleRequest;
 import io.quorate.proto.OracleResponse;
 import io.quorate.proto.PlacementError;
@@ -46,6 +47,8 @@ public final class OracleClient {
   private final AtomicInteger pending = new AtomicInteger();
   private final AtomicLong seen = new AtomicLong();
   private volatile OracleState newest = OracleState.NONE;
+  private volatile NamespaceTable namespaces = NamespaceTable.EMPTY;
+  private volatile boolean withNamespaces;
   private final Runnable wake = this::wake;
   private volatile Executor sends = Runnable::run;
   private volatile Executor responses = Runnable::run;
@@ -134,6 +137,16 @@ public final class OracleClient {
     return newest;
   }
 
+  /** Makes the responses to all later requests update {@link #namespaces}. Only for processes of the cluster. */
+  public void followNamespaces() {
+    withNamespaces = true;
+  }
+
+  /** Returns the namespaces, at least as of every completed request. Sends no request. */
+  public NamespaceTable namespaces() {
+    return namespaces;
+  }
+
   /** Records a revision from another source. PD's revision must be at or above it. */
   public void observe(long revision) {
     if (revision > seen.get()) {
@@ -212,8 +225,9 @@ public final class OracleClient {
 
   private void sendBatch() {
     long known = seen.get();
-    OracleRequest.Builder request =
-        OracleRequest.newBuilder().setEnvelope(finder.identity().envelope());
+    OracleRequest.Builder request = OracleRequest.newBuilder()
+        .setEnvelope(finder.identity().envelope())
+        .setWithNamespaces(withNamespaces);
     OracleBatch batch = new OracleBatch(known, System.nanoTime());
     if (!currentWaiters.isEmpty()) {
       batch.currentId = ++lastRequestId;
@@ -252,6 +266,9 @@ public final class OracleClient {
       return;
     }
     highestTerm = response.getTerm();
+    if (response.hasNamespaces()) {
+      namespaces = namespaces.with(response.getNamespaces());
+    }
     for (RevisionResponse reply : response.getAnswersList()) {
       if (!accept(response, reply)) {
         stream.restart("revision " + reply.getRevision() + " is older than one already known");

@@ -67,6 +67,7 @@ public final class PlacementClient implements AutoCloseable {
   private final OracleClient oracle;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile RequestLimits knownLimits = RequestLimits.DEFAULT;
+  private volatile long keyspaceId;
 
   // Confined to the loop.
   private final Set<LeaderCall<?, ?>> open = new HashSet<>();
@@ -127,6 +128,15 @@ public final class PlacementClient implements AutoCloseable {
     return new AuthClient(new EnvelopeCaller());
   }
 
+  /**
+   * Returns the client for namespaces.
+   *
+   * @hidden
+   */
+  public NamespaceClient namespaces() {
+    return new NamespaceClient(new EnvelopeCaller());
+  }
+
   /** Sends requests with the current envelope. */
   private final class EnvelopeCaller implements AdminClient.LeaderCaller {
     @Override
@@ -142,6 +152,19 @@ public final class PlacementClient implements AutoCloseable {
   /** Returns the id of the cluster, from the configuration or the first response; 0 while unknown. */
   public long clusterId() {
     return finder.identity().clusterId();
+  }
+
+  /**
+   * Returns what identifies the client's namespace among those of all clusters. For {@code default} it is the cluster id.
+   *
+   * @hidden
+   */
+  public CompletableFuture<Long> keyspaceId() {
+    return keyspaceId != 0
+        ? CompletableFuture.completedFuture(keyspaceId)
+        : stores()
+            .thenApply(
+                own -> keyspaceId = clusterId() + own.getNamespace().getInfo().getId());
   }
 
   /** Sets the store identity that is sent with every later message. */
@@ -222,19 +245,30 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Returns the region with the id; the listing is empty if it does not exist. */
   public CompletableFuture<RegionListing> lookup(RegionId region) {
-    return lookup(LookupRegionsRequest.newBuilder().setRegionId(region.value()).setLimit(1));
+    return lookup(LookupRegionsRequest.newBuilder()
+        .setRegionId(region.value())
+        .setAllNamespaces(true)
+        .setLimit(1));
   }
 
   /** Returns all regions in key order, read page by page. */
   public CompletableFuture<List<Located>> listRegions() {
-    return listRegions(Bytes.EMPTY, new ArrayList<>());
+    return listRegions(false, Bytes.EMPTY, new ArrayList<>());
   }
 
-  private CompletableFuture<List<Located>> listRegions(Bytes from, List<Located> before) {
-    return lookup(KeyRange.of(from, Bytes.EMPTY), 0).thenCompose(page -> {
+  /** Same as {@link #listRegions}, but an operator in {@code default} also receives those of the other namespaces. */
+  public CompletableFuture<List<Located>> listAllRegions() {
+    return listRegions(true, Bytes.EMPTY, new ArrayList<>());
+  }
+
+  private CompletableFuture<List<Located>> listRegions(
+      boolean all, Bytes from, List<Located> before) {
+    LookupRegionsRequest.Builder rest =
+        LookupRegionsRequest.newBuilder().setRange(Wire.range(KeyRange.of(from, Bytes.EMPTY)));
+    return lookup(rest.setAllNamespaces(all)).thenCompose(page -> {
       before.addAll(page.regions());
       return page.more() && !page.regions().isEmpty()
-          ? listRegions(before.get(before.size() - 1).region().range().end(), before)
+          ? listRegions(all, before.get(before.size() - 1).region().range().end(), before)
           : CompletableFuture.completedFuture(before);
     });
   }
@@ -249,7 +283,12 @@ public final class PlacementClient implements AutoCloseable {
     return stores().thenApply(ListStoresResponse::getMemberDisksList);
   }
 
-  private CompletableFuture<ListStoresResponse> stores() {
+  /**
+   * Returns the stores with the size and the alarm of the client's namespace.
+   *
+   * @hidden
+   */
+  public CompletableFuture<ListStoresResponse> stores() {
     return request(
         PlacementServiceGrpc.getListStoresMethod(),
         () -> ListStoresRequest.newBuilder()
@@ -392,11 +431,7 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   private CompletableFuture<RegionListing> lookup(LookupRegionsRequest.Builder request) {
-    return send(request)
-        .thenApply(response -> new RegionListing(
-            response.getRegionsList().stream().map(Located::of).toList(),
-            response.getStoresList().stream().map(Wire::store).toList(),
-            response.getMore()));
+    return send(request).thenApply(RegionListing::of);
   }
 
   private <Q, A> CompletableFuture<A> request(

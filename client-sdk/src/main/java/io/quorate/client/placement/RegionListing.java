@@ -2,6 +2,8 @@ package io.quorate.client.placement;
 
 import io.quorate.api.Api;
 import io.quorate.model.StoreDescriptor;
+import io.quorate.model.Wire;
+import io.quorate.proto.LookupRegionsResponse;
 import java.util.List;
 
 /**
@@ -16,5 +18,12 @@ public record RegionListing(List<Located> regions, List<StoreDescriptor> stores,
   public RegionListing {
     regions = List.copyOf(regions);
     stores = List.copyOf(stores);
+  }
+
+  static RegionListing of(LookupRegionsResponse response) {
+    return new RegionListing(
+        response.getRegionsList().stream().map(Located::of).toList(),
+        response.getStoresList().stream().map(Wire::store).toList(),
+        response.getMore());
   }
 }

@@ -4,13 +4,16 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.api.Internal;
 import io.quorate.model.HostNames;
 import io.quorate.model.PlacementTraffic;
+import io.quorate.namespace.Selection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +39,7 @@ public final class ChannelFactory implements AutoCloseable {
   private final TransportConfig config;
   private final ChannelCredentials credentials;
   private final IoThreads threads;
+  private final Metadata headers = new Metadata();
   private volatile @Nullable CallTokens tokens;
   private final boolean peer;
   private final Set<ManagedChannel> opened = ConcurrentHashMap.newKeySet();
@@ -66,6 +70,19 @@ public final class ChannelFactory implements AutoCloseable {
   /** Returns whether {@link #ofPeer} has created this factory. */
   public boolean isPeer() {
     return peer;
+  }
+
+  /** Creates a factory whose calls select a namespace. It uses the loops and the tokens of a parent, which must outlive it. */
+  public ChannelFactory(ChannelFactory parent, int namespace, boolean cleaner) {
+    this.config = parent.config.withShared(parent.threads);
+    this.credentials = parent.credentials;
+    this.threads = parent.threads;
+    this.tokens = parent.tokens;
+    this.peer = parent.peer;
+    headers.put(Selection.HEADER, Integer.toString(namespace));
+    if (cleaner) {
+      headers.put(Selection.CLEANER, "true");
+    }
   }
 
   /** Sets the tokens for all later calls. Called once, before the first call that needs a token. */
@@ -101,7 +118,9 @@ public final class ChannelFactory implements AutoCloseable {
         .<ManagedChannelBuilder<?>>map(own -> own.channels().get().executor(eventLoop))
         .orElseGet(() -> overNetwork(endpoint, eventLoop).flowControlWindow(windowBytes));
     ManagedChannel channel = builder
-        .intercept(new TokenCalls(() -> tokens, eventLoop))
+        .intercept(
+            new TokenCalls(() -> tokens, eventLoop),
+            MetadataUtils.newAttachHeadersInterceptor(headers))
         .intercept(interceptors)
         .disableRetry()
         .maxInboundMessageSize(config.maxMessageBytes())

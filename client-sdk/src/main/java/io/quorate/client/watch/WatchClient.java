@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +69,21 @@ public final class WatchClient implements AutoCloseable {
   private boolean stepping;
   private boolean ticking;
   /** Size of the undelivered updates of all watches in bytes. */
-  private long bufferedBytes;
+  private final AtomicLong bufferedBytes;
 
   private boolean closed;
 
   public WatchClient(Surroundings context) {
+    this(context, new AtomicLong());
+  }
+
+  /** Creates a client whose watches share the limit of buffered bytes with those of another one. */
+  public WatchClient(Surroundings context, WatchClient other) {
+    this(context, other.bufferedBytes);
+  }
+
+  private WatchClient(Surroundings context, AtomicLong bufferedBytes) {
+    this.bufferedBytes = bufferedBytes;
     this.context = context;
     this.loop = context.channels().loop();
   }
@@ -240,12 +251,11 @@ public final class WatchClient implements AutoCloseable {
    * @param change change of its buffered bytes since the last call
    */
   long bufferLimit(long change) {
-    bufferedBytes += change;
-    return limits().bufferLimit(bufferedBytes, sessions.size());
+    return limits().bufferLimit(bufferedBytes.addAndGet(change), sessions.size());
   }
 
   void forget(WatchSession session, long keptByIt) {
-    bufferedBytes -= keptByIt;
+    bufferedBytes.addAndGet(-keptByIt);
     sessions.remove(session);
     touched.remove(session);
     endTurn(session);

@@ -7,6 +7,7 @@ import io.quorate.console.access.SessionTokens;
 import io.quorate.console.http.ApiHandler;
 import io.quorate.console.http.ApiRequest;
 import io.quorate.console.http.ApiResponse;
+import io.quorate.console.json.NamespaceJson;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +81,14 @@ public final class ConsoleApi implements ApiHandler {
         route("POST", "/regions/{region}/merge", regions::merge),
         route("POST", "/regions/{region}/transfer-leader", regions::transferLeader),
         route("POST", "/regions/{region}/move-peer", regions::movePeer),
+        route(
+            "GET",
+            "/namespaces",
+            (request, client) -> Map.of(
+                "namespaces",
+                client.namespaces().list().join().stream()
+                    .map(NamespaceJson::of)
+                    .toList())),
         route("GET", "/keys", keys::browse),
         route("GET", "/key", keys::get),
         route("GET", "/key/history", keys::history),

@@ -32,7 +32,7 @@ final class OverviewService {
     CompletableFuture<List<StoreStatus>> stores = placement.listStores();
     CompletableFuture<List<MemberDisk>> disks = placement.listMemberDisks();
     CompletableFuture<List<Located>> regions =
-        ready ? placement.listRegions() : CompletableFuture.completedFuture(List.of());
+        ready ? placement.listAllRegions() : CompletableFuture.completedFuture(List.of());
     OracleState oracle = ready ? placement.oracle().current().join() : OracleState.NONE;
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("cluster", String.format("%016x", members.getEnvelope().getClusterId()));
@@ -78,7 +78,7 @@ final class OverviewService {
         .filter(status -> status.getStore().getStoreId() == id)
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("store " + id + " is unknown"));
-    Map<String, Object> json = withLoad(store, placement.listRegions().join());
+    Map<String, Object> json = withLoad(store, placement.listAllRegions().join());
     Permitted.put(json, "why", placement.admin().why(new StoreId(id)));
     return json;
   }

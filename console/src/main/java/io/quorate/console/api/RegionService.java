@@ -23,7 +23,7 @@ final class RegionService {
   Object list(QuorateClient client) {
     return Map.of(
         "regions",
-        client.placement().listRegions().join().stream().map(RegionJson::row).toList());
+        client.placement().listAllRegions().join().stream().map(RegionJson::row).toList());
   }
 
   /** One region with what PD plans for it. What the user may not see is left out. */

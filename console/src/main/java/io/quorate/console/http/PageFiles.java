@@ -33,6 +33,7 @@ public final class PageFiles {
       "keys.js",
       "leases.js",
       "login.js",
+      "namespaces.js",
       "overview.js",
       "region.js",
       "regions.js",

@@ -11,6 +11,7 @@ import * as region from './region.js';
 import * as store from './store.js';
 import * as keys from './keys.js';
 import * as leases from './leases.js';
+import * as namespaces from './namespaces.js';
 
 const PAGES = [
   { path: 'overview', title: 'Overview', page: overview },
@@ -18,6 +19,7 @@ const PAGES = [
   { path: 'regions', title: 'Regions', page: regions },
   { path: 'keys', title: 'Keys', page: keys },
   { path: 'leases', title: 'Leases and locks', page: leases },
+  { path: 'namespaces', title: 'Namespaces', page: namespaces },
 ];
 const DETAILS = new Map([['regions', region], ['stores', store]]);
 const THEME = 'quorate.theme';

@@ -98,7 +98,7 @@ final class ArchiveSink implements BufferedChangeSink {
 
   /** A restored cluster continues above the revisions of the archive. Another one must not be mixed with it. */
   private long start(Optional<Long> last, long newest) {
-    String cluster = Long.toHexString(client.base().placement().clusterId());
+    String cluster = Long.toHexString(client.base().placement().keyspaceId().join());
     List<ArchiveStore.Base> all = store.bases();
     if (all.isEmpty() || all.get(all.size() - 1).manifest().clusterId().equals(cluster)) {
       return skip ? newest : last.orElse(newest);

@@ -116,6 +116,8 @@ public final class BackupLoop {
           retries.join(() -> LeaseListing.read(client.leases(), barrier.revision()));
       Optional<AuthImage> auth = auth();
       List<KeyRange> parts = parts();
+      long keyspace = retries.join(client.base().placement()::keyspaceId);
+      reportOtherNamespaces(keyspace);
       listener.onWriting();
       List<Callable<Manifest.BackupFile>> jobs = new ArrayList<>();
       for (int i = 0; i < parts.size(); i++) {
@@ -136,7 +138,7 @@ public final class BackupLoop {
       }
       Manifest manifest = new Manifest(
           auth.isPresent() ? Manifest.FORMAT_WITH_AUTH : Manifest.FORMAT,
-          Long.toHexString(client.base().placement().clusterId()),
+          Long.toHexString(keyspace),
           barrier.revision(),
           System.currentTimeMillis(),
           keys.get(),
@@ -146,6 +148,17 @@ public final class BackupLoop {
           files);
       store.finish(manifest);
       return new Taken(barrier.revision(), keys.get(), leases.size(), bytes.get(), parts.size());
+    }
+  }
+
+  /** An archive or a program may have started before the first namespace was created. */
+  private void reportOtherNamespaces(long keyspace) {
+    if (client.prefix().isEmpty() && keyspace == client.base().placement().clusterId()) {
+      int others = retries.join(() -> client.base().namespaces().list()).size() - 1;
+      if (others > 0) {
+        progress.accept(
+            "this backup has only the namespace default, not the " + others + " others");
+      }
     }
   }
 

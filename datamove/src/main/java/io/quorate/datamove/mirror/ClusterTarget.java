@@ -67,7 +67,7 @@ public final class ClusterTarget implements MirrorTarget {
   public long cluster() {
     // The id is known from the first response on.
     var unused = client.placement().oracle().current().join();
-    return client.placement().clusterId();
+    return client.placement().keyspaceId().join();
   }
 
   @Override

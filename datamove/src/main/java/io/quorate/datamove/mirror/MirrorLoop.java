@@ -92,7 +92,7 @@ public final class MirrorLoop {
   public void run() throws InterruptedException {
     try (MirrorTarget to = target) {
       boolean closedSource = new AuthTarget(source).isEnabled();
-      long cluster = source.placement().clusterId();
+      long cluster = source.placement().keyspaceId().join();
       MirrorSink sink = new MirrorSink(to, settings, cluster);
       requireDistinct(cluster);
       // Before the lock: a process with other options must not wait as a standby.

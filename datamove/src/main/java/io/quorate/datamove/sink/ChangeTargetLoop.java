@@ -87,7 +87,7 @@ public final class ChangeTargetLoop {
   private FeedPlan plan() throws InterruptedException {
     List<KeyRange> parts =
         ChangeParts.split(feed.range(), client.placement().listRegions().join(), parallel);
-    FeedPlan fresh = new FeedPlan(client.placement().clusterId(), feed.range(), parts);
+    FeedPlan fresh = new FeedPlan(client.placement().keyspaceId().join(), feed.range(), parts);
     try {
       FeedPlan plan = target.plan(fresh);
       if (plan.parts().size() != parallel) {

@@ -30,11 +30,13 @@ enum Feature {
   CRASHES,
   PD_RESTARTS,
   CORRUPT_FILES,
-  FAILING_WRITES;
+  FAILING_WRITES,
+  /** The run has a namespace of its own, beside {@link Neighbours}. */
+  NAMESPACES;
 
-  static Set<Feature> draw(Random random) {
+  static Set<Feature> draw(long seed, Random random) {
     Set<Feature> on = EnumSet.allOf(Feature.class);
-    on.removeIf(feature -> random.nextInt(5) < 2);
+    on.removeIf(feature -> feature == NAMESPACES ? seed % 2 != 0 : random.nextInt(5) < 2);
     return on;
   }
 }

@@ -9,22 +9,28 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.RegionSpread;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.embedded.FreePorts;
+import io.quorate.model.Bytes;
 import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
 import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
+import io.quorate.proto.NamespaceSettings;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 
 /** The cluster of one run, with limits that the seed draws from tiny to default. Thread-safe. */
 final class ModelCluster implements AutoCloseable {
@@ -35,6 +41,11 @@ final class ModelCluster implements AutoCloseable {
   private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Map<Integer, QuorateClient> nearClients = new ConcurrentHashMap<>();
   private final QuorateClient client;
+
+  /** Name and port of the run's namespace; empty and 0 for {@code default}. */
+  private final String namespace;
+
+  private final int port;
   private final Queue<MeterRegistry> meters = new ConcurrentLinkedQueue<>();
   private final RequestLimits limits;
   private volatile HistoryLimits history;
@@ -80,7 +91,32 @@ final class ModelCluster implements AutoCloseable {
                 .withWalBypassAfterBytes(bypassBytes)
                 .withWriteBufferBytes(bufferBytes, bufferBytes / 4)));
     this.processes = EngineLimits.draw(builder, limits.txnOperations(), random).start();
-    this.client = processes.client();
+    this.namespace = features.contains(Feature.NAMESPACES) ? "model" : "";
+    this.port = namespace.isEmpty() ? 0 : FreePorts.take(1).get(0);
+    this.client = namespace.isEmpty() ? processes.client() : createNamespace();
+  }
+
+  /** Creates the namespace with the split keys of {@code default}. */
+  private QuorateClient createNamespace() {
+    ClientConfig patient =
+        ClientConfig.of(processes.pdAddresses()).withTimeouts(Run.TIMEOUT, Duration.ofSeconds(10));
+    try (QuorateClient operator = QuorateClient.open(patient)) {
+      List<Bytes> keys = operator.placement().listRegions().join().stream()
+          .skip(1)
+          .map(located -> located.region().range().start())
+          .toList();
+      operator
+          .namespaces()
+          .create(namespace, NamespaceSettings.newBuilder().setPort(port).build())
+          .join();
+      QuorateClient own = operator.namespace(namespace);
+      Run.eventually("the namespace is split").until(() -> {
+        new RegionSpread(own.placement()).splitAt(keys);
+        return own.placement().listRegions().join().size() > keys.size();
+      });
+    }
+    IntStream.rangeClosed(1, STORES).forEach(this::clientNear);
+    return processes.client().namespace(namespace);
   }
 
   private static HistoryLimits shortRetention(Random random) {
@@ -116,7 +152,8 @@ final class ModelCluster implements AutoCloseable {
   QuorateClient clientNear(int store) {
     return nearClients.computeIfAbsent(
         store,
-        id -> QuorateClient.open(ClientConfig.of(processes.pdAddresses()).withNearStore(id)));
+        id -> QuorateClient.open(
+            ClientConfig.of(processes.pdAddresses()).withNearStore(id), namespace));
   }
 
   /** Returns a channel to etcd's API of the store. */
@@ -124,7 +161,8 @@ final class ModelCluster implements AutoCloseable {
     return channels.computeIfAbsent(
         store,
         id -> Grpc.newChannelBuilder(
-                processes.storeAddress(id), InsecureChannelCredentials.create())
+                port == 0 ? processes.storeAddress(id) : "127.0.0.1:" + port,
+                InsecureChannelCredentials.create())
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .build());
   }

@@ -10,6 +10,7 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.backup.BackupException;
+import io.quorate.client.placement.PlacementException;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.datamove.Background;
 import io.quorate.model.Bytes;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -40,6 +42,7 @@ final class Scenario {
   private final BlockingClient client;
   private final ChangeLog log;
   private final Copies copies;
+  private final Optional<Neighbours> neighbours;
   private long compacted;
 
   private Scenario(Run run, Random random, ChangeLog log, Copies copies) {
@@ -49,13 +52,15 @@ final class Scenario {
     this.client = run.cluster().client().blocking();
     this.log = log;
     this.copies = copies;
+    this.neighbours =
+        run.has(Feature.NAMESPACES) ? Optional.of(new Neighbours(run)) : Optional.empty();
     this.compacted = run.firstRevision();
   }
 
   static void run(long seed, Path directory, Coverage coverage) {
     // The first numbers of Random are alike for neighbouring seeds.
     Random random = new Random(new SplittableRandom(seed).nextLong());
-    Set<Feature> features = Feature.draw(random);
+    Set<Feature> features = Feature.draw(seed, random);
     Origin origin = List.of(Origin.values()).get(random.nextInt(Origin.values().length));
     History history = new History();
     try (ModelCluster cluster = new ModelCluster(directory.resolve("cluster"), features, random)) {
@@ -114,6 +119,7 @@ final class Scenario {
     copies.end();
     collectGarbage(end);
     observeViews(end);
+    neighbours.ifPresent(Neighbours::assertUnchanged);
     long last = touch();
     IntStream.rangeClosed(1, ModelCluster.STORES).forEach(run.cluster()::assertHealthy);
     return last;
@@ -147,6 +153,9 @@ final class Scenario {
         if (run.has(Feature.RETENTION) && log.revision() > 0) {
           attempt(() -> hold(run.cluster().client(), WATCH_BARRIER, log.revision()));
         }
+        if (round % 3 == 1 && neighbours.isPresent()) {
+          attempt(neighbours.get()::disturb);
+        }
         if (!actions.isEmpty()) {
           attempt(actions.get(random.nextInt(actions.size())));
         }
@@ -161,7 +170,7 @@ final class Scenario {
   private void attempt(Background.Task action) throws Exception {
     try {
       action.run();
-    } catch (QuorateException | BackupException | CompletionException e) {
+    } catch (QuorateException | BackupException | PlacementException | CompletionException e) {
       run.history().note("failed: " + e.getMessage());
     }
   }
@@ -244,7 +253,10 @@ final class Scenario {
     for (int store = 1; store <= ModelCluster.STORES; store++) {
       GcLoop gc = run.cluster().store(store).engine().history();
       Run.eventually("garbage collection on store " + store)
-          .until(() -> gc.progress().settled() >= end);
+          .until(() -> (neighbours.isPresent()
+                  ? gc.settledTargets().getOrDefault(1, 0L)
+                  : gc.progress().settled())
+              >= end);
       if (gc.progress().removed() > 0) {
         run.coverage().reached(Coverage.Path.COLLECTED_VERSIONS);
       }

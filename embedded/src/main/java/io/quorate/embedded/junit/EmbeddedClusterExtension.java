@@ -24,10 +24,10 @@ public final class EmbeddedClusterExtension
 
   @Override
   public void afterAll(ExtensionContext context) {
-    EmbeddedCluster cluster =
-        context.getStore(NAMESPACE).remove(context.getRequiredTestClass(), EmbeddedCluster.class);
-    if (cluster != null) {
-      cluster.close();
+    Started started =
+        context.getStore(NAMESPACE).remove(context.getRequiredTestClass(), Started.class);
+    if (started != null) {
+      started.cluster().close();
     }
   }
 
@@ -39,11 +39,19 @@ public final class EmbeddedClusterExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    EmbeddedCluster cluster = cluster(context);
-    return parameter.getParameter().getType() == QuorateClient.class ? cluster.client() : cluster;
+    Started started = cluster(context);
+    return parameter.getParameter().getType() == QuorateClient.class
+        ? started.client()
+        : started.cluster();
   }
 
-  private static EmbeddedCluster cluster(ExtensionContext context) {
+  private record Started(EmbeddedCluster cluster, String namespace) {
+    QuorateClient client() {
+      return namespace.isEmpty() ? cluster.client() : cluster.client().namespace(namespace);
+    }
+  }
+
+  private static Started cluster(ExtensionContext context) {
     // A nested class uses the cluster of the nearest annotated class around it.
     for (ExtensionContext outer = context;
         outer != null;
@@ -53,18 +61,27 @@ public final class EmbeddedClusterExtension
       if (wanted.isPresent()) {
         return outer
             .getStore(NAMESPACE)
-            .getOrComputeIfAbsent(test, unused -> start(wanted.get()), EmbeddedCluster.class);
+            .getOrComputeIfAbsent(test, unused -> start(wanted.get()), Started.class);
       }
     }
     throw new ExtensionConfigurationException(
         context.getRequiredTestClass() + " needs @WithQuorate");
   }
 
-  private static EmbeddedCluster start(WithQuorate wanted) {
-    return EmbeddedCluster.builder()
+  private static Started start(WithQuorate wanted) {
+    EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(wanted.stores())
         .pds(wanted.pds())
         .splitKeys(wanted.splitKeys())
         .start();
+    try {
+      if (!wanted.namespace().isEmpty()) {
+        cluster.client().namespaces().create(wanted.namespace()).join();
+      }
+      return new Started(cluster, wanted.namespace());
+    } catch (RuntimeException e) {
+      cluster.close();
+      throw e;
+    }
   }
 }

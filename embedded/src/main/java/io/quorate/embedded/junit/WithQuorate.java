@@ -26,4 +26,7 @@ public @interface WithQuorate {
 
   /** Keys at which the first regions are split. */
   String[] splitKeys() default {};
+
+  /** Namespace that is created for the parameters of type {@code QuorateClient}; empty: they use {@code default}. */
+  String namespace() default "";
 }

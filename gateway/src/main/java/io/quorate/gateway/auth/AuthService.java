@@ -1,5 +1,6 @@
 package io.quorate.gateway.auth;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
@@ -109,8 +110,18 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 client.placement().oracle().current(),
                 (token, now) -> AuthenticateResponse.newBuilder()
                     .setHeader(headers.at(now.revision()))
-                    .setToken(token.text())
+                    .setToken(usable(request.getName(), token))
                     .build()));
+  }
+
+  /** Without the cluster key this gateway ignores tokens, and would serve the user of a namespace in {@code default}. */
+  private String usable(String user, AuthClient.Token token) {
+    if (access.isOpen() && user.contains("/")) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription("quorate: start this gateway with --cluster-key")
+          .asRuntimeException();
+    }
+    return token.text();
   }
 
   @Override

@@ -64,7 +64,16 @@ public final class EtcdErrors {
     return String.valueOf(of(failure).getStatus().getDescription());
   }
 
+  /** Returns whether the client should connect again: the process stops, or a restore may have replaced the namespace. */
+  public static boolean isStop(Throwable cause) {
+    return cause instanceof ClientClosedException
+        || String.valueOf(cause.getMessage()).contains(AuthError.NAMESPACE_NOT_FOUND.text());
+  }
+
   private static Status status(Throwable cause) {
+    if (isStop(cause)) {
+      return STOPPED;
+    }
     Optional<AuthError> ofUsers = AuthError.of(String.valueOf(cause.getMessage()));
     if (ofUsers.isPresent()) {
       return ofUsers.get().status();
@@ -81,9 +90,7 @@ public final class EtcdErrors {
     if (cause instanceof RefusedException refused) {
       return refusal(refused.code(), String.valueOf(refused.getMessage()));
     }
-    if (cause instanceof ClientClosedException) {
-      return STOPPED;
-    }
+
     if (cause instanceof UnavailableException unavailable && unavailable.isBusy()) {
       return TOO_MANY_REQUESTS.withCause(cause);
     }

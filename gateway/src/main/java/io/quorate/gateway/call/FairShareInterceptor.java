@@ -7,6 +7,7 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -43,10 +44,14 @@ public final class FairShareInterceptor implements ServerInterceptor {
     this.starts = starts;
   }
 
+  public static boolean takesTurns(MethodDescriptor<?, ?> method) {
+    return METHODS.contains(method.getFullMethodName());
+  }
+
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!METHODS.contains(call.getMethodDescriptor().getFullMethodName())) {
+    if (!takesTurns(call.getMethodDescriptor())) {
       return next.startCall(call, headers);
     }
     String client =

@@ -1,6 +1,6 @@
 package io.quorate.gateway.maintenance;
 
-import io.quorate.proto.StoreStatus;
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmType;
@@ -13,10 +13,11 @@ import java.util.List;
 public final class Alarms {
   private Alarms() {}
 
-  /** Returns one alarm for each live store without free space. */
-  public static List<AlarmMember> of(List<StoreStatus> stores) {
-    return stores.stream()
-        .filter(store -> store.getStats().getOutOfSpace())
+  /** Returns one alarm for each live store without free space; for all of them if the namespace has reached its quota. */
+  public static List<AlarmMember> of(ListStoresResponse listing) {
+    return listing.getStoresList().stream()
+        .filter(store ->
+            store.getStats().getOutOfSpace() || listing.getNamespace().getInfo().getNoSpace())
         .filter(store -> switch (store.getStore().getState()) {
           case DISCONNECTED, DOWN, RETIRED, UNRECOGNIZED -> false;
           case UP, DRAINING, MAINTENANCE -> true;

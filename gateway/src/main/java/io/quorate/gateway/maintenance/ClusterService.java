@@ -6,6 +6,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.call.UnaryResponder;
+import io.quorate.gateway.namespace.NamespaceSelector;
+import io.quorate.model.HostPort;
 import io.quorate.model.LostAddress;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.Wire;
@@ -99,6 +101,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   }
 
   private CompletableFuture<List<Member>> members() {
+    // Clients such as Patroni follow this list, and must stay in their namespace.
+    int port = NamespaceSelector.currentPort();
     return client
         .placement()
         .listStores()
@@ -107,16 +111,19 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             .map(Wire::store)
             .filter(store -> store.state() != StoreDescriptor.State.RETIRED)
             .filter(store -> !LostAddress.isLost(store.clientAddress()))
-            .map(this::member)
+            .map(store -> member(store, port))
             .toList());
   }
 
-  private Member member(StoreDescriptor store) {
+  private Member member(StoreDescriptor store, int port) {
+    String address = port == 0
+        ? store.clientAddress()
+        : HostPort.parse(store.clientAddress()).withPort(port).toString();
     return Member.newBuilder()
         .setID(store.id().value())
         .setName("store-" + store.id().value())
         .addPeerURLs(scheme + "://" + store.peerAddress())
-        .addClientURLs(scheme + "://" + store.clientAddress())
+        .addClientURLs(scheme + "://" + address)
         .build();
   }
 }

@@ -12,6 +12,9 @@ import io.quorate.gateway.call.StreamMemory;
 import io.quorate.gateway.call.UnaryResponder;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.NamespaceStatus;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import io.quorate.proto.etcd.AlarmRequest;
@@ -72,14 +75,14 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
           .thenApply(listing -> listing.regions().stream().findFirst());
       return client
           .placement()
-          .listStores()
+          .stores()
           .thenCombine(first, Seen::new)
           .thenCombine(client.placement().oracle().current(), this::status);
     });
   }
 
   /** Input of a status response. */
-  private record Seen(List<StoreStatus> stores, Optional<Located> first) {}
+  private record Seen(ListStoresResponse stores, Optional<Located> first) {}
 
   private StatusResponse status(Seen seen, OracleState now) {
     StatusResponse.Builder status = StatusResponse.newBuilder()
@@ -92,7 +95,15 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         .setStorageVersion(CLUSTER_VERSION)
         .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
     Alarms.of(seen.stores()).forEach(alarm -> status.addErrors(Alarms.text(alarm)));
-    sizes(seen.stores(), status);
+    if (seen.stores().hasNamespace()) {
+      NamespaceStatus own = seen.stores().getNamespace();
+      status
+          .setDbSize(Math.max(1, own.getLiveBytes()))
+          .setDbSizeInUse(own.getLiveBytes())
+          .setDbSizeQuota(NamespaceTable.quota(own.getInfo()));
+    } else {
+      sizes(seen.stores().getStoresList(), status);
+    }
     seen.first().ifPresent(region -> {
       region.leader().ifPresent(leader -> status.setLeader(leader.store().value()));
       status.setRaftTerm(Math.max(1, region.term()));
@@ -127,7 +138,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         responseObserver,
         () -> client
             .placement()
-            .listStores()
+            .stores()
             .thenCombine(
                 client.placement().oracle().current(),
                 (stores, now) -> AlarmResponse.newBuilder()

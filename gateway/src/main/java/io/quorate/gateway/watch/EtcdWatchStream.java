@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
-import io.quorate.client.ClientClosedException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
 import io.quorate.client.watch.WatchListener;
@@ -230,9 +229,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     if (watch.isClosed()) {
       return;
     }
-    if (cause instanceof ClientClosedException) {
-      // The process stops. A client resumes after the end of its stream, but not after a
-      // cancellation.
+    if (EtcdErrors.isStop(cause)) {
+      // A client resumes after the end of its stream, but not after a cancellation.
       fail(cause);
       return;
     }

@@ -2,6 +2,7 @@ package io.quorate.gateway.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreDescriptor;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
@@ -28,13 +29,15 @@ class AlarmsTest {
 
   @Test
   void onlyLiveStoresRaiseThem() {
-    assertThat(Alarms.of(List.of(
-            store(1, StoreState.UP, false),
-            store(2, StoreState.UP, true),
-            store(3, StoreState.DOWN, true),
-            store(4, StoreState.DISCONNECTED, true),
-            store(5, StoreState.DRAINING, true),
-            store(6, StoreState.RETIRED, true))))
+    assertThat(Alarms.of(ListStoresResponse.newBuilder()
+            .addAllStores(List.of(
+                store(1, StoreState.UP, false),
+                store(2, StoreState.UP, true),
+                store(3, StoreState.DOWN, true),
+                store(4, StoreState.DISCONNECTED, true),
+                store(5, StoreState.DRAINING, true),
+                store(6, StoreState.RETIRED, true)))
+            .build()))
         .containsExactly(TWO, FIVE);
   }
 

@@ -11,6 +11,12 @@ import io.quorate.proto.AdministerRequest;
 public record ChangeAuth(AdministerRequest change) implements PlacementRecord {
   @Override
   public ReplayResult replay(ClusterImage image) {
+    if (image.namespaces().table().ofUser(change.getUserAdd().getName()).isPresent()) {
+      return ReplayResult.refused(
+          image,
+          ProposalResult.Reason.INVALID,
+          "quorate: this name selects a namespace: add the user there, with --namespace");
+    }
     AuthChange.Result result = AuthChange.apply(image.auth(), change);
     return result.refusal().isEmpty()
         ? ReplayResult.given(image.withAuth(result.image()), result.image().revision())

@@ -5,7 +5,9 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.history.History;
+import io.quorate.proto.NamespaceInfo;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,6 +30,7 @@ import java.util.function.Consumer;
  * @param planning what administrators configured for the schedulers
  * @param history GC barriers and the times of revisions
  * @param auth users and roles
+ * @param namespaces the compacted revision, the barriers and the users above are those of {@code default}
  */
 public record ClusterImage(
     long clusterId,
@@ -40,7 +43,8 @@ public record ClusterImage(
     List<BootstrapRegion> founding,
     SchedulerOverrides planning,
     History history,
-    AuthImage auth) {
+    AuthImage auth,
+    Namespaces namespaces) {
   /**
    * Cluster-wide revisions. None of them ever decreases.
    *
@@ -76,6 +80,54 @@ public record ClusterImage(
     stores = frozen(stores);
     regions = frozen(regions);
     founding = List.copyOf(founding);
+  }
+
+  /** Creates the state of a cluster without namespaces. */
+  public ClusterImage(
+      long clusterId,
+      long featureLevel,
+      long lastStoreId,
+      long lastId,
+      Marks marks,
+      SortedMap<StoreId, StoreDescriptor> stores,
+      SortedMap<RegionId, RegionDescriptor> regions,
+      List<BootstrapRegion> founding,
+      SchedulerOverrides planning,
+      History history,
+      AuthImage auth) {
+    this(
+        clusterId,
+        featureLevel,
+        lastStoreId,
+        lastId,
+        marks,
+        stores,
+        regions,
+        founding,
+        planning,
+        history,
+        auth,
+        Namespaces.NONE);
+  }
+
+  /** Returns the state with the compacted revision, the barriers and the users of a namespace, and no namespaces within it. */
+  public ClusterImage in(int namespace) {
+    if (namespace == NamespaceKeys.DEFAULT) {
+      return this;
+    }
+    Namespaces.Content own = namespaces.content(namespace);
+    long compacted =
+        namespaces.table().find(namespace).map(NamespaceInfo::getCompacted).orElse(0L);
+    return changed(builder -> {
+      builder.marks = new Marks(marks.bound(), compacted, own.auth().revision(), marks.termBase());
+      builder.history = own.history();
+      builder.auth = own.auth();
+      builder.namespaces = Namespaces.NONE;
+    });
+  }
+
+  ClusterImage withNamespaces(Namespaces next) {
+    return changed(builder -> builder.namespaces = next);
   }
 
   /**
@@ -217,6 +269,7 @@ public record ClusterImage(
     private SchedulerOverrides planning = ClusterImage.this.planning;
     private History history = ClusterImage.this.history;
     private AuthImage auth = ClusterImage.this.auth;
+    private Namespaces namespaces = ClusterImage.this.namespaces;
 
     ClusterImage finish() {
       return new ClusterImage(
@@ -230,7 +283,8 @@ public record ClusterImage(
           founding,
           planning,
           history,
-          auth);
+          auth,
+          namespaces);
     }
   }
 }

@@ -52,6 +52,7 @@ public final class PlacementCodec {
   private static final byte CHANGE_AUTH = 14;
   private static final byte RESTORE_CLUSTER = 15;
   private static final byte RAISE_FEATURE_LEVEL = 16;
+  private static final byte NAMESPACE = 17;
   private static final byte IMAGE = 100;
   private static final int CHECKSUM_BYTES = 4;
 
@@ -112,7 +113,7 @@ public final class PlacementCodec {
     if (record instanceof RestoreCluster restore) {
       return seal(RESTORE_CLUSTER, out -> RestoreCodec.write(out, restore));
     }
-    throw new IllegalStateException("no encoding for " + record.getClass());
+    return seal(NAMESPACE, out -> NamespaceCodec.write(out, record));
   }
 
   /**
@@ -148,13 +149,17 @@ public final class PlacementCodec {
       writeFounding(out, image.founding());
       writePlanning(out, image.planning());
       HistoryCodec.write(out, image.history());
+      boolean namespaces = !image.namespaces().equals(Namespaces.NONE);
       boolean rebuilt = image.marks().termBase() != 0;
-      if (!image.auth().equals(AuthImage.EMPTY) || rebuilt) {
+      if (!image.auth().equals(AuthImage.EMPTY) || rebuilt || namespaces) {
         // Omitted without users, so that earlier builds can read the snapshot.
         writeBytes(out, image.auth().message(/* hashes= */ true).toByteArray());
       }
-      if (rebuilt) {
+      if (rebuilt || namespaces) {
         out.writeLong(image.marks().termBase());
+      }
+      if (namespaces) {
+        NamespaceCodec.write(out, image.namespaces());
       }
     });
   }
@@ -194,6 +199,7 @@ public final class PlacementCodec {
         marks =
             new ClusterImage.Marks(marks.bound(), marks.compacted(), marks.auth(), in.readLong());
       }
+      Namespaces namespaces = in.available() > 0 ? NamespaceCodec.readState(in) : Namespaces.NONE;
       requireEnd(in, type);
       return new ClusterImage(
           clusterId,
@@ -206,7 +212,8 @@ public final class PlacementCodec {
           founding,
           planning,
           history,
-          auth);
+          auth,
+          namespaces);
     } catch (IOException e) {
       throw new CorruptDataException("the cluster image ends too early", e);
     }
@@ -231,6 +238,7 @@ public final class PlacementCodec {
       case RENEW_BARRIER -> new RenewGcBarrier(in.readUTF());
       case DROP_BARRIER -> new DeleteGcBarrier(in.readUTF(), in.readLong());
       case CHANGE_AUTH -> new ChangeAuth(AdministerRequest.parseFrom(readBytes(in)));
+      case NAMESPACE -> NamespaceCodec.readRecord(in);
       case RESTORE_CLUSTER -> RestoreCodec.read(in);
       case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.readLong());
       case REVISION_TIME -> new RecordRevisionTime(HistoryCodec.readSample(in));
@@ -362,12 +370,12 @@ public final class PlacementCodec {
     return new SchedulerOverrides(paused, scattered);
   }
 
-  private static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
+  static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
     out.writeInt(bytes.length);
     out.write(bytes);
   }
 
-  private static byte[] readBytes(DataInputStream in) throws IOException {
+  static byte[] readBytes(DataInputStream in) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > in.available()) {
       throw new CorruptDataException("a placement record needs " + length + " bytes, but only "

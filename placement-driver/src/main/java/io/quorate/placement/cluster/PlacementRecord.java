@@ -20,6 +20,10 @@ public sealed interface PlacementRecord
         RecordRevisionTime,
         ChangeAuth,
         RestoreCluster,
-        RaiseFeatureLevel {
+        RaiseFeatureLevel,
+        ChangeNamespace,
+        InNamespace,
+        SetSpaceAlarm,
+        OpenNamespace {
   ReplayResult replay(ClusterImage image);
 }

@@ -104,7 +104,7 @@ public final class RetentionTracker {
   }
 
   /** Returns the barriers that were not renewed within their time to live. */
-  List<Expired> expired(History history, long nowNanos) {
+  public List<Expired> expired(History history, long nowNanos) {
     watched.keySet().retainAll(history.gcBarriers().keySet());
     List<Expired> over = new ArrayList<>();
     for (GcBarrier gcBarrier : history.gcBarriers().values()) {

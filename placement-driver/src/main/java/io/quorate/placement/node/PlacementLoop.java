@@ -14,6 +14,7 @@ import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.UpdateRegions;
 import io.quorate.placement.node.admin.HistoryHost;
 import io.quorate.placement.node.admin.LoadHost;
+import io.quorate.placement.node.admin.NamespaceHost;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.FeatureLevelHost;
 import io.quorate.placement.node.member.FoundingGuard;
@@ -47,6 +48,7 @@ final class PlacementLoop implements AutoCloseable {
       new RepeatedFailureLog("placement change failed", LOG::info);
   private final PlacementGroup group;
   private final HistoryHost history;
+  private final NamespaceHost namespaces;
   private final RecoveryHost recovery;
   private final FeatureLevelHost levels;
   private final LoadHost loads;
@@ -62,6 +64,7 @@ final class PlacementLoop implements AutoCloseable {
       PlacementConfig config,
       PlacementGroup group,
       HistoryHost history,
+      NamespaceHost namespaces,
       RecoveryHost recovery,
       FeatureLevelHost levels,
       LoadHost loads,
@@ -71,6 +74,7 @@ final class PlacementLoop implements AutoCloseable {
     this.config = config;
     this.group = group;
     this.history = history;
+    this.namespaces = namespaces;
     this.recovery = recovery;
     this.levels = levels;
     this.loads = loads;
@@ -104,6 +108,7 @@ final class PlacementLoop implements AutoCloseable {
   private void tick() {
     ClusterImage image = group.machine().image();
     rememberCluster(image);
+    namespaces.tick();
     if (!group.log().leadership().leading()) {
       return;
     }

@@ -17,6 +17,8 @@ import io.quorate.placement.node.admin.HistoryHost;
 import io.quorate.placement.node.admin.HistoryService;
 import io.quorate.placement.node.admin.LoadHost;
 import io.quorate.placement.node.admin.LoadService;
+import io.quorate.placement.node.admin.NamespaceHost;
+import io.quorate.placement.node.admin.NamespaceService;
 import io.quorate.placement.node.admin.ScheduleHost;
 import io.quorate.placement.node.admin.ScheduleLoop;
 import io.quorate.placement.node.group.PlacementErrors;
@@ -155,22 +157,19 @@ final class PlacementNodeAssembly {
         recoveryService(group, recovery, levels),
         new AdminService(group, schedules),
         new LoadService(group, loads),
+        new NamespaceService(group),
         new HistoryService(config, group, history, System::currentTimeMillis));
     FoundingGuard founding = foundingGuard(identity.identity(), foundingDelay);
     String address = serve(group, services, founding, raftConfig);
     founding.onListening();
     addresses.listensAt(address);
+    NamespaceHost namespaces = namespaces(group);
     PlacementLoop loop = new PlacementLoop(
-        config, group, history, recovery, levels, loads, identity, founding, draw);
+        config, group, history, namespaces, recovery, levels, loads, identity, founding, draw);
     startLoops(group, schedules, loop);
     logStart(address, group.addresses());
-    PlacementNode node = new PlacementNode(
-        config,
-        group,
-        failure,
-        open,
-        address,
-        new PlacementNode.Storage(identity, space, db, host));
+    PlacementNode.Storage storage = new PlacementNode.Storage(identity, space, db, host);
+    PlacementNode node = new PlacementNode(config, group, failure, open, address, storage);
     disks.start(node::leaveLeadershipTo);
     return node;
   }
@@ -185,6 +184,10 @@ final class PlacementNodeAssembly {
       requireFreePort();
     }
     return addresses;
+  }
+
+  private NamespaceHost namespaces(PlacementGroup group) {
+    return new NamespaceHost(group, parts.backendQuota(), parts.metrics(), System::nanoTime);
   }
 
   private MemberDiskLoop openDiskLoop(
@@ -403,7 +406,8 @@ final class PlacementNodeAssembly {
     all.add(new PlacementAuthInterceptor(
         parts.key().isPresent(),
         config.history().usersMayCompact(),
-        () -> group.image().auth()));
+        group::image,
+        group.oracle()::isLeading));
     all.add(new AuditInterceptor(AUDIT::info));
     all.add(founding);
     return all;

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param certificates whether a caller without a token is identified by the name in its certificate; use it only if
  *     client certificates are required
  * @param tokenTtl how long a user's token stays valid after its last use; 1 s to 365 days
+ * @param backendQuota quota of the namespace {@code default} in bytes, unless an operator has set one; 0: none
  *
  * @hidden
  */
@@ -42,7 +43,8 @@ public record PlacementParts(
     MeterRegistry metrics,
     Optional<ClusterKey> key,
     boolean certificates,
-    Duration tokenTtl) {
+    Duration tokenTtl,
+    long backendQuota) {
   private static final Logger LOG = LoggerFactory.getLogger(PlacementParts.class);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
@@ -58,6 +60,17 @@ public record PlacementParts(
     }
   }
 
+  /** Creates parts without a quota. */
+  public PlacementParts(
+      ServerFactory servers,
+      ChannelFactory channels,
+      MeterRegistry metrics,
+      Optional<ClusterKey> key,
+      boolean certificates,
+      Duration tokenTtl) {
+    this(servers, channels, metrics, key, certificates, tokenTtl, 0);
+  }
+
   /** Creates parts with etcd's default lifetime of tokens. */
   public PlacementParts(
       ServerFactory servers,
@@ -70,7 +83,7 @@ public record PlacementParts(
 
   /** Returns a copy with this setting of {@code certificates}. */
   public PlacementParts withCertificates(boolean naming) {
-    return new PlacementParts(servers, channels, metrics, key, naming, tokenTtl);
+    return new PlacementParts(servers, channels, metrics, key, naming, tokenTtl, backendQuota);
   }
 
   /** Returns a copy that connects to other members with these channels. They must be marked as {@link PlacementTraffic}. */
@@ -80,7 +93,12 @@ public record PlacementParts(
 
   /** Returns a copy with this lifetime of users' tokens. */
   public PlacementParts withTokenTtl(Duration ttl) {
-    return new PlacementParts(servers, channels, metrics, key, certificates, ttl);
+    return new PlacementParts(servers, channels, metrics, key, certificates, ttl, backendQuota);
+  }
+
+  /** Returns a copy with this quota of {@code default}. */
+  public PlacementParts withBackendQuota(long bytes) {
+    return new PlacementParts(servers, channels, metrics, key, certificates, tokenTtl, bytes);
   }
 
   /**
@@ -94,7 +112,8 @@ public record PlacementParts(
     }
     ServerFactory restricted =
         address -> servers.at(address).intercept(new PeerNameInterceptor(names));
-    return new PlacementParts(restricted, channels, metrics, key, certificates, tokenTtl);
+    return new PlacementParts(
+        restricted, channels, metrics, key, certificates, tokenTtl, backendQuota);
   }
 
   private static void reportClock(String server, Duration ahead) {

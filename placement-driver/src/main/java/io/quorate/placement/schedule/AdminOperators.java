@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,6 +43,10 @@ public final class AdminOperators {
       return leaderless(region);
     }
     for (Bytes key : keys) {
+      if (region.descriptor().range().contains(key)
+          && !NamespaceKeys.maySplit(region.descriptor().range(), key)) {
+        return Order.refused("key '" + key + "' is reserved for namespaces");
+      }
       if (!region.descriptor().range().contains(key)
           || key.equals(region.descriptor().range().start())) {
         return Order.refused("key '" + key + "' is not inside region "
@@ -83,6 +88,9 @@ public final class AdminOperators {
     if (!left.descriptor().range().end().equals(right.descriptor().range().start())) {
       return Order.refused("regions " + left.descriptor().id() + " and "
           + right.descriptor().id() + " are not adjacent");
+    }
+    if (!NamespaceKeys.mayMerge(left.descriptor().range(), right.descriptor().range())) {
+      return Order.refused("the regions belong to different namespaces");
     }
     for (RegionInfo one : List.of(left, right)) {
       if (one.descriptor().peers().stream().anyMatch(peer -> peer.role() != PeerRole.VOTER)) {

@@ -3,6 +3,7 @@ package io.quorate.placement.schedule;
 import io.quorate.model.Peer;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.registry.LoadSplitTrial;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.ArrayList;
@@ -84,6 +85,9 @@ public final class MergeChecker implements Scheduler {
       ScheduleConfig scheduleConfig,
       RegionInfo left,
       RegionInfo right) {
+    if (!NamespaceKeys.mayMerge(left.descriptor().range(), right.descriptor().range())) {
+      return SchedulingDecision.nothing("its neighbour belongs to another namespace");
+    }
     boolean undo = LoadSplitTrial.hasFailed(left, right, schedulingPlan.view().nowNanos());
     for (RegionInfo region : List.of(left, right)) {
       Optional<String> ineligible = ineligible(schedulingPlan, scheduleConfig, region, undo);

@@ -19,6 +19,8 @@ import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AuthRole;
 import io.quorate.proto.AuthRules;
 import io.quorate.proto.AuthUser;
+import io.quorate.proto.ChangeNamespaceRequest;
+import io.quorate.proto.NamespaceSettings;
 import io.quorate.testing.GoldenSample;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,19 @@ final class PlacementSamples {
       .addRoles(AuthRole.newBuilder().setName("app"))
       .build());
 
+  private static final ChangeNamespace CREATE = new ChangeNamespace(
+      ChangeNamespaceRequest.newBuilder()
+          .setNonce(71)
+          .setName("shop")
+          .setCreate(NamespaceSettings.newBuilder()
+              .setQuotaBytes(72)
+              .setPort(73)
+              .setRetentionMs(74)
+              .setRate(75))
+          .build(),
+      76,
+      77);
+
   private final List<GoldenSample> samples = new ArrayList<>();
 
   private PlacementSamples() {}
@@ -86,6 +101,10 @@ final class PlacementSamples {
         AdministerRequest.newBuilder().setAsUser("root").setNonce(1);
     change.getUserAddBuilder().setName("web").setHashedPassword("hash");
     add("change-auth", new ChangeAuth(change.build()));
+    add("change-namespace", CREATE);
+    add("in-namespace", new InNamespace(1, new Compact(2, 3)));
+    add("space-alarm", new SetSpaceAlarm(1, true, 2));
+    add("open-namespace", new OpenNamespace(1, 2));
     add("raise-feature-level", new RaiseFeatureLevel(2));
     add(
         "restore-cluster",
@@ -93,6 +112,15 @@ final class PlacementSamples {
   }
 
   private void snapshots() {
+    Namespaces created = ClusterImage.EMPTY.with(CREATE).image().namespaces();
+    ClusterImage withNamespaces = ClusterImage.EMPTY.withNamespaces(created.with(
+        created.table().find(1).orElseThrow(),
+        new Namespaces.Content(History.EMPTY.with(BARRIER), AUTH)));
+    samples.add(GoldenSample.of(
+        "snapshot-with-namespaces",
+        withNamespaces,
+        PlacementCodec::encodeImage,
+        PlacementCodec::decodeImage));
     snapshot("snapshot", new ClusterImage.Marks(7, 6, 5), AuthImage.EMPTY);
     snapshot("snapshot-with-users", new ClusterImage.Marks(7, 6, 5), AUTH);
     snapshot("snapshot-after-rebuild", new ClusterImage.Marks(7, 6, 5, 8), AUTH);

@@ -17,8 +17,10 @@ import java.util.Set;
  *
  * @param expected epoch for which the split was planned
  * @param newRegions new regions in key order
+ * @param startsNamespaces whether the keys are the prefixes of new namespaces; needs {@link io.quorate.model.Protocol#NAMESPACES}
  */
-public record Split(RegionEpoch expected, List<NewRegion> newRegions) implements RegionEntry {
+public record Split(RegionEpoch expected, List<NewRegion> newRegions, boolean startsNamespaces)
+    implements RegionEntry {
   /**
    * Index before the first entry of a new region's log. It is not 0, so that an empty peer cannot mistake it for its
    * own start.
@@ -45,6 +47,11 @@ public record Split(RegionEpoch expected, List<NewRegion> newRegions) implements
 
   public Split {
     newRegions = List.copyOf(newRegions);
+  }
+
+  /** Creates a split within a namespace. */
+  public Split(RegionEpoch expected, List<NewRegion> newRegions) {
+    this(expected, newRegions, false);
   }
 
   /**

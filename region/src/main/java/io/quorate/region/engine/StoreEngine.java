@@ -227,11 +227,10 @@ public final class StoreEngine implements AutoCloseable {
 
   /** Opens a connection for watches of this store's regions. The caller must close it. */
   public WatchConnection connect(WatchSink sink) {
+    WatchRouter all = new WatchRouter(services.oracle(), id -> region(id).map(RegionHost::watches));
+    WatchRouter own = all.in(sink.namespace());
     return watchFactory.connect(
-        sink,
-        threads.watches(),
-        () -> services.oracle().newestKnown().compacted(),
-        new WatchRouter(services.oracle(), region -> region(region).map(RegionHost::watches)));
+        sink, threads.watches(), () -> own.oracle().newestKnown().compacted(), own);
   }
 
   /**

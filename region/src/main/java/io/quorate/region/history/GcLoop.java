@@ -4,8 +4,10 @@ import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.Termination;
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.GcPass;
 import java.time.Duration;
 import java.util.Collection;
@@ -81,6 +83,8 @@ public final class GcLoop implements AutoCloseable {
   private final AtomicLong target = new AtomicLong();
   private volatile CleaningProgress progress = CleaningProgress.NONE;
   private volatile boolean closing;
+  private volatile Map<Integer, Long> namespaceTargets = Map.of();
+  private volatile Map<Integer, Long> namespacesSettled = Map.of();
 
   // Used only on the thread.
   private final Map<RegionId, Seen> clean = new HashMap<>();
@@ -134,6 +138,22 @@ public final class GcLoop implements AutoCloseable {
     target.accumulateAndGet(revision, Math::max);
   }
 
+  /** Sets the GC safe points of the other namespaces than {@code default}. A missing one keeps all versions. Thread-safe. */
+  public void targets(Map<Integer, Long> byNamespace) {
+    namespaceTargets = Map.copyOf(byNamespace);
+  }
+
+  /** Returns the {@link #targets} up to which everything is removed. Thread-safe. */
+  public Map<Integer, Long> settledTargets() {
+    return namespacesSettled;
+  }
+
+  /** The unused region was split off {@code default}, and may still hold a part of its change index. */
+  private static int namespace(GcReplica region) {
+    KeyRange range = region.descriptor().range();
+    return NamespaceKeys.isUnused(range) ? NamespaceKeys.DEFAULT : NamespaceKeys.of(range);
+  }
+
   public CleaningProgress progress() {
     return progress;
   }
@@ -154,7 +174,10 @@ public final class GcLoop implements AutoCloseable {
   }
 
   private boolean isIdle() {
-    return !indexes && toRewrite.isEmpty() && progress.settled() == target.get();
+    return !indexes
+        && toRewrite.isEmpty()
+        && progress.settled() == target.get()
+        && namespacesSettled.equals(namespaceTargets);
   }
 
   private boolean skipsTick() {
@@ -171,7 +194,8 @@ public final class GcLoop implements AutoCloseable {
 
     safePointBudget =
         Math.min(safePointBudget + limits.floorsPerSecond() * seconds, limits.floorsPerSecond());
-    long to = target.get();
+    Map<Integer, Long> targets = new HashMap<>(namespaceTargets);
+    targets.put(NamespaceKeys.DEFAULT, target.get());
     Collection<? extends GcReplica> all = regions.get();
     long writtenNow = all.stream().mapToLong(GcReplica::writtenVersions).sum();
     records = Math.min(records, 0) + limits.recordsPerTick(Math.max(0, writtenNow - written));
@@ -182,7 +206,7 @@ public final class GcLoop implements AutoCloseable {
     if (indexes) {
       pauseAfterStep(began);
     }
-    proposeGcSafePoints(all, to);
+    proposeGcSafePoints(all, targets);
     boolean worked = true;
     while (records > 0 && worked && !closing) {
       worked = false;
@@ -196,7 +220,7 @@ public final class GcLoop implements AutoCloseable {
       }
     }
     rewriteNext(all);
-    report(all, to);
+    report(all, targets);
   }
 
   private void forgetAllBut(Collection<? extends GcReplica> all) {
@@ -211,11 +235,13 @@ public final class GcLoop implements AutoCloseable {
     }
   }
 
-  private void proposeGcSafePoints(Collection<? extends GcReplica> all, long to) {
+  private void proposeGcSafePoints(
+      Collection<? extends GcReplica> all, Map<Integer, Long> targets) {
     for (GcReplica region : all) {
       if (safePointBudget < 1) {
         return;
       }
+      long to = targets.getOrDefault(namespace(region), 0L);
       if (region.isBehind(to) && region.leading()) {
         safePointBudget--;
         region.advanceFloor(to);
@@ -297,13 +323,16 @@ public final class GcLoop implements AutoCloseable {
         });
   }
 
-  private void report(Collection<? extends GcReplica> all, long to) {
+  private void report(Collection<? extends GcReplica> all, Map<Integer, Long> targets) {
+    Map<Integer, Long> reached = new HashMap<>(targets);
     int behind = 0;
     int uncleaned = 0;
     long smallest = 0;
     long smallestRegion = 0;
     for (GcReplica region : all) {
-      if (region.isBehind(to)) {
+      int namespace = namespace(region);
+      if (region.isBehind(targets.getOrDefault(namespace, 0L))) {
+        reached.remove(namespace);
         behind++;
         if (smallestRegion == 0 || region.floor() < smallest) {
           smallest = region.floor();
@@ -311,10 +340,14 @@ public final class GcLoop implements AutoCloseable {
         }
       }
       if (!Seen.of(region).equals(clean.get(region.descriptor().id()))) {
+        reached.remove(namespace);
         uncleaned++;
       }
     }
-    long settled = behind == 0 && uncleaned == 0 ? to : progress.settled();
+    long settled = reached.getOrDefault(NamespaceKeys.DEFAULT, progress.settled());
+    namespacesSettled.forEach(reached::putIfAbsent);
+    reached.keySet().retainAll(namespaceTargets.keySet());
+    namespacesSettled = reached;
     progress = new CleaningProgress(settled, behind, uncleaned, smallest, smallestRegion, removed);
   }
 

@@ -1,6 +1,8 @@
 package io.quorate.region.lease;
 
 import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 
@@ -19,9 +21,19 @@ public record LeaseRecord(
     long id, long grantRevision, long ttl, long remaining, boolean revoking, KeyRanges ranges) {
   private static final int FORMAT = 1;
 
-  /** Returns the position of the lease in the keyspace. The region that contains it is the owner region. */
+  /** Returns the position of the lease among the keys of its namespace. The region that contains it is the owner region. */
   public static Bytes key(long id) {
     return Bytes.wrap(new ByteWriter(Long.BYTES).putLong(id).toByteArray());
+  }
+
+  /** Returns the position of the lease in the namespace of a region. Equal ids of two namespaces have different positions. */
+  public static Bytes key(KeyRange region, long id) {
+    return NamespaceKeys.prefix(NamespaceKeys.of(region)).concat(key(id));
+  }
+
+  /** Returns whether the region with this range is the owner region of the lease. */
+  public static boolean isOwnedBy(KeyRange region, long id) {
+    return region.contains(key(region, id));
   }
 
   public LeaseRecord withRemaining(long seconds) {

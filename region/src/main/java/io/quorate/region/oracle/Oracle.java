@@ -2,6 +2,7 @@ package io.quorate.region.oracle;
 
 import io.quorate.model.Protocol;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,8 +45,7 @@ public interface Oracle {
 
   /** Requests the ages of revisions. The default knows none. */
   default CompletableFuture<RevisionAges> ages() {
-    return current()
-        .thenApply(state -> new RevisionAges(List.of(), state.revision(), /* restoring= */ false));
+    return current().thenApply(state -> new RevisionAges(List.of(), state.revision(), Set.of()));
   }
 
   /**
@@ -60,5 +60,10 @@ public interface Oracle {
    */
   default long lastingRetriesFrom() {
     return Long.MAX_VALUE;
+  }
+
+  /** Returns the oracle whose states carry the compacted revision of a namespace. */
+  default Oracle in(int namespace) {
+    return this;
   }
 }

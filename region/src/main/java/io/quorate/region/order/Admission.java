@@ -1,6 +1,7 @@
 package io.quorate.region.order;
 
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
 
 /**
  * Result of the admission check of a request. Requests are checked on arrival, and reads again before they are
@@ -38,6 +39,6 @@ public enum Admission {
     if (needsLeader && !leading) {
       return NOT_LEADER;
     }
-    return keys.isContainedIn(range) ? ADMITTED : OUT_OF_RANGE;
+    return keys.isContainedIn(range) && !NamespaceKeys.isUnused(range) ? ADMITTED : OUT_OF_RANGE;
   }
 }

@@ -2,10 +2,13 @@ package io.quorate.region.order;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.region.command.Command;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.lease.ExpireKeys;
+import io.quorate.region.command.lease.LeaseOwnerCommand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,6 +42,20 @@ public record Footprint(List<Bytes> keys, List<KeyRange> ranges) {
   /** Returns only what the operation may write. */
   public static Footprint writesOf(Operation operation) {
     return collect(operation, false);
+  }
+
+  /** Returns the footprint of a command in the region with this range. */
+  public static Footprint in(KeyRange region, Command command) {
+    Footprint footprint = of(command);
+    return command instanceof LeaseOwnerCommand ? footprint.ofLeasesIn(region) : footprint;
+  }
+
+  /** Takes the keys as lease ids, and returns their positions in the namespace of the region. */
+  public Footprint ofLeasesIn(KeyRange region) {
+    Bytes prefix = NamespaceKeys.prefix(NamespaceKeys.of(region));
+    return prefix.isEmpty()
+        ? this
+        : new Footprint(keys.stream().map(prefix::concat).toList(), ranges);
   }
 
   private static Footprint collect(Operation operation, boolean reads) {

@@ -6,6 +6,7 @@ import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.RequestLimits;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.PutRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
@@ -51,6 +52,7 @@ final class AdmissionController {
 
   private final RegionContext context;
   private final RegionHostConfig config;
+  private final RequestLimits limits;
   private final Oracle oracle;
   private final PermissionHook permissions;
   private final SpaceGate space;
@@ -83,6 +85,9 @@ final class AdmissionController {
       long selfReplica) {
     this.context = context;
     this.config = services.config();
+    this.limits = NamespaceKeys.of(context.descriptor().range()) == NamespaceKeys.DEFAULT
+        ? config.requestLimits()
+        : config.requestLimits().withRoomForPrefixes();
     this.oracle = services.oracle();
     this.permissions = services.permissions();
     this.space = services.space();
@@ -140,7 +145,7 @@ final class AdmissionController {
 
   private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
     Request message = request.message();
-    Parsed parsed = Requests.parse(message, config.requestLimits());
+    Parsed parsed = Requests.parse(message, limits);
     if (parsed instanceof Parsed.Refused refused) {
       Call.reject(request, sink, refused.refusal());
     } else if (parsed instanceof Parsed.Get get) {
@@ -151,7 +156,10 @@ final class AdmissionController {
     } else if (parsed instanceof Parsed.Range range) {
       admitRange(Call.of(request, sink, deadline, range.query()), range.serializable());
     } else if (parsed instanceof Parsed.Leases leases) {
-      Call call = Call.of(request, sink, deadline, leases.footprint());
+      Footprint footprint = message.hasKeyTimeToLive()
+          ? leases.footprint()
+          : leases.footprint().ofLeasesIn(context.descriptor().range());
+      Call call = Call.of(request, sink, deadline, footprint);
       if (admitted(call, true)) {
         paths.reads().addGet(call);
       }
@@ -170,7 +178,7 @@ final class AdmissionController {
       });
     } else if (parsed instanceof Parsed.Write write) {
       Command command = paths.leases().withinBounds(write.command());
-      Call call = Call.of(request, sink, deadline, command);
+      Call call = Call.of(request, sink, deadline, command, context.descriptor().range());
       paths.leases().followRevocation(call);
       long claims = command instanceof TransactionCommand txn ? txn.claims() : 0;
       afterFeatureCheck(

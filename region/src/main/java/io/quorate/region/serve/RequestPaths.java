@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.lease.LeaseChange;
@@ -62,7 +63,7 @@ final class RequestPaths {
       LoadSample load,
       Function<InFlightWrites, WatchAdmission> watches) {
     RegionHostConfig config = services.config();
-    Oracle oracle = services.oracle();
+    Oracle oracle = services.oracle().in(NamespaceKeys.of(context.descriptor().range()));
     this.context = context;
     TxnAgeTracker ages = new TxnAgeTracker(context);
     this.responder = new OutcomeResponder(context.errors(), ages::age);

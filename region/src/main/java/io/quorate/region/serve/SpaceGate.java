@@ -2,8 +2,10 @@ package io.quorate.region.serve;
 
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import java.util.Collection;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * Tracks which stores are out of disk space, and determines which regions refuse writes. Every replica stores the
@@ -12,6 +14,12 @@ import java.util.Set;
 public final class SpaceGate {
   private volatile boolean self;
   private volatile Set<StoreId> stores = Set.of();
+  private volatile IntPredicate overQuota = namespace -> false;
+
+  /** Sets which namespaces have reached their quota. */
+  public void setOverQuota(IntPredicate namespaces) {
+    overQuota = namespaces;
+  }
 
   /** Sets whether this store is out of space. */
   public void setSelf(boolean full) {
@@ -29,6 +37,17 @@ public final class SpaceGate {
 
   /** Returns whether a region that this store leads refuses writes that need space. */
   public boolean refuses(RegionDescriptor region) {
+    return lacksDiskSpace(region) || overQuota.test(NamespaceKeys.of(region.range()));
+  }
+
+  /** Returns whether the cause concerns the cluster or {@code default}. The quota of another namespace does not. */
+  public boolean raisesAlarm(RegionDescriptor region) {
+    return NamespaceKeys.of(region.range()) == NamespaceKeys.DEFAULT
+        ? refuses(region)
+        : lacksDiskSpace(region);
+  }
+
+  private boolean lacksDiskSpace(RegionDescriptor region) {
     Set<StoreId> full = stores;
     return self
         || (!full.isEmpty()

@@ -93,7 +93,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.deletions =
         new BulkDeletions(store, before.descriptor().id(), pending, deletionBudget / 4);
     this.leases = new PendingLeases(
-        new StoredLeases(store.database(), before.descriptor().id()), deletions::isDetached);
+        new StoredLeases(store.database(), before.descriptor()), deletions::isDetached);
     DedupeCache recent = region.dedupeCache();
     recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
     this.dedupeEntries = new PendingDedupeEntries(
@@ -356,7 +356,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
               : ChangeRecord.encode(mutation));
     }
     for (LeaseChange change : leases.changes()) {
-      LeaseColumnFamily.write(store.database(), batch, id, change);
+      LeaseColumnFamily.write(store.database(), batch, before.descriptor(), change);
     }
 
     dedupeEntries.write(batch);

@@ -1,9 +1,12 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.Membership;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
@@ -12,7 +15,10 @@ import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.RaiseEpoch;
 import io.quorate.region.command.Refusal;
+import io.quorate.region.command.Result;
 import io.quorate.region.command.Split;
+import io.quorate.region.mvcc.MvccReader;
+import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.dedupe.DedupeStore;
@@ -98,9 +104,26 @@ public final class RegionChanges {
       return new Outcome.Refused(
           Refusal.invalid("quorate: a range of the region is being deleted"));
     }
+    if (split.startsNamespaces() && !isReservedRangeFree(now)) {
+      return new Outcome.Refused(
+          Refusal.invalid("quorate: the range for namespaces has keys or locks"));
+    }
     return now.merge().isUnderWay()
         ? new Outcome.Refused(Refusal.invalid("quorate: the region is being merged"))
         : split.judge(now.descriptor());
+  }
+
+  private boolean isReservedRangeFree(RegionStore.State now) {
+    KeyRange range =
+        now.descriptor().range().intersect(KeyRange.of(NamespaceKeys.RESERVED, Bytes.EMPTY));
+    long revision = now.position().lastRevision() + 1;
+    MvccReader.Bounds bounds = new MvccReader.Bounds(Long.MAX_VALUE, /* cut= */ true);
+    return now.locks().writes(range, 1).isEmpty()
+        && now.locks().reads(range).isEmpty()
+        && region.read(RangeQuery.of(range).withLimit(1), revision, 0, bounds)
+            instanceof Outcome.Done done
+        && done.result() instanceof Result.Found found
+        && found.range().count() == 0;
   }
 
   /** Applies a merge step in one write. */

@@ -423,7 +423,7 @@ public final class RegionStore {
 
   /** Returns the stored lease records and registrations of this region. */
   public LeaseView leases() {
-    return new StoredLeases(store.database(), descriptor().id());
+    return new StoredLeases(store.database(), descriptor());
   }
 
   /** Returns the leases in the range that this region owns, ordered by id as unsigned number. */

@@ -4,6 +4,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.RegionDescriptor;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
@@ -96,13 +97,15 @@ final class SplitWrite {
       for (RegionDescriptor child : split.children()) {
         if (livesHere(child)) {
           add(batch, child, lineage);
-          LeaseColumnFamily.split(
-              store.database(),
-              batch,
-              parent.id(),
-              child.id(),
-              child.range(),
-              awaited(child.range()));
+          if (!startsNamespace(child)) {
+            LeaseColumnFamily.split(
+                store.database(),
+                batch,
+                parent.id(),
+                child.id(),
+                child.range(),
+                awaited(child.range()));
+          }
           here.add(child);
         } else {
           RegionColumnRanges.deleteKeys(store.database(), batch, child.range());
@@ -150,7 +153,14 @@ final class SplitWrite {
         && !seeds.isHere(new GroupId(child.id().value()));
   }
 
+  /** The first region of a namespace inherits neither leases nor history, so that it accepts restored versions of any age. */
+  private boolean startsNamespace(RegionDescriptor child) {
+    return !NamespaceKeys.serves(before.descriptor().range(), NamespaceKeys.of(child.range()));
+  }
+
   private void add(WriteBatch batch, RegionDescriptor child, Lineage lineage) {
+    boolean empty = startsNamespace(child);
+    long gcSafePoint = empty ? 0 : before.gcSafePoint();
     RegionMeta.Position base = new RegionMeta.Position(
         Split.BASE_INDEX, Split.BASE_TERM, before.position().lastRevision());
     store
@@ -159,12 +169,14 @@ final class SplitWrite {
     store.database().putMeta(batch, RegionMeta.APPLIED, child.id(), RegionMeta.position(base));
     store
         .database()
-        .putMeta(
-            batch, RegionMeta.GC_SAFE_POINT, child.id(), RegionMeta.number(before.gcSafePoint()));
-    store.database().putMeta(batch, RegionMeta.LINEAGE, child.id(), lineage.encode());
+        .putMeta(batch, RegionMeta.GC_SAFE_POINT, child.id(), RegionMeta.number(gcSafePoint));
+    store
+        .database()
+        .putMeta(batch, RegionMeta.LINEAGE, child.id(), (empty ? Lineage.NONE : lineage).encode());
     // Earlier changes of its keys are indexed under other region ids.
     long upTo = store.gcCheckpoint(split.parent().id()).map(GcCheckpoint::upTo).orElse(0L);
-    GcCheckpoint gcCheckpoint = new GcCheckpoint(upTo, before.position().lastRevision());
+    GcCheckpoint gcCheckpoint =
+        empty ? GcCheckpoint.EMPTY : new GcCheckpoint(upTo, before.position().lastRevision());
     store.database().putMeta(batch, RegionMeta.GC_CHECKPOINT, child.id(), gcCheckpoint.encode());
     seeds.seed(
         batch,
@@ -184,7 +196,7 @@ final class SplitWrite {
         new RegionStore.State(
             child,
             base,
-            before.gcSafePoint(),
+            gcSafePoint,
             merges,
             child.epoch().version(),
             LockTable.of(before.locks().part(child.range()))),

@@ -1,5 +1,6 @@
 package io.quorate.region.watch;
 
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.WatchResponse;
 
 /** Sends the messages of a connection. Not thread-safe. Never blocks. */
@@ -15,4 +16,9 @@ public interface WatchSink {
 
   /** Sends all buffered messages. */
   void flush();
+
+  /** Returns the namespace of the client. */
+  default int namespace() {
+    return NamespaceKeys.DEFAULT;
+  }
 }

@@ -12,6 +12,7 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.RefusalCode;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Append;
@@ -299,6 +300,11 @@ final class RegionSamples {
         "split",
         new Split(EPOCH, List.of(new Split.NewRegion(KEY, LEFT, List.of(1L, 2L, 3L)))),
         ControlCodec::encode);
+    entry(
+        "namespace-split",
+        new Split(
+            EPOCH, List.of(new Split.NewRegion(NamespaceKeys.prefix(1), LEFT, List.of(1L))), true),
+        ControlCodec::encode);
     entry("compute-checksum", new ComputeChecksum(1), ControlCodec::encode);
     entry("verify-checksum", new VerifyChecksum(1, 2, 3), ControlCodec::encode);
     entry("advance-gc-safe-point", new AdvanceGcSafePoint(1), ControlCodec::encode);
@@ -397,7 +403,9 @@ final class RegionSamples {
     written("key-of-dedupe", () -> DedupeStore.place(KEY, REQUEST));
     written(
         "key-of-read-lock", () -> LockCodec.suffix(new ReadLock(RANGE, HOLDER)).toByteArray());
-    written("key-of-lease", () -> LeaseColumnFamily.ownedLease(1));
+    written("key-of-lease", () -> LeaseColumnFamily.ownedLease(KeyRange.ALL, 1));
+    written(
+        "key-of-lease-in-namespace", () -> LeaseColumnFamily.ownedLease(NamespaceKeys.range(2), 1));
     written("key-of-leased-key", () -> LeaseColumnFamily.key(1, KEY));
     written("key-of-lease-registration", () -> LeaseColumnFamily.registration(LEFT, 1));
     written("key-of-region-record", () -> RegionMeta.key(RegionMeta.MERGE, LEFT));

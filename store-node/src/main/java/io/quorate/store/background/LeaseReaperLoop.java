@@ -1,6 +1,7 @@
 package io.quorate.store.background;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.client.NamespaceClients;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeasePeers;
 import io.quorate.concurrent.DaemonThreads;
@@ -9,6 +10,8 @@ import io.quorate.concurrent.Termination;
 import io.quorate.failure.ClosedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.serve.RegionHost;
@@ -27,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +61,7 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   private final AtomicBoolean woken = new AtomicBoolean();
 
   @GuardedBy("this")
-  private @Nullable QuorateClient client;
+  private @Nullable NamespaceClients clients;
 
   @GuardedBy("this")
   private boolean closed;
@@ -99,15 +103,15 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     }
   }
 
-  /** Returns the client and opens it on first use. Thread-safe. */
-  public synchronized QuorateClient client() {
+  /** Returns the clients and opens them on first use. Thread-safe. */
+  public synchronized NamespaceClients clients() {
     if (closed) {
       throw new ClosedException("the store is stopping");
     }
-    QuorateClient open = client;
+    NamespaceClients open = clients;
     if (open == null) {
-      open = opener.get();
-      client = open;
+      open = new NamespaceClients(opener.get(), /* cleaner= */ true);
+      clients = open;
     }
     return open;
   }
@@ -140,8 +144,9 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
 
   private void begin(RegionHost ownerRegion, LeaseRecord lease, Identity identity) {
     running.add(identity);
-    LeasePeers peers = client().leasePeers();
-    List<KeyRange> ranges = lease.ranges().ranges();
+    KeyMapping keys = KeyMapping.of(ownerRegion.descriptor().range());
+    LeasePeers peers = clients().of(keys.namespace()).leasePeers();
+    List<KeyRange> ranges = lease.ranges().ranges().stream().map(keys::visible).toList();
     CompletableFuture<Long> deletion = engine.featureLevel() >= Protocol.CLOSED_LEASES
         ? peers.revoke(lease.id(), lease.grantRevision(), ranges, TIMEOUT)
         : peers.strip(lease.id(), lease.grantRevision(), ranges, TIMEOUT);
@@ -177,13 +182,16 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
 
   private void register(long lease, KeyRange range, CompletableFuture<Optional<Registered>> done) {
     try {
-      var unused = client()
+      KeyMapping keys = KeyMapping.of(range);
+      UnaryOperator<KeyRange> stored = keys.appliesTo(range) ? keys::stored : same -> same;
+      var unused = clients()
+          .of(keys.namespace())
           .leasePeers()
-          .register(lease, range, TIMEOUT)
+          .register(lease, keys.visible(range), TIMEOUT)
           .whenComplete((found, failure) -> {
             if (failure == null) {
-              done.complete(found.map(known ->
-                  new Registered(known.grantRevision(), known.homeRevision(), known.range())));
+              done.complete(found.map(known -> new Registered(
+                  known.grantRevision(), known.homeRevision(), stored.apply(known.range()))));
             } else {
               done.completeExceptionally(failure);
             }
@@ -196,13 +204,13 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
 
   @Override
   public void close() {
-    QuorateClient open;
+    NamespaceClients open;
     synchronized (this) {
       closed = true;
-      open = client;
+      open = clients;
     }
     if (open != null) {
-      open.close();
+      open.of(NamespaceKeys.DEFAULT).close();
     }
     if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
       LOG.warn("lease scan is still running: elapsed_s={}", CLOSE_SECONDS);

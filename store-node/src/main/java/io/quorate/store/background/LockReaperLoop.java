@@ -1,10 +1,11 @@
 package io.quorate.store.background;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.client.NamespaceClients;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.Termination;
+import io.quorate.namespace.KeyMapping;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.txn.TxnLoop;
@@ -41,7 +42,7 @@ public final class LockReaperLoop implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final StoreEngine engine;
-  private final Supplier<QuorateClient> client;
+  private final Supplier<NamespaceClients> clients;
   private final ScheduledExecutorService thread;
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("lock scan failed", LOG::error);
@@ -51,11 +52,11 @@ public final class LockReaperLoop implements AutoCloseable {
   private final Map<TransactionId, Long> pausedUntil = new HashMap<>();
 
   /**
-   * @param client opens the client on first use; its owner closes it after this loop
+   * @param clients opens the clients on first use; their owner closes them after this loop
    */
-  public LockReaperLoop(StoreEngine engine, Supplier<QuorateClient> client) {
+  public LockReaperLoop(StoreEngine engine, Supplier<NamespaceClients> clients) {
     this.engine = engine;
-    this.client = client;
+    this.clients = clients;
     this.thread = Executors.newSingleThreadScheduledExecutor(
         DaemonThreads.named("store-" + engine.self() + "-locks"));
   }
@@ -80,17 +81,24 @@ public final class LockReaperLoop implements AutoCloseable {
       for (TxnLoop.Overdue one : region.txns().overdue(MAX_RUNNING)) {
         TransactionId id = new TransactionId(one.txn().toBytes(), one.start(), one.primary());
         if (running.size() < MAX_RUNNING && !pausedUntil.containsKey(id) && running.add(id)) {
-          clear(id, one);
+          clear(KeyMapping.of(region.descriptor().range()), id, one);
         }
       }
     }
   }
 
-  private void clear(TransactionId id, TxnLoop.Overdue one) {
-    var unused = client
+  private void clear(KeyMapping keys, TransactionId id, TxnLoop.Overdue one) {
+    TransactionId visible =
+        new TransactionId(one.txn().toBytes(), one.start(), keys.visible(one.primary()));
+    var unused = clients
         .get()
+        .of(keys.namespace())
         .lockResolver()
-        .clear(id, one.ranges(), one.old(), System.nanoTime() + TIMEOUT.toNanos())
+        .clear(
+            visible,
+            one.ranges().stream().map(keys::visible).toList(),
+            one.old(),
+            System.nanoTime() + TIMEOUT.toNanos())
         .whenComplete((cleared, failure) -> run(() -> {
           running.remove(id);
           pausedUntil.put(id, System.nanoTime() + PAUSE.toNanos());

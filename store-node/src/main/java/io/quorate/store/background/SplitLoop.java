@@ -9,6 +9,7 @@ import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NewRegionIds;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
@@ -55,6 +56,9 @@ public final class SplitLoop implements AutoCloseable {
   private static final long MAX_SILENCE_MILLIS = 10_000;
   /** Reason of splits that spread load. */
   private static final String LOAD = "load";
+
+  /** Reason of the only splits that may cross the boundary of a namespace. */
+  private static final String NAMESPACE = "new namespace";
 
   /** Maximum number of split commands that wait for the thread. Further ones are dropped, and PD repeats them. */
   private static final int MAX_ORDERED = 256;
@@ -155,9 +159,12 @@ public final class SplitLoop implements AutoCloseable {
   /** Splits between lease ids, which no key may do if all keys have a common prefix. Returns whether it did. */
   private boolean splitByLeases(RegionHost region, RegionEpoch epoch) {
     int count = region.leases().count();
+    Bytes prefix = NamespaceKeys.prefix(NamespaceKeys.of(region.descriptor().range()));
     return count > Protocol.MAX_LEASES_PER_REGION
         && await(region.leases().ids(), "leases of " + region.descriptor().id())
-            .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION))
+            .map(ids -> SplitKeys.byLeases(ids, Protocol.MAX_LEASES_PER_REGION).stream()
+                .map(prefix::concat)
+                .toList())
             .filter(keys -> !keys.isEmpty()
                 && !split(region, epoch, keys, count + " leases").isEmpty())
             .isPresent();
@@ -168,13 +175,18 @@ public final class SplitLoop implements AutoCloseable {
     if (config.limits().maxBytes() == config.limits().bytes()) {
       return Optional.of(0.0);
     }
+    // Each namespace has one region however small it is. These must not make all others grow.
+    long namespaces = engine.regions().stream()
+        .filter(region -> NamespaceKeys.isBoundary(region.descriptor().range().start()))
+        .count();
     return await(placement.listStores(), "sizes of the stores")
         .map(stores -> stores.stream()
             .filter(store ->
                 store.getSilenceMs() < MAX_SILENCE_MILLIS && store.getStats().getRegionCount() > 0)
             .mapToInt(store -> store.getStats().getRegionCount())
             .average()
-            .orElse(engine.regions().size()));
+            .orElse(engine.regions().size()))
+        .map(mean -> Math.max(0, mean - namespaces));
   }
 
   private static Set<RegionId> ids(List<RegionHost> regions) {
@@ -226,14 +238,17 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   /** Queues a split command. Without keys the region is split in the middle of its data. */
-  public void order(RegionId id, RegionEpoch epoch, List<Bytes> keys) {
+  public void order(RegionId id, RegionEpoch epoch, List<Bytes> keys, boolean startsNamespaces) {
     if (ordered.size() >= MAX_ORDERED || !ordered.add(id)) {
       return;
     }
     boolean taken = false;
     try {
       thread.execute(() -> {
-        guarded(() -> engine.region(id).ifPresent(region -> splitByOrder(region, epoch, keys)));
+        guarded(() -> engine
+            .region(id)
+            .ifPresent(region ->
+                splitByOrder(region, epoch, keys, startsNamespaces ? NAMESPACE : "order")));
         ordered.remove(id);
       });
       taken = true;
@@ -246,7 +261,7 @@ public final class SplitLoop implements AutoCloseable {
     }
   }
 
-  private void splitByOrder(RegionHost region, RegionEpoch epoch, List<Bytes> keys) {
+  private void splitByOrder(RegionHost region, RegionEpoch epoch, List<Bytes> keys, String reason) {
     RegionDescriptor now = region.descriptor();
     if (!now.epoch().equals(epoch) || !region.leading()) {
       LOG.info(
@@ -259,14 +274,21 @@ public final class SplitLoop implements AutoCloseable {
     if (at.isEmpty()) {
       LOG.info("region not split, it has fewer than two keys: region={}", now.id());
     } else {
-      split(region, epoch, at, "order");
+      split(region, epoch, at, reason);
     }
   }
 
   /** Returns the parts; none if the region was not split. */
   private List<RegionDescriptor> split(
-      RegionHost region, RegionEpoch epoch, List<Bytes> keys, String reason) {
+      RegionHost region, RegionEpoch epoch, List<Bytes> wanted, String reason) {
     RegionDescriptor now = region.descriptor();
+    boolean startsNamespaces = reason.equals(NAMESPACE);
+    List<Bytes> keys = wanted.stream()
+        .filter(key -> startsNamespaces || NamespaceKeys.maySplit(now.range(), key))
+        .toList();
+    if (keys.isEmpty()) {
+      return List.of();
+    }
     if (!now.epoch().equals(epoch) || !region.leading()) {
       LOG.info(
           "region not split, the region changed: region={} reason={} epoch={}",
@@ -287,18 +309,21 @@ public final class SplitLoop implements AutoCloseable {
             // Before the split, since the next heartbeat reports it.
             ids.forEach(id -> partsByLoad.add(new RegionId(id.getRegionId())));
           }
-          return await(region.split(entry(epoch, keys, ids)), "split of region " + now.id());
+          return await(
+              region.split(entry(epoch, keys, ids, startsNamespaces)),
+              "split of region " + now.id());
         })
         .orElse(List.of());
   }
 
-  private static Split entry(RegionEpoch epoch, List<Bytes> keys, List<NewRegionIds> ids) {
+  private static Split entry(
+      RegionEpoch epoch, List<Bytes> keys, List<NewRegionIds> ids, boolean startsNamespaces) {
     List<Split.NewRegion> newRegions = new ArrayList<>(keys.size());
     for (int i = 0; i < Math.min(keys.size(), ids.size()); i++) {
       newRegions.add(new Split.NewRegion(
           keys.get(i), new RegionId(ids.get(i).getRegionId()), ids.get(i).getReplicaIdsList()));
     }
-    return new Split(epoch, newRegions);
+    return new Split(epoch, newRegions, startsNamespaces);
   }
 
   private <T> Optional<T> await(CompletableFuture<T> future, String what) {

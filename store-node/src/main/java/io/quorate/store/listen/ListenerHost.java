@@ -29,10 +29,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,8 @@ public final class ListenerHost implements AutoCloseable {
   private final LateServices services = new LateServices();
   private final List<Server> servers = new CopyOnWriteArrayList<>();
   private final Settings settings;
+  private final List<ListenAddress> addresses;
+  private final UnaryOperator<NettyServerBuilder> threads;
   private final List<Runnable> endings = new CopyOnWriteArrayList<>();
 
   /**
@@ -66,7 +71,10 @@ public final class ListenerHost implements AutoCloseable {
       ServerStreamTracer.Factory tracer,
       List<ServerInterceptor> gates) {}
 
-  private ListenerHost(Settings settings) {
+  private ListenerHost(
+      Settings settings, UnaryOperator<NettyServerBuilder> threads, List<ListenAddress> addresses) {
+    this.threads = threads;
+    this.addresses = addresses;
     this.settings = settings;
   }
 
@@ -78,7 +86,7 @@ public final class ListenerHost implements AutoCloseable {
    */
   public static ListenerHost bind(
       IoThreads threads, HostPort address, ServerCredentials credentials, Settings settings) {
-    ListenerHost port = new ListenerHost(settings);
+    ListenerHost port = new ListenerHost(settings, threads::serve, List.of());
     port.listen(
         threads.serve(NettyServerBuilder.forAddress(address.toSocketAddress(), credentials)),
         address);
@@ -96,27 +104,49 @@ public final class ListenerHost implements AutoCloseable {
       Optional<ListenerTls> tls,
       LateHttp http,
       Settings settings) {
-    ListenerHost port = new ListenerHost(settings);
-    port.listen(threads.apply(withHttp(address, HttpPort.of(tls, http))), address);
-    return port;
+    return new ListenerHost(settings, threads, List.of(new ListenAddress(address, tls)))
+        .listenOnAll(files -> HttpPort.of(files, http));
   }
 
   /** Binds a port that also serves a placement driver, on all addresses or on none. */
   public static ListenerHost bindShared(
       IoThreads threads, List<ListenAddress> addresses, SharedPort shared, Settings settings) {
-    ListenerHost port = new ListenerHost(settings);
+    ListenerHost port = new ListenerHost(settings, threads::serve, addresses);
     port.onStop(shared::disconnectPlacement);
+    return port.listenOnAll(shared::credentials);
+  }
+
+  /** Binds another port for clients, on the hosts of this one. Where a host has addresses with and without TLS, it has TLS. */
+  ListenerHost bindBeside(int number, LateHttp http) {
+    Map<HostPort, ListenAddress> hosts = new LinkedHashMap<>();
+    for (ListenAddress each : addresses) {
+      HostPort address = each.address().withPort(number);
+      hosts.merge(
+          address,
+          new ListenAddress(address, each.tls()),
+          (one, other) -> one.tls().isPresent() ? one : other);
+    }
+    Settings same = new Settings(
+        "--port",
+        settings.messageBytesMax(),
+        settings.keepAlive(),
+        settings.tracer(),
+        settings.gates());
+    return new ListenerHost(same, threads, List.copyOf(hosts.values()))
+        .listenOnAll(files -> HttpPort.of(files, http));
+  }
+
+  private ListenerHost listenOnAll(Function<Optional<ListenerTls>, ServerCredentials> credentials) {
     try {
       for (ListenAddress each : addresses) {
-        port.listen(
-            threads.serve(withHttp(each.address(), shared.credentials(each.tls()))),
-            each.address());
+        listen(
+            threads.apply(withHttp(each.address(), credentials.apply(each.tls()))), each.address());
       }
     } catch (RuntimeException e) {
-      port.close();
+      close();
       throw e;
     }
-    return port;
+    return this;
   }
 
   /** HTTP/1.1 never completes gRPC's handshake. The port has its own timeouts for silent connections. */

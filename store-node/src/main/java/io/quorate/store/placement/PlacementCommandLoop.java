@@ -171,7 +171,8 @@ public final class PlacementCommandLoop implements AutoCloseable {
     splits.order(
         new RegionId(order.getRegionId()),
         Wire.epoch(order.getEpoch()),
-        order.getKeysList().stream().map(Bytes::of).toList());
+        order.getKeysList().stream().map(Bytes::of).toList(),
+        order.getStartsNamespaces());
   }
 
   /**

@@ -4,6 +4,9 @@ import io.quorate.client.placement.BarrierConflicts;
 import io.quorate.client.placement.HistoryClient;
 import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.ShowHistoryResponse;
 import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.raft.mailbox.LocalRunQueue;
 import io.quorate.region.oracle.Oracle;
@@ -14,7 +17,9 @@ import io.quorate.region.oracle.RevisionAges;
 import io.quorate.region.oracle.RevisionBatch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Gives the store's regions access to PD's revision oracle. All their requests share one stream, and outdated responses
@@ -34,6 +39,7 @@ public final class PlacementOracle implements Oracle {
     this.history = placement.history();
     this.memory = new OracleMemory(highestRevision);
     client.observe(highestRevision);
+    client.followNamespaces();
     client.batchWith(BatchEnd::run, LocalRunQueue::handle);
   }
 
@@ -80,15 +86,35 @@ public final class PlacementOracle implements Oracle {
 
   @Override
   public CompletableFuture<RevisionAges> ages() {
+    // The second request finds every restore in a namespace that began before the revision of the
+    // first.
     return history
         .showElapsed()
-        .thenApply(response -> new RevisionAges(
-            response.getElapsedList().stream()
-                .map(age -> new RevisionAges.Age(age.getRevision(), age.getAgeMs()))
-                .toList(),
-            response.getRevision(),
-            response.getBarriersList().stream()
-                .anyMatch(barrier -> BarrierConflicts.isRestore(barrier.getName()))));
+        .thenCompose(response -> client
+            .current()
+            .thenApply(later -> new RevisionAges(
+                response.getElapsedList().stream()
+                    .map(age -> new RevisionAges.Age(age.getRevision(), age.getAgeMs()))
+                    .toList(),
+                response.getRevision(),
+                restoring(response))));
+  }
+
+  private Set<Integer> restoring(ShowHistoryResponse ofDefault) {
+    return client.namespaces().all().stream()
+        .filter(info -> info.getId() == NamespaceKeys.DEFAULT
+            ? ofDefault.getBarriersList().stream()
+                .anyMatch(barrier -> BarrierConflicts.isRestore(barrier.getName()))
+            : info.getRestoring())
+        .map(NamespaceInfo::getId)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public Oracle in(int namespace) {
+    return namespace == NamespaceKeys.DEFAULT
+        ? this
+        : new NamespaceOracle(this, client::namespaces, namespace);
   }
 
   @Override

@@ -70,7 +70,7 @@ public final class StoreSpace implements AutoCloseable {
     return open == null
         ? 0
         : open.led().stream()
-            .filter(region -> gate.refuses(region.descriptor()))
+            .filter(region -> gate.raisesAlarm(region.descriptor()))
             .count();
   }
 

@@ -16,6 +16,8 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.model.Wire;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
@@ -23,7 +25,6 @@ import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.WatchRequest;
 import io.quorate.region.engine.StoreEngine;
-import io.quorate.region.serve.RegionHost;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,12 @@ public final class AccessGuard {
 
   private final DataAudit audit;
 
+  /** Like {@link #regions}, without the rate limit of a namespace. */
+  private final RegionDispatch unlimited;
+
+  /** Whether the keys are those of another namespace than the users', so that only root has any permission. */
+  private final boolean rootOnly;
+
   private volatile LeaseAccess.KeyFinder leaseKeys = (lease, ranges) ->
       CompletableFuture.failedFuture(new IllegalStateException("the store is starting"));
 
@@ -55,14 +63,25 @@ public final class AccessGuard {
   private volatile @Nullable TxnDelegate delegate;
 
   public AccessGuard(RegionDispatch regions, Optional<AuthView> view, DataAudit audit) {
-    this.regions = (envelope, request, sink) -> {
+    this(regions, UnaryOperator.identity(), view.orElse(null), audit, false);
+  }
+
+  private AccessGuard(
+      RegionDispatch regions,
+      UnaryOperator<RegionDispatch> limit,
+      @Nullable AuthView view,
+      DataAudit audit,
+      boolean rootOnly) {
+    this.unlimited = regions;
+    this.regions = limit.apply((envelope, request, sink) -> {
       if (request.getDelegated()) {
         coordinate(request, sink);
       } else {
         regions.handle(envelope, request, sink);
       }
-    };
-    this.view = view.orElse(null);
+    });
+    this.rootOnly = rootOnly;
+    this.view = view;
     this.audit = audit;
   }
 
@@ -72,11 +91,25 @@ public final class AccessGuard {
   }
 
   /** Receives the store's own client, which finds the keys of leases, resolves locks and coordinates transactions for users. */
-  public void start(QuorateClient client, StoreEngine engine, RequestMemory memory) {
+  public void start(int namespace, QuorateClient client, StoreEngine engine, RequestMemory memory) {
     leaseKeys = client.leases()::keysWithin;
     foreignLocks =
-        new ForeignLocks(id -> engine.region(id).map(RegionHost::txns), client.lockResolver());
+        new ForeignLocks(engine::region, new KeyMapping(namespace), client.lockResolver());
     delegate = new TxnDelegate(new InlineClient(client), memory.pool(RequestMemory.Part.RANGES));
+  }
+  /** Returns a guard that admits this one's root to the regions of another namespace. */
+  AccessGuard forOperators(RegionDispatch other) {
+    return new AccessGuard(other, UnaryOperator.identity(), view, audit, true);
+  }
+
+  /** Returns a guard for the users of another namespace. */
+  AccessGuard forUsers(RegionDispatch other, UnaryOperator<RegionDispatch> limit, AuthView users) {
+    return new AccessGuard(other, limit, users, audit, false);
+  }
+
+  private static Optional<AuthError> refusal(
+      PermissionChecker permissions, Principal caller, boolean rootOnly) {
+    return rootOnly ? permissions.refusalToAdminister(caller) : permissions.refusal(caller);
   }
 
   private void coordinate(Request request, Consumer<Response> sink) {
@@ -90,7 +123,7 @@ public final class AccessGuard {
 
   /** Returns the unchecked dispatch for the store's own requests. */
   RegionDispatch ofStore() {
-    return regions;
+    return unlimited;
   }
 
   /** Returns whether a refusal means a failed authentication, not a missing permission. */
@@ -162,7 +195,8 @@ public final class AccessGuard {
 
   private void admit(GuardedRequest request) {
     Request message = request.request();
-    Optional<AuthError> authFailure = request.permissionChecker().refusal(request.principal());
+    Optional<AuthError> authFailure =
+        refusal(request.permissionChecker(), request.principal(), rootOnly);
     if (authFailure.isPresent()) {
       request.sink().accept(refused(message, authFailure.get().text()));
       request.onAuthFailure().accept(authFailure.get());
@@ -170,7 +204,8 @@ public final class AccessGuard {
             .permissionChecker()
             .refusalToAdminister(request.principal())
             .isPresent()
-        || (request.permissionChecker().image().enabled()
+        || ((request.permissionChecker().image().enabled()
+                || request.principal().namespace() != NamespaceKeys.DEFAULT)
             && (message.hasLeaseRegister() || message.hasLeaseStrip()))) {
       admitUser(request.concealing());
     } else {
@@ -298,7 +333,7 @@ public final class AccessGuard {
         : response;
   }
 
-  private static Response refused(Request request, String why) {
+  static Response refused(Request request, String why) {
     return Response.newBuilder()
         .setRequestId(request.getRequestId())
         .setRefusal(Refusal.newBuilder().setCode(RefusalCode.PERMISSION_DENIED).setMessage(why))
@@ -325,7 +360,7 @@ public final class AccessGuard {
 
   /** Returns the permission check for the watches of one stream. */
   OfWatches ofWatches(Principal principal) {
-    return new OfWatches(view, principal);
+    return new OfWatches(view, principal, rootOnly);
   }
 
   /**
@@ -335,11 +370,13 @@ public final class AccessGuard {
   static final class OfWatches {
     private final @Nullable AuthView view;
     private final Principal principal;
+    private final boolean rootOnly;
 
     @GuardedBy("this")
     private CompletableFuture<Boolean> before = CompletableFuture.completedFuture(true);
 
-    private OfWatches(@Nullable AuthView view, Principal principal) {
+    private OfWatches(@Nullable AuthView view, Principal principal, boolean rootOnly) {
+      this.rootOnly = rootOnly;
       this.view = view;
       this.principal = principal;
     }
@@ -365,8 +402,7 @@ public final class AccessGuard {
       CompletableFuture<Boolean> own;
       synchronized (this) {
         own = before.thenCombine(permissionChecker, (done, known) -> {
-          then.accept(range -> known
-              .refusal(principal)
+          then.accept(range -> refusal(known, principal, rootOnly)
               .map(AuthError::text)
               .or(() -> new UserRights(known, principal).read(range)));
           return done;

@@ -1,6 +1,7 @@
 package io.quorate.store.serve;
 
 import io.quorate.auth.Principal;
+import io.quorate.namespace.Selection;
 import io.quorate.store.RequestLogConfig;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ public final class DataAudit {
     if (!enabled) {
       return regions;
     }
+    String namespace = Selection.current().logFields();
     return (envelope, request, sink) -> {
       if (!RequestText.isWrite(request)) {
         regions.handle(envelope, request, sink);
@@ -39,7 +41,7 @@ public final class DataAudit {
           : "(" + principal.kind().name().toLowerCase(Locale.ROOT) + ")";
       regions.handle(envelope, request, response -> {
         log.accept("user=" + user + " " + RequestText.of(request) + " result="
-            + RequestText.result(response));
+            + RequestText.result(response) + namespace);
         sink.accept(response);
       });
     };

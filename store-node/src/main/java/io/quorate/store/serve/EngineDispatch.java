@@ -1,10 +1,15 @@
 package io.quorate.store.serve;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.MessageMapping;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.Envelope;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.StoreStats;
@@ -19,7 +24,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Passes each request to its region on this store. Thread-safe.
+ * Passes each request of one namespace to its region on this store, and translates its keys. Regions of other namespaces
+ * appear to be missing. Thread-safe.
  *
  * @param engine all regions of the store
  * @param slowLog sees each request and its response
@@ -27,7 +33,12 @@ import java.util.function.Consumer;
  * @param tracer makes spans of the requests that clients trace
  */
 public record EngineDispatch(
-    StoreEngine engine, SlowLog slowLog, RequestMetrics metrics, RequestTracer tracer)
+    StoreEngine engine,
+    SlowLog slowLog,
+    RequestMetrics metrics,
+    RequestTracer tracer,
+    MessageMapping mapping,
+    NamespaceLoad load)
     implements RegionDispatch {
   public static EngineDispatch of(
       StoreEngine engine, RequestLogConfig config, MeterRegistry registry) {
@@ -35,7 +46,18 @@ public record EngineDispatch(
         engine,
         SlowLog.of(config),
         new RequestMetrics(registry, System.nanoTime()),
-        config.tracer());
+        config.tracer(),
+        new MessageMapping(new KeyMapping(NamespaceKeys.DEFAULT)),
+        new NamespaceLoad());
+  }
+
+  /** Returns the dispatch of another namespace. */
+  EngineDispatch in(KeyMapping keys, NamespaceLoad itsLoad) {
+    return new EngineDispatch(engine, slowLog, metrics, tracer, new MessageMapping(keys), itsLoad);
+  }
+
+  private boolean isOwn(RegionDescriptor region) {
+    return NamespaceKeys.serves(region.range(), mapping.keys().namespace());
   }
 
   /** Adds the summary of the recent requests. */
@@ -65,9 +87,30 @@ public record EngineDispatch(
   }
 
   private void dispatch(Envelope envelope, Request request, Consumer<Response> sink) {
+    Optional<RegionHost> region = engine
+        .region(new RegionId(request.getRegionId()))
+        .filter(found -> isOwn(found.descriptor()));
+    boolean mapped =
+        region.isPresent() && mapping.keys().appliesTo(region.get().descriptor().range());
+    Request stored;
+    try {
+      stored = mapped ? mapping.stored(request) : request;
+    } catch (IllegalArgumentException reserved) {
+      sink.accept(Response.newBuilder()
+          .setRequestId(request.getRequestId())
+          .setRefusal(io.quorate.proto.Refusal.newBuilder()
+              .setCode(RefusalCode.INVALID_ARGUMENT)
+              .setMessage(String.valueOf(reserved.getMessage())))
+          .build());
+      return;
+    }
+    dispatch(region, envelope, stored, response -> sink.accept(mapping.visible(response, mapped)));
+  }
+
+  private void dispatch(
+      Optional<RegionHost> region, Envelope envelope, Request request, Consumer<Response> sink) {
     Request.BodyCase kind = request.getBodyCase();
     RegionId id = new RegionId(request.getRegionId());
-    Optional<RegionHost> region = engine.region(id);
     if (region.isPresent()) {
       StageTimes times = slowLog.begin();
       long startedAt = System.nanoTime();
@@ -81,7 +124,9 @@ public record EngineDispatch(
                   envelope.getClientId(),
                   times),
               response -> {
-                metrics.record(kind, RequestText.result(response), System.nanoTime() - startedAt);
+                long nanos = System.nanoTime() - startedAt;
+                metrics.record(kind, RequestText.result(response), nanos);
+                load.record(nanos);
                 if (times != null) {
                   slowLog.end(request, times, response);
                 }
@@ -90,6 +135,7 @@ public record EngineDispatch(
     } else {
       RegionError notHere = engine
           .partOf(id)
+          .filter(this::isOwn)
           .<RegionError>map(whole -> new RegionError.EpochMismatch(
               List.of(whole), "region " + id + " was merged into " + whole.id()))
           .orElseGet(

@@ -8,6 +8,9 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.MessageMapping;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.CheckTxnRequest;
 import io.quorate.proto.LockInfo;
 import io.quorate.proto.LockWaitResponse;
@@ -16,7 +19,7 @@ import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.proto.TxnStateResponse;
-import io.quorate.region.serve.txn.TxnLoop;
+import io.quorate.region.serve.RegionHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,10 +31,12 @@ import java.util.function.Function;
  * and cannot decide it. The store queries the primary for the user, with the facts of the lock itself, and applies the decision.
  * Thread-safe, never blocks.
  *
- * @param regions returns the transactions of a region on this store
+ * @param regions returns a region on this store
+ * @param keys of the users' namespace
  * @param resolver sends the store's own requests
  */
-public record ForeignLocks(Function<RegionId, Optional<TxnLoop>> regions, LockResolver resolver) {
+public record ForeignLocks(
+    Function<RegionId, Optional<RegionHost>> regions, KeyMapping keys, LockResolver resolver) {
   private static final long MAX_TIMEOUT_MILLIS = 5000;
 
   /** Answers a query about the lock that a user has met. */
@@ -40,7 +45,9 @@ public record ForeignLocks(Function<RegionId, Optional<TxnLoop>> regions, LockRe
     Response.Builder response = Response.newBuilder().setRequestId(request.getRequestId());
     List<LockInfo> locks = region(request)
         .filter(region -> check.getTxnId().size() == TransactionId.ID_BYTES)
-        .map(region -> region.locksOf(Bytes.of(check.getTxnId()), Wire.range(check.getMet())))
+        .map(region -> region
+            .txns()
+            .locksOf(Bytes.of(check.getTxnId()), stored(region, Wire.range(check.getMet()))))
         .orElse(List.of());
     if (locks.isEmpty()) {
       return CompletableFuture.completedFuture(response
@@ -54,15 +61,24 @@ public record ForeignLocks(Function<RegionId, Optional<TxnLoop>> regions, LockRe
         : MAX_TIMEOUT_MILLIS;
     return resolver
         .checkFor(
-            locks.stream().map(ForeignLock::of).toList(),
+            locks.stream()
+                .map(new MessageMapping(keys)::visible)
+                .map(ForeignLock::of)
+                .toList(),
             check.getPushAbove(),
             System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis))
         .thenApply(state -> response.setTxnState(message(state)).build());
   }
 
-  private Optional<TxnLoop> region(Request request) {
+  private KeyRange stored(RegionHost region, KeyRange range) {
+    return keys.appliesTo(region.descriptor().range()) ? keys.stored(range) : range;
+  }
+
+  private Optional<RegionHost> region(Request request) {
     return request.getRegionId() > 0
-        ? regions.apply(new RegionId(request.getRegionId()))
+        ? regions
+            .apply(new RegionId(request.getRegionId()))
+            .filter(region -> NamespaceKeys.serves(region.descriptor().range(), keys.namespace()))
         : Optional.empty();
   }
 
@@ -86,7 +102,9 @@ public record ForeignLocks(Function<RegionId, Optional<TxnLoop>> regions, LockRe
     KeyRange range = Wire.range(request.getRange().getRange());
     return request.getRange().getCountOnly()
         && rights.write(range, /* reads= */ false).isEmpty()
-        && region(request).filter(region -> region.isLockedForDeletion(range)).isPresent();
+        && region(request)
+            .filter(region -> region.txns().isLockedForDeletion(stored(region, range)))
+            .isPresent();
   }
 
   /** Removes the keys of others from the locks and transactions that a response names. */

@@ -4,11 +4,11 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.admission.FairGate;
 import io.quorate.admission.Tenants;
-import io.quorate.auth.Callers;
 import io.quorate.auth.Principal;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.memory.Spool;
+import io.quorate.namespace.Selection;
 import io.quorate.proto.RequestBatch;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
@@ -16,6 +16,7 @@ import io.quorate.store.StoreLimits;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Serves the SDK's requests. One stream per client carries the requests to all regions.
@@ -23,7 +24,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   private final EnvelopeCheck check;
-  private final AccessGuard guard;
+  private final Function<Selection, AccessGuard> guards;
   private final StoreLimits limits;
   private final QueuedBytes queuedBytes;
   private final RequestMemory memory;
@@ -36,7 +37,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   StoreService(EnvelopeCheck check, AccessGuard guard, StoreLimits limits) {
     this(
         check,
-        guard,
+        selection -> guard,
         limits,
         limits.memory(Spool.temporary()),
         () -> false,
@@ -46,7 +47,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   /** @param busy returns whether the store is short of processor time */
   public StoreService(
       EnvelopeCheck check,
-      AccessGuard guard,
+      Function<Selection, AccessGuard> guards,
       StoreLimits limits,
       RequestMemory memory,
       BooleanSupplier busy,
@@ -54,7 +55,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
     this.tenants = tenants;
     this.busy = busy;
     this.check = check;
-    this.guard = guard;
+    this.guards = guards;
     this.limits =
         limits.withRequestBytes(Math.min(limits.requestBytes(), memory.maxRequestBytes()));
     this.queuedBytes = new QueuedBytes(limits.queuedBytes(), memory.pool(Part.REGION_REQUESTS));
@@ -65,7 +66,9 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   public StreamObserver<RequestBatch> exchange(StreamObserver<ResponseBatch> responseObserver) {
     var call = (ServerCallStreamObserver<ResponseBatch>) responseObserver;
     ExchangeStream[] created = new ExchangeStream[1];
-    Principal caller = Callers.current();
+    Selection selection = Selection.current();
+    Principal caller = selection.caller();
+    AccessGuard guard = guards.apply(selection);
     RegionDispatch regions = guard.of(caller, why -> created[0].endWhenIdle(why.status()));
     created[0] = new ExchangeStream(
         call,
@@ -78,7 +81,7 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
         counters,
         busy,
         gate,
-        client -> tenants.of(caller, Long.toHexString(client)),
+        client -> tenants.in(selection.namespace()).of(caller, Long.toHexString(client)),
         streams::remove);
     streams.add(created[0]);
     return created[0];

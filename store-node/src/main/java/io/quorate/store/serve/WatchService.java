@@ -3,12 +3,10 @@ package io.quorate.store.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.auth.Callers;
+import io.quorate.namespace.Selection;
 import io.quorate.proto.WatchRequest;
 import io.quorate.proto.WatchResponseBatch;
 import io.quorate.proto.WatchServiceGrpc;
-import io.quorate.region.watch.WatchConnection;
-import io.quorate.region.watch.WatchSink;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -22,26 +20,20 @@ public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
   static final int MAX_STREAMS = 16_384;
 
   private final EnvelopeCheck check;
-  private final AccessGuard guard;
-  private final Function<WatchSink, WatchConnection> regions;
+  private final Function<Selection, WatchScope> scopes;
   private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /**
-   * @param regions opens a connection to the store's regions
-   */
-  public WatchService(
-      EnvelopeCheck check, AccessGuard guard, Function<WatchSink, WatchConnection> regions) {
+  public WatchService(EnvelopeCheck check, Function<Selection, WatchScope> scopes) {
     this.check = check;
-    this.guard = guard;
-    this.regions = regions;
+    this.scopes = scopes;
   }
 
   @Override
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponseBatch> responseObserver) {
     var call = (ServerCallStreamObserver<WatchResponseBatch>) responseObserver;
     WatchStream stream =
-        new WatchStream(call, check, guard.ofWatches(Callers.current()), regions, streams::remove);
+        new WatchStream(call, check, scopes.apply(Selection.current()), streams::remove);
     streams.add(stream);
     if (closed) {
       stream.end(stopping());

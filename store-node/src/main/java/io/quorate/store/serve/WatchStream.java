@@ -3,13 +3,17 @@ package io.quorate.store.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AuthError;
+import io.quorate.auth.Callers;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionError.Misdirected;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
+import io.quorate.namespace.MessageMapping;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.GroupProgress;
+import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.WatchCreate;
 import io.quorate.proto.WatchRequest;
@@ -41,6 +45,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private final ServerCallStreamObserver<WatchResponseBatch> call;
   private final EnvelopeCheck check;
   private final AccessGuard.OfWatches guard;
+  private final WatchScope scope;
+  private final MessageMapping mapping;
   private final Consumer<WatchStream> onEnd;
   private final WatchConnection connection;
   private final WatchGroups groups = new WatchGroups();
@@ -57,14 +63,15 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   WatchStream(
       ServerCallStreamObserver<WatchResponseBatch> call,
       EnvelopeCheck check,
-      AccessGuard.OfWatches guard,
-      Function<WatchSink, WatchConnection> regions,
+      WatchScope scope,
       Consumer<WatchStream> onEnd) {
     this.call = call;
     this.check = check;
-    this.guard = guard;
+    this.guard = scope.guard().ofWatches(Callers.current());
+    this.scope = scope;
+    this.mapping = new MessageMapping(scope.keys());
     this.onEnd = onEnd;
-    this.connection = regions.apply(this);
+    this.connection = scope.regions().apply(this);
     call.setOnReadyHandler(connection::wake);
     call.setOnCancelHandler(this::onCancelled);
   }
@@ -104,7 +111,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   private void create(WatchCreate create) {
-    KeyRange range = Wire.range(create.getRange());
+    KeyRange range =
+        scope.stored(new RegionId(create.getRegionId()), Wire.range(create.getRange()));
     groups.add(create.getWatchId(), create.getGroup());
     connection.create(
         new WatchSpec(
@@ -123,13 +131,32 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   @Override
+  public int namespace() {
+    return scope.keys().namespace();
+  }
+
+  @Override
   public boolean ready() {
     return call.isReady() && !ended.get();
   }
 
   @Override
   public void send(WatchResponse message) {
-    groups.filter(message).forEach(this::add);
+    // The deletion of a dropped namespace's keys is no event for its watchers.
+    if (scope.dropped().getAsBoolean()) {
+      refuseDropped(message);
+    } else {
+      groups.filter(mapping.visible(message)).forEach(this::add);
+    }
+  }
+
+  private void refuseDropped(WatchResponse message) {
+    authFailure = AuthError.NAMESPACE_NOT_FOUND.text();
+    add(WatchResponse.newBuilder()
+        .setWatchId(message.getWatchId())
+        .setRefused(
+            Refusal.newBuilder().setCode(RefusalCode.PERMISSION_DENIED).setMessage(authFailure))
+        .build());
   }
 
   private void add(WatchResponse message) {

@@ -79,7 +79,7 @@ class StoreServiceTest {
   private final AtomicBoolean busy = new AtomicBoolean();
   private final StoreService service = new StoreService(
       new EnvelopeCheck(SELF),
-      new AccessGuard(regions, Optional.empty()),
+      selection -> new AccessGuard(regions, Optional.empty()),
       LIMITS,
       LIMITS.memory(Spool.temporary()),
       busy::get,

@@ -8,6 +8,8 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeStoreState;
 import io.quorate.placement.cluster.UpdateSchedulerOverrides;
 import io.quorate.placement.node.group.PlacementErrors;
@@ -168,11 +170,17 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
       region(request.getRegionId()).ifPresent(region -> splitKeys.put(region, List.of()));
       return splitKeys;
     }
-    request.getKeysList().stream().map(Bytes::of).sorted().distinct().forEach(key -> {
-      List<RegionInfo> found = group.registry().regions(KeyRange.single(key), 1);
-      found.forEach(
-          region -> splitKeys.computeIfAbsent(region, any -> new ArrayList<>()).add(key));
-    });
+    Bytes prefix = NamespaceKeys.prefix(Selection.current().namespace());
+    request.getKeysList().stream()
+        .map(Bytes::of)
+        .map(prefix::concat)
+        .sorted()
+        .distinct()
+        .forEach(key -> {
+          List<RegionInfo> found = group.registry().regions(KeyRange.single(key), 1);
+          found.forEach(region ->
+              splitKeys.computeIfAbsent(region, any -> new ArrayList<>()).add(key));
+        });
     return splitKeys;
   }
 

@@ -2,6 +2,7 @@ package io.quorate.placement.node.admin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
@@ -29,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class HistoryHost {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryHost.class);
 
+  private static final int NAMESPACE_RECORDS_PER_TICK = 32;
+
   private final PlacementGroup group;
   private final RepeatedFailureLog failedProposals =
       new RepeatedFailureLog("history command failed", LOG::info);
@@ -42,18 +45,29 @@ public final class HistoryHost {
   @GuardedBy("this")
   private long term;
 
-  private boolean proposing;
+  @GuardedBy("this")
+  private NamespaceRetention namespaces;
+
+  /** Number of records in progress. */
+  private int proposing;
 
   public HistoryHost(
       PlacementGroup group, HistoryLimits limits, LongSupplier nanoTime, LongSupplier wallMillis) {
     this.group = group;
     this.limits = limits;
+    this.namespaces = new NamespaceRetention(limits);
     this.nanoTime = nanoTime;
     this.wallMillis = wallMillis;
   }
 
-  HistoryLimits limits() {
-    return limits;
+  HistoryLimits limits(int namespace) {
+    return group
+        .image()
+        .namespaces()
+        .table()
+        .find(namespace)
+        .map(info -> NamespaceRetention.limits(info, limits))
+        .orElse(limits);
   }
 
   /** Proposes the next due change. Called periodically on the leader. */
@@ -71,12 +85,16 @@ public final class HistoryHost {
       works = new RetentionTracker(limits, image.history(), revision.getAsLong(), now);
       retentionTracker = works;
       term = leading;
+      namespaces = new NamespaceRetention(limits);
     }
     TimeMap.Sample present = works.now(revision.getAsLong(), now, wallMillis.getAsLong());
     long compacted = image.marks().compacted();
     works.sample(present);
-    if (!proposing) {
+    if (proposing == 0) {
       works.due(image.history(), present, compacted, now).ifPresent(due -> propose(record(due)));
+      namespaces
+          .due(image.namespaces(), works.times(), present, now, NAMESPACE_RECORDS_PER_TICK)
+          .forEach(this::propose);
     }
   }
 
@@ -90,9 +108,9 @@ public final class HistoryHost {
     return new DeleteGcBarrier(over.name(), over.renewals());
   }
 
-  /** Proposes one record at a time. Other changes stay due until it is finished. */
+  /** Proposes a record. Later changes stay due until it is finished. */
   private void propose(PlacementRecord record) {
-    proposing = true;
+    proposing++;
     group.propose(
         record,
         error -> {
@@ -106,14 +124,15 @@ public final class HistoryHost {
   }
 
   private synchronized void done() {
-    proposing = false;
+    proposing--;
   }
 
   /** Returns the milliseconds until each barrier expires, as this leader measures them. */
-  synchronized Map<String, Long> left(Iterable<GcBarrier> gcBarriers) {
+  synchronized Map<String, Long> left(int namespace, Iterable<GcBarrier> gcBarriers) {
     Map<String, Long> left = new TreeMap<>();
     long now = nanoTime.getAsLong();
-    RetentionTracker works = retentionTracker;
+    RetentionTracker works =
+        namespace == NamespaceKeys.DEFAULT ? retentionTracker : namespaces.barriers(namespace);
     for (GcBarrier gcBarrier : gcBarriers) {
       left.put(
           gcBarrier.name(),
@@ -123,12 +142,12 @@ public final class HistoryHost {
   }
 
   /** Returns the newest revision at several times, the oldest first. */
-  synchronized List<RevisionAge> ages() {
+  synchronized List<RevisionAge> ages(long compacted) {
     RetentionTracker works = retentionTracker;
     long now = wallMillis.getAsLong();
     return works == null
         ? List.of()
-        : works.times().since(group.image().marks().compacted()).stream()
+        : works.times().since(compacted).stream()
             .map(sample -> RevisionAge.newBuilder()
                 .setRevision(sample.revision())
                 .setAgeMs(Math.max(0, now - sample.wallMillis()))

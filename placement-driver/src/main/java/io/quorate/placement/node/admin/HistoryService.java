@@ -1,10 +1,12 @@
 package io.quorate.placement.node.admin;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
 import io.quorate.placement.cluster.ExtendRevisions;
+import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.RenewGcBarrier;
@@ -28,7 +30,6 @@ import io.quorate.proto.RaiseRevisionResponse;
 import io.quorate.proto.ReleaseBarrierRequest;
 import io.quorate.proto.RenewBarrierRequest;
 import io.quorate.proto.RevisionAge;
-import io.quorate.proto.RevisionRequest;
 import io.quorate.proto.ShowHistoryRequest;
 import io.quorate.proto.ShowHistoryResponse;
 import java.util.List;
@@ -36,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Serves requests for compaction, GC barriers and the revision counter. Runs on gRPC's threads; never blocks. */
@@ -66,43 +66,28 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     out.onCompleted();
   }
 
-  /** Returns the newest revision from a leader that was confirmed after the request arrived. */
-  private void newest(Consumer<PlacementError> refuse, LongConsumer found) {
-    RevisionRequest current = RevisionRequest.newBuilder().setAskId(1).build();
-    group
-        .oracle()
-        .handleRequests(
-            response -> {
-              if (response.hasError()) {
-                refuse.accept(response.getError());
-              } else {
-                found.accept(response.getAnswers(0).getRevision());
-              }
-            },
-            List.of(current));
-  }
-
   @Override
   public void compact(CompactRequest request, StreamObserver<CompactResponse> out) {
+    int namespace = Selection.current().namespace();
     Consumer<PlacementError> refuse = error -> respond(
         out,
         CompactResponse.newBuilder()
             .setError(error)
-            .setCompacted(group.image().marks().compacted())
+            .setCompacted(group.image().in(namespace).marks().compacted())
             .build());
     Optional<PlacementError> refusal = refusal(request.getEnvelope());
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());
       return;
     }
-    newest(refuse, current -> {
+    group.newest(0, refuse, current -> {
       if (request.getRevision() > current) {
         refuse.accept(PlacementErrors.of(
             PlacementError.Code.FUTURE_REVISION,
             "etcdserver: mvcc: required revision is a future revision"));
       } else {
         group.propose(
-            new Compact(request.getRevision(), request.getNonce()),
+            InNamespace.of(namespace, new Compact(request.getRevision(), request.getNonce())),
             refuse,
             proposalResult -> respond(
                 out,
@@ -113,13 +98,14 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
 
   @Override
   public void holdBarrier(HoldBarrierRequest request, StreamObserver<BarrierResponse> out) {
+    int namespace = Selection.current().namespace();
     Consumer<PlacementError> refuse = refusing(out);
     Optional<PlacementError> refusal = refusal(request.getEnvelope());
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());
       return;
     }
-    newest(refuse, current -> {
+    group.newest(0, refuse, current -> {
       long revision = request.getRevision() == 0 ? current : request.getRevision();
       if (revision > current) {
         refuse.accept(PlacementErrors.of(
@@ -127,6 +113,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
             "etcdserver: mvcc: required revision is a future revision"));
       } else {
         propose(
+            namespace,
             new SetGcBarrier(new GcBarrier(
                 request.getName(),
                 request.getOwner(),
@@ -142,7 +129,10 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
   @Override
   public void renewBarrier(RenewBarrierRequest request, StreamObserver<BarrierResponse> out) {
     refusal(request.getEnvelope())
-        .ifPresentOrElse(refusing(out), () -> propose(new RenewGcBarrier(request.getName()), out));
+        .ifPresentOrElse(
+            refusing(out),
+            () -> propose(
+                Selection.current().namespace(), new RenewGcBarrier(request.getName()), out));
   }
 
   @Override
@@ -150,15 +140,18 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     refusal(request.getEnvelope())
         .ifPresentOrElse(
             refusing(out),
-            () -> propose(new DeleteGcBarrier(request.getName(), DeleteGcBarrier.RELEASED), out));
+            () -> propose(
+                Selection.current().namespace(),
+                new DeleteGcBarrier(request.getName(), DeleteGcBarrier.RELEASED),
+                out));
   }
 
   private static Consumer<PlacementError> refusing(StreamObserver<BarrierResponse> out) {
     return error -> respond(out, BarrierResponse.newBuilder().setError(error).build());
   }
 
-  private void propose(PlacementRecord record, StreamObserver<BarrierResponse> out) {
-    group.propose(record, refusing(out), proposalResult -> {
+  private void propose(int namespace, PlacementRecord record, StreamObserver<BarrierResponse> out) {
+    group.propose(InNamespace.of(namespace, record), refusing(out), proposalResult -> {
       long revision = proposalResult instanceof ProposalResult.Given given ? given.value() : 0;
       respond(out, BarrierResponse.newBuilder().setRevision(revision).build());
     });
@@ -173,9 +166,11 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
       respond(out, ShowHistoryResponse.newBuilder().setError(error).build());
       return;
     }
-    ClusterImage image = group.image();
-    Retention retention = history.limits().retention();
-    List<RevisionAge> ages = request.getElapsed() ? List.of() : history.ages();
+    int namespace = Selection.current().namespace();
+    ClusterImage image = group.image().in(namespace);
+    Retention retention = history.limits(namespace).retention();
+    List<RevisionAge> ages =
+        request.getElapsed() ? List.of() : history.ages(image.marks().compacted());
     ShowHistoryResponse.Builder response = ShowHistoryResponse.newBuilder()
         .setCompacted(image.marks().compacted())
         .setUsersMayCompact(config.history().usersMayCompact())
@@ -186,7 +181,8 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
         .setTimeSamples(ages.size())
         .addAllAges(ages)
         .addAllElapsed(request.getElapsed() ? history.elapsed() : List.of());
-    Map<String, Long> left = history.left(image.history().gcBarriers().values());
+    Map<String, Long> left =
+        history.left(namespace, image.history().gcBarriers().values());
     image
         .history()
         .gcBarriers()
@@ -220,7 +216,8 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     long bound = request.getAbove() + 1 + config.oracle().windowSize();
     group.propose(new ExtendRevisions(bound), refuse, proposalResult -> {
       group.oracle().raise(request.getAbove() + 1);
-      newest(
+      group.newest(
+          0,
           refuse,
           current -> respond(
               out, RaiseRevisionResponse.newBuilder().setRevision(current).build()));

@@ -1,6 +1,9 @@
 package io.quorate.placement.node.group;
 
+import io.quorate.auth.PermissionChecker;
+import io.quorate.auth.Principal;
 import io.quorate.model.PlacementTraffic;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.PlacementRecord;
@@ -8,16 +11,23 @@ import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.RestoreCluster;
 import io.quorate.placement.node.PlacementStateMachine;
 import io.quorate.placement.oracle.OracleHost;
+import io.quorate.placement.registry.NamespaceUsage;
 import io.quorate.placement.registry.RegistryHost;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceStatus;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementMember;
+import io.quorate.proto.RevisionRequest;
 import io.quorate.raft.Leadership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -62,6 +72,35 @@ public record PlacementGroup(
 
   public ClusterImage image() {
     return rebuild.image();
+  }
+
+  /** Returns whether the caller is root of {@code default} or a process of the cluster. */
+  public boolean isOperator(Principal caller) {
+    return caller.namespace() == NamespaceKeys.DEFAULT
+        && new PermissionChecker(image().auth()).refusalToAdminister(caller).isEmpty();
+  }
+
+  /** Returns what the stores have reported of namespaces; empty if this member is not the leader. */
+  public Optional<List<NamespaceStatus>> usage(Collection<NamespaceInfo> namespaces) {
+    return registry.read(
+        tracker -> namespaces.stream().map(new NamespaceUsage(tracker)::of).toList());
+  }
+
+  /**
+   * Passes on the newest revision from a leader that was confirmed after this call.
+   *
+   * @param count number of revisions to assign first
+   */
+  public void newest(int count, Consumer<PlacementError> refuse, LongConsumer found) {
+    oracle.handleRequests(
+        response -> {
+          if (response.hasError()) {
+            refuse.accept(response.getError());
+          } else {
+            found.accept(response.getAnswers(0).getRevision());
+          }
+        },
+        List.of(RevisionRequest.newBuilder().setAskId(1).setCount(count).build()));
   }
 
   /** Returns the addresses at which the members reach each other, by id. */

@@ -62,6 +62,14 @@ final class RebuildService {
       refuse(out, invalid("no store has joined yet: start the stores"));
       return;
     }
+    if (group.registry().stores().orElse(List.of()).stream()
+        .anyMatch(store -> store.getStats().getNamespaces().getHasReplicas())) {
+      refuse(
+          out,
+          invalid(
+              "the stores hold namespaces, whose names and users were only in the lost data: restore their backups into a new cluster"));
+      return;
+    }
     Set<StoreId> silent = new TreeSet<>(group.rebuild().silent(group.registry()));
     RebuildPlan known = plan.get();
     if (!known.holes().isEmpty()) {

@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.quorate.auth.Callers;
 import io.quorate.auth.Principal;
+import io.quorate.namespace.Selection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class AuditInterceptor implements ServerInterceptor {
   private final class Audited<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final String method;
     private final Principal principal;
+    private final Selection selection = Selection.current();
     private volatile @Nullable Q request;
 
     Audited(ServerCall<Q, A> call, String method, Principal principal) {
@@ -55,6 +57,7 @@ public final class AuditInterceptor implements ServerInterceptor {
       if (request instanceof Message request && response instanceof Message reply) {
         String from = String.valueOf(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         AuditText.of(method, principal, from.replaceFirst("^/", ""), request, reply)
+            .map(line -> line + selection.logFields())
             .ifPresent(log);
       }
       super.sendMessage(response);

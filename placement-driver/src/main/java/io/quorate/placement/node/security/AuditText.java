@@ -8,6 +8,7 @@ import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AuthPlacementGrpc;
 import io.quorate.proto.HistoryServiceGrpc;
 import io.quorate.proto.MemberAdminGrpc;
+import io.quorate.proto.NamespaceAdminGrpc;
 import io.quorate.proto.PlacementAdminGrpc;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RebuildRequest;
@@ -39,6 +40,7 @@ final class AuditText {
       HistoryServiceGrpc.getReleaseBarrierMethod().getFullMethodName(),
       HistoryServiceGrpc.getRaiseRevisionMethod().getFullMethodName(),
       MemberAdminGrpc.getChangeMemberMethod().getFullMethodName(),
+      NamespaceAdminGrpc.getChangeNamespaceMethod().getFullMethodName(),
       RecoveryAdminGrpc.getGiveUpStoresMethod().getFullMethodName(),
       RecoveryAdminGrpc.getRebuildPlacementMethod().getFullMethodName(),
       AuthPlacementGrpc.getAdministerMethod().getFullMethodName());

@@ -6,13 +6,17 @@ import io.quorate.auth.AuthChange;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.AuthImage;
 import io.quorate.auth.AuthLease;
-import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.auth.Role;
 import io.quorate.auth.User;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeAuth;
+import io.quorate.placement.cluster.ClusterImage;
+import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.AdministerRequest;
@@ -22,13 +26,12 @@ import io.quorate.proto.AuthUser;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.LogInRequest;
 import io.quorate.proto.LogInResponse;
+import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.PlacementError;
-import io.quorate.proto.RevisionRequest;
 import io.quorate.proto.ShowRulesRequest;
 import io.quorate.proto.ShowRulesResponse;
 import io.quorate.proto.etcd.auth.Permission;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -69,25 +72,14 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     out.onCompleted();
   }
 
-  /** Passes on the users and roles of a leader that was confirmed after the request arrived. */
+  /** Passes on the state of the call's namespace from a leader that was confirmed after the request arrived. */
   private void confirmed(
-      Envelope envelope, Consumer<PlacementError> refuse, Consumer<AuthImage> found) {
-    Optional<PlacementError> foreign = Envelopes.refusal(envelope, group.image());
-    if (foreign.isPresent()) {
-      refuse.accept(foreign.get());
-      return;
-    }
-    group
-        .oracle()
-        .handleRequests(
-            response -> {
-              if (response.hasError()) {
-                refuse.accept(response.getError());
-              } else {
-                found.accept(group.image().auth());
-              }
-            },
-            List.of(RevisionRequest.newBuilder().setAskId(1).build()));
+      Envelope envelope, Consumer<PlacementError> refuse, Consumer<ClusterImage> found) {
+    int namespace = Selection.current().namespace();
+    Envelopes.refusal(envelope, group.image())
+        .ifPresentOrElse(
+            refuse,
+            () -> group.newest(0, refuse, revision -> found.accept(group.image().in(namespace))));
   }
 
   @Override
@@ -98,7 +90,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
         image -> respond(
             out,
             ShowRulesResponse.newBuilder()
-                .setRules(image.message(/* hashes= */ false))
+                .setRules(image.auth().message(/* hashes= */ false))
                 .build()));
   }
 
@@ -106,16 +98,46 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   @Override
   public void logIn(LogInRequest request, StreamObserver<LogInResponse> out) {
+    int selected = Selection.current().namespace();
     confirmed(
         request.getEnvelope(),
         error -> respond(out, LogInResponse.newBuilder().setError(error).build()),
-        image -> logIn(image, request, out));
+        image -> logIn(selected, image.auth(), request, out));
   }
 
-  private void logIn(AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
-    ClusterKey signing = key;
-    if (!image.enabled() || signing == null) {
+  private void logIn(
+      int selected, AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
+    ClusterImage cluster = group.image();
+    NamespaceTable table = cluster.namespaces().table();
+    String name = request.getName();
+    if (Selection.isQualified(name, table, image)) {
+      // Never "not enabled": the client would continue without a token, in `default`.
+      table
+          .ofUser(name)
+          .map(NamespaceInfo::getId)
+          .filter(id -> selected == NamespaceKeys.DEFAULT || selected == id)
+          .ifPresentOrElse(
+              id -> checkPassword(
+                  id,
+                  cluster.in(id).auth(),
+                  request.toBuilder().setName(Selection.userOf(name)).build(),
+                  out),
+              () -> respond(out, refusedLogIn(AuthError.AUTH_FAILED.text())));
+    } else if (image.enabled() && key != null) {
+      checkPassword(selected, image, request, out);
+    } else {
       respond(out, refusedLogIn(AuthError.NOT_ENABLED.text()));
+    }
+  }
+
+  private void checkPassword(
+      int namespace, AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
+    ClusterKey signing = key;
+    if (signing == null) {
+      respond(
+          out,
+          refusedLogIn(
+              "quorate: a login to a namespace needs --cluster-key FILE at every placement driver and store"));
       return;
     }
     User user = image.users().get(request.getName());
@@ -124,14 +146,14 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       return;
     }
     var unused = passwords
-        .matches(request.getPassword(), user.passwordHash())
+        .matches(namespace, request.getPassword(), user.passwordHash())
         .whenComplete((right, failure) -> {
           if (failure != null) {
             respond(out, refusedLogIn(AuthError.TOO_MANY_REQUESTS.text()));
           } else if (right) {
             // The revision at which the password was looked up: a later change of the password
             // invalidates the token.
-            Principal principal = Principal.user(user.name(), image.revision());
+            Principal principal = Principal.user(user.name(), image.revision()).in(namespace);
             respond(
                 out,
                 LogInResponse.newBuilder()
@@ -152,24 +174,27 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   @Override
   public void administer(AdministerRequest request, StreamObserver<AdministerResponse> out) {
-    Principal caller = Callers.current();
-    // A gateway exports for a snapshot, whose caller it has checked itself.
-    Principal principal =
-        caller.isSystem() && !request.hasExportRules() ? delegatedUser(request) : caller;
+    Selection selection = Selection.current();
+    Principal principal = principal(selection, request);
     confirmed(
         request.getEnvelope(),
         error -> respond(out, AdministerResponse.newBuilder().setError(error).build()),
-        image -> administer(image, principal, request, out));
+        image -> administer(selection.namespace(), image.auth(), principal, request, out));
   }
 
-  /** Returns the user for whom a gateway sends the request. */
-  private static Principal delegatedUser(AdministerRequest request) {
-    return request.getAsUser().isEmpty()
-        ? Principal.ANONYMOUS
-        : Principal.certified(request.getAsUser());
+  /** Returns the caller, or the user for whom a gateway sends the request. */
+  private static Principal principal(Selection selection, AdministerRequest request) {
+    // A gateway exports for a snapshot, whose caller it has checked itself.
+    if (selection.caller().isSystem() && !request.hasExportRules()) {
+      return request.getAsUser().isEmpty()
+          ? Principal.ANONYMOUS
+          : Principal.certified(request.getAsUser()).in(selection.namespace());
+    }
+    return selection.isByOperator() ? Principal.SYSTEM : selection.caller();
   }
 
   private void administer(
+      int namespace,
       AuthImage image,
       Principal principal,
       AdministerRequest request,
@@ -182,13 +207,13 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     } else if (request.hasEnable() && key == null) {
       respond(out, refused(NEEDS_KEY));
     } else {
-      var unused = withHash(request).whenComplete((change, failure) -> {
+      var unused = withHash(namespace, request).whenComplete((change, failure) -> {
         if (failure != null) {
           respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
         } else if (change == null) {
           respond(out, refused("quorate: a password may have at most 72 bytes"));
         } else {
-          change(image, change, out);
+          change(namespace, image, change, out);
         }
       });
     }
@@ -255,7 +280,8 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
    * Returns the change for the log: passwords are hashed, and fields of the transport are removed. The result is null
    * if a password is too long.
    */
-  private CompletableFuture<@Nullable AdministerRequest> withHash(AdministerRequest request) {
+  private CompletableFuture<@Nullable AdministerRequest> withHash(
+      int namespace, AdministerRequest request) {
     AdministerRequest.Builder change = request.toBuilder().clearEnvelope().clearAsUser();
     if (request.hasImportUser()) {
       AuthUser user = request.getImportUser();
@@ -270,6 +296,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       String password = request.getUserAdd().getPassword();
       change.getUserAddBuilder().clearPassword().clearHashedPassword();
       return hashed(
+          namespace,
           request.getUserAdd().getOptions().getNoPassword()
               ? Optional.empty()
               : Optional.of(password),
@@ -280,6 +307,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       String password = request.getChangePassword().getPassword();
       change.getChangePasswordBuilder().clearPassword().clearHashedPassword();
       return hashed(
+          namespace,
           Optional.of(password),
           hash -> change.getChangePasswordBuilder().setHashedPassword(hash),
           change);
@@ -288,33 +316,39 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   }
 
   private CompletableFuture<@Nullable AdministerRequest> hashed(
-      Optional<String> password, Consumer<String> set, AdministerRequest.Builder change) {
+      int namespace,
+      Optional<String> password,
+      Consumer<String> set,
+      AdministerRequest.Builder change) {
     if (password.isEmpty()) {
       return CompletableFuture.completedFuture(change.build());
     }
     if (PasswordHost.isTooLong(password.get())) {
       return CompletableFuture.completedFuture(null);
     }
-    return passwords.hash(password.get()).thenApply(hash -> {
+    return passwords.hash(namespace, password.get()).thenApply(hash -> {
       set.accept(hash);
       return change.build();
     });
   }
 
   private void change(
-      AuthImage before, AdministerRequest change, StreamObserver<AdministerResponse> out) {
+      int namespace,
+      AuthImage before,
+      AdministerRequest change,
+      StreamObserver<AdministerResponse> out) {
     Consumer<PlacementError> refuse = error -> respond(
         out,
         error.getCode() == PlacementError.Code.INVALID
             ? refused(error.getMessage())
             : AdministerResponse.newBuilder().setError(error).build());
-    group.propose(new ChangeAuth(change), refuse, proposalResult -> {
-      AuthImage now = group.image().auth();
+    group.propose(InNamespace.of(namespace, new ChangeAuth(change)), refuse, proposalResult -> {
+      AuthImage now = group.image().in(namespace).auth();
       AdministerResponse done = AdministerResponse.newBuilder()
           .setEnabled(now.enabled())
           .setAuthRevision(now.revision())
           .build();
-      if (before.enabled() || now.enabled()) {
+      if (before.enabled() || now.enabled() || namespace != NamespaceKeys.DEFAULT) {
         // Respond only after all processes have stopped using the previous users and roles.
         var unused = passwords
             .timer()

@@ -1,26 +1,29 @@
 package io.quorate.placement.node.security;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.auth.AuthError;
 import io.quorate.concurrent.DaemonThreads;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow by design. One thread processes them in order from a bounded
- * queue. Thread-safe.
+ * Hashes and checks passwords with bcrypt, which is slow by design. One thread serves the bounded queues of the namespaces in
+ * turn. Thread-safe.
  */
 public final class PasswordHost implements AutoCloseable {
-  /** Maximum number of queued passwords. Further requests fail with "too many requests". */
+  /** Maximum number of queued passwords of a namespace. Further requests fail with "too many requests". */
   private static final int QUEUE_MAX = 64;
 
   /** Cost factor of bcrypt, the same as etcd's: 2^cost rounds. */
@@ -29,13 +32,18 @@ public final class PasswordHost implements AutoCloseable {
   /** bcrypt ignores all further bytes. */
   private static final int PASSWORD_BYTES_MAX = 72;
 
-  private final ThreadPoolExecutor thread;
+  /** The first namespace is served next. No queue is empty. */
+  @GuardedBy("this")
+  private final Map<Integer, Queue<Runnable>> queues = new LinkedHashMap<>();
+
+  /** Has one task for each queued password. */
+  private final ExecutorService thread;
+
   private final ScheduledExecutorService timer;
 
   public PasswordHost(long member) {
     ThreadFactory created = DaemonThreads.named("pd-" + member + "-password");
-    this.thread = new ThreadPoolExecutor(
-        1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), created);
+    this.thread = Executors.newSingleThreadExecutor(created);
     this.timer = Executors.newSingleThreadScheduledExecutor(created);
   }
 
@@ -45,22 +53,42 @@ public final class PasswordHost implements AutoCloseable {
   }
 
   /** Returns the hash of a password. Fails with {@link Busy} if the queue is full. */
-  CompletableFuture<String> hash(String password) {
-    return on(thread, () -> BCrypt.hashpw(password, BCrypt.gensalt(COST)));
+  CompletableFuture<String> hash(int namespace, String password) {
+    return inTurn(namespace, () -> BCrypt.hashpw(password, BCrypt.gensalt(COST)));
   }
 
   /** Returns whether the hash belongs to the password. Fails with {@link Busy} if the queue is full. */
-  CompletableFuture<Boolean> matches(String password, String hash) {
-    return on(thread, () -> !isTooLong(password) && BCrypt.checkpw(password, hash));
+  CompletableFuture<Boolean> matches(int namespace, String password, String hash) {
+    return inTurn(namespace, () -> !isTooLong(password) && BCrypt.checkpw(password, hash));
   }
 
   static boolean isTooLong(String password) {
     return password.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES_MAX;
   }
 
-  private static <T> CompletableFuture<T> on(Executor thread, Supplier<T> work) {
+  private synchronized void enqueue(int namespace, Runnable task) {
+    Queue<Runnable> queue = queues.getOrDefault(namespace, new ArrayDeque<>());
+    if (queue.size() >= QUEUE_MAX) {
+      throw new RejectedExecutionException();
+    }
+    thread.execute(() -> next().run());
+    queue.add(task);
+    queues.putIfAbsent(namespace, queue);
+  }
+
+  private synchronized Runnable next() {
+    int namespace = queues.keySet().iterator().next();
+    Queue<Runnable> queue = Objects.requireNonNull(queues.remove(namespace));
+    Runnable task = queue.remove();
+    if (!queue.isEmpty()) {
+      queues.put(namespace, queue);
+    }
+    return task;
+  }
+
+  private <T> CompletableFuture<T> inTurn(int namespace, Supplier<T> work) {
     try {
-      return CompletableFuture.supplyAsync(work, thread);
+      return CompletableFuture.supplyAsync(work, task -> enqueue(namespace, task));
     } catch (RejectedExecutionException full) {
       return CompletableFuture.failedFuture(new Busy());
     }

@@ -1,6 +1,7 @@
 package io.quorate.placement.node.security;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -14,16 +15,22 @@ import io.quorate.auth.AuthImage;
 import io.quorate.auth.Callers;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.Selection;
+import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.proto.AuthPlacementGrpc;
 import io.quorate.proto.HistoryServiceGrpc;
 import io.quorate.proto.LoadHistoryGrpc;
+import io.quorate.proto.NamespaceAdminGrpc;
 import io.quorate.proto.PlacementServiceGrpc;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Checks the caller's permissions for each request to PD. Methods that are not listed require root. Thread-safe.
+ * Checks the caller's permissions for each request to PD. Selects its namespace. Methods that are not listed
+ * require an operator. Thread-safe.
  *
  * <p>Streams are checked with every message. So a stream that was opened before authentication was enabled ends at its
  * next message.
@@ -35,7 +42,12 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     OPEN,
     /** Every authenticated user. */
     USER,
+    /** Every authenticated user of {@code default}. */
+    DEFAULT_USER,
+    /** Root of the namespace, or an operator. */
     ROOT,
+    /** Root of {@code default}. */
+    OPERATOR,
     /** Processes of the cluster. Checked only if this process has a cluster key. */
     SYSTEM
   }
@@ -46,7 +58,12 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
       Map.entry(PlacementServiceGrpc.getLookupRegionsMethod().getFullMethodName(), Level.USER),
       Map.entry(PlacementServiceGrpc.getWatchRegionsMethod().getFullMethodName(), Level.USER),
       Map.entry(PlacementServiceGrpc.getListStoresMethod().getFullMethodName(), Level.USER),
-      Map.entry(LoadHistoryGrpc.getShowLoadMethod().getFullMethodName(), Level.USER),
+      Map.entry(LoadHistoryGrpc.getShowLoadMethod().getFullMethodName(), Level.DEFAULT_USER),
+      Map.entry(NamespaceAdminGrpc.getListNamespacesMethod().getFullMethodName(), Level.USER),
+      Map.entry(HistoryServiceGrpc.getCompactMethod().getFullMethodName(), Level.ROOT),
+      Map.entry(HistoryServiceGrpc.getHoldBarrierMethod().getFullMethodName(), Level.ROOT),
+      Map.entry(HistoryServiceGrpc.getRenewBarrierMethod().getFullMethodName(), Level.ROOT),
+      Map.entry(HistoryServiceGrpc.getReleaseBarrierMethod().getFullMethodName(), Level.ROOT),
       Map.entry(PlacementServiceGrpc.getJoinStoreMethod().getFullMethodName(), Level.SYSTEM),
       Map.entry(PlacementServiceGrpc.getHeartbeatMethod().getFullMethodName(), Level.SYSTEM),
       Map.entry(PlacementServiceGrpc.getAllocateIdsMethod().getFullMethodName(), Level.SYSTEM),
@@ -60,6 +77,9 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
   private static final String COMPACT = HistoryServiceGrpc.getCompactMethod().getFullMethodName();
   private static final String LIST_STORES =
       PlacementServiceGrpc.getListStoresMethod().getFullMethodName();
+  private static final String MEMBERS = PlacementServiceGrpc.getMembersMethod().getFullMethodName();
+  private static final Status NOT_LEADER =
+      Status.UNAVAILABLE.withDescription("this PD is not the leader");
   private static final String RAFT = "quorate.RaftTransport";
 
   private static final Status NO_KEY = Status.UNAVAILABLE.withDescription(
@@ -69,17 +89,23 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
 
   private final boolean keyed;
   private final boolean usersMayCompact;
-  private final Supplier<AuthImage> image;
+  private final Supplier<ClusterImage> image;
+  private final BooleanSupplier leading;
 
   /**
    * Creates the interceptor.
    *
    * @param keyed whether this process has the cluster key
    * @param usersMayCompact whether compaction needs only a login, instead of root
-   * @param image returns the users and roles that this member has applied
+   * @param image returns the state that this member has applied
+   * @param leading returns whether this member is the leader
    */
   public PlacementAuthInterceptor(
-      boolean keyed, boolean usersMayCompact, Supplier<AuthImage> image) {
+      boolean keyed,
+      boolean usersMayCompact,
+      Supplier<ClusterImage> image,
+      BooleanSupplier leading) {
+    this.leading = leading;
     this.keyed = keyed;
     this.usersMayCompact = usersMayCompact;
     this.image = image;
@@ -99,8 +125,9 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
             .equals(AuthPlacementGrpc.getShowRulesMethod().getFullMethodName());
   }
 
-  private Optional<Status> refusal(Level level, Principal principal) {
-    AuthImage now = image.get();
+  private Optional<Status> refusal(Level level, Selection selection) {
+    Principal principal = selection.caller();
+    AuthImage now = image.get().in(principal.namespace()).auth();
     if (level == Level.OPEN) {
       return Optional.empty();
     }
@@ -108,52 +135,80 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
       return now.enabled() ? Optional.of(NO_KEY) : Optional.empty();
     }
     PermissionChecker permissionChecker = new PermissionChecker(now);
-    return switch (level) {
+    if (principal.namespace() != NamespaceKeys.DEFAULT
+        && (level == Level.OPERATOR || level == Level.DEFAULT_USER)) {
+      return Optional.of(AuthError.PERMISSION_DENIED.status());
+    }
+    return switch (level == Level.USER && selection.isByOperator() ? Level.OPERATOR : level) {
       case OPEN -> Optional.empty();
       case SYSTEM -> principal.isSystem() ? Optional.empty() : Optional.of(NOT_OF_THE_CLUSTER);
-      case USER -> permissionChecker.refusal(principal).map(AuthError::status);
-      case ROOT -> permissionChecker.refusalToAdminister(principal).map(AuthError::status);
+      case USER, DEFAULT_USER -> permissionChecker.refusal(principal).map(AuthError::status);
+      case ROOT, OPERATOR ->
+        permissionChecker.refusalToAdminister(principal).map(AuthError::status);
     };
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (call.getMethodDescriptor().getFullMethodName().equals(MEMBERS)) {
+      return next.startCall(call, headers);
+    }
+    ClusterImage now = image.get();
+    Selection selection = Selection.of(
+        Callers.current(),
+        Selection.requested(headers),
+        now.namespaces().table(),
+        new PermissionChecker(now.auth()));
+    if (selection.refusal().isPresent()) {
+      // A follower may not have applied the creation yet.
+      call.close(
+          leading.getAsBoolean() ? selection.refusal().get().status() : NOT_LEADER, new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    return Contexts.interceptCall(
+        selection.context(),
+        call,
+        headers,
+        (same, sameHeaders) -> check(selection, call, headers, next));
+  }
+
+  private <Q, A> ServerCall.Listener<Q> check(
+      Selection selection, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String method = call.getMethodDescriptor().getFullMethodName();
     Level level = isForClusterProcesses(call.getMethodDescriptor())
         ? Level.SYSTEM
         : usersMayCompact && method.equals(COMPACT)
             ? Level.USER
-            : LEVELS.getOrDefault(method, Level.ROOT);
-    Principal principal = Callers.current();
-    Optional<Status> refusal = refusal(level, principal);
+            : LEVELS.getOrDefault(method, Level.OPERATOR);
+    Optional<Status> refusal = refusal(level, selection);
     if (refusal.isPresent()) {
       call.close(refusal.get(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    if (method.equals(LIST_STORES) && refusal(Level.ROOT, principal).isPresent()) {
+    if (method.equals(LIST_STORES) && refusal(Level.OPERATOR, selection).isPresent()) {
       return next.startCall(new WithoutTenants<>(call), headers);
     }
     boolean unary = call.getMethodDescriptor().getType().clientSendsOneMessage()
         && call.getMethodDescriptor().getType().serverSendsOneMessage();
-    if (unary || !keyed || level == Level.OPEN || principal.isSystem()) {
+    if (unary || !keyed || level == Level.OPEN || selection.caller().isSystem()) {
       return next.startCall(call, headers);
     }
-    return new Watched<>(call, level, principal).listen(headers, next);
+    return new Watched<>(call, level, selection).listen(headers, next);
   }
 
   /** A call that is closed when its caller loses the permission. */
   private final class Watched<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Level level;
-    private final Principal principal;
+    private final Selection selection;
 
     @GuardedBy("this")
     private boolean over;
 
-    Watched(ServerCall<Q, A> call, Level level, Principal principal) {
+    Watched(ServerCall<Q, A> call, Level level, Selection selection) {
       super(call);
       this.level = level;
-      this.principal = principal;
+      this.selection = selection;
     }
 
     ServerCall.Listener<Q> listen(Metadata headers, ServerCallHandler<Q, A> next) {
@@ -170,7 +225,7 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
     }
 
     private synchronized boolean passes() {
-      Optional<Status> refusal = over ? Optional.empty() : refusal(level, principal);
+      Optional<Status> refusal = over ? Optional.empty() : refusal(level, selection);
       if (refusal.isPresent()) {
         over = true;
         super.close(refusal.get(), new Metadata());

@@ -69,7 +69,10 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   /** Adds PD's wall clock to every response, so that a store can detect a wrong clock. */
   @Override
   public synchronized void send(HeartbeatResponse response) {
-    super.send(response.toBuilder().setClockMs(System.currentTimeMillis()).build());
+    super.send(response.toBuilder()
+        .setClockMs(System.currentTimeMillis())
+        .setNamespacesVersion(image.get().namespaces().table().version())
+        .build());
   }
 
   @Override

@@ -3,10 +3,9 @@ package io.quorate.placement.node.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
+import io.quorate.auth.Callers;
+import io.quorate.auth.Principal;
 import io.quorate.model.Protocol;
-import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.placement.cluster.AllocateIds;
 import io.quorate.placement.cluster.ClusterImage;
@@ -126,12 +125,14 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
 
   @Override
   public StreamObserver<OracleRequest> oracle(StreamObserver<OracleResponse> out) {
+    Principal caller = Callers.current();
     return new OracleStream(
         (ServerCallStreamObserver<OracleResponse>) out,
         group.oracle(),
         // The log's own state instead of the provisional one: no revisions are assigned during a
         // rebuild.
         group.machine()::image,
+        () -> group.isOperator(caller),
         config.tracer());
   }
 
@@ -257,27 +258,13 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
       respond(out, LookupRegionsResponse.newBuilder().setError(refusal.get()).build());
       return;
     }
-    respond(
-        out,
-        switch (request.getByCase()) {
-          case RANGE -> group.registry().lookup(Wire.range(request.getRange()), request.getLimit());
-          case KEY ->
-            group
-                .registry()
-                .lookup(KeyRange.single(Bytes.of(request.getKey())), request.getLimit());
-          case REGION_ID -> group.registry().lookup(new RegionId(request.getRegionId()));
-          case BY_NOT_SET ->
-            LookupRegionsResponse.newBuilder()
-                .setError(PlacementErrors.of(
-                    PlacementError.Code.INVALID, "the lookup needs a range, a key or a region"))
-                .build();
-        });
+    respond(out, new NamespaceView(group).lookup(request));
   }
 
   @Override
   public void watchRegions(WatchRegionsRequest request, StreamObserver<RegionsChanged> out) {
-    WatchStream stream =
-        new WatchStream((ServerCallStreamObserver<RegionsChanged>) out, group.registry());
+    WatchStream stream = new WatchStream(
+        (ServerCallStreamObserver<RegionsChanged>) out, group.registry(), new NamespaceView(group));
     Optional<PlacementError> refusal = Envelopes.refusal(request.getEnvelope(), group.image());
     if (refusal.isPresent()) {
       stream.send(RegionsChanged.newBuilder().setError(refusal.get()).build());
@@ -298,7 +285,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
           .registry()
           .stores()
           .ifPresentOrElse(
-              stores -> response.addAllStores(stores).addAllMemberDisks(disks.get()),
+              stores -> new NamespaceView(group).list(stores, disks.get(), response),
               () -> response.setError(group.notLeader()));
     }
     respond(out, response.build());

@@ -32,6 +32,7 @@ public final class ControlCodec {
   private static final int VERIFY_SUM = 3;
   private static final int ADVANCE_GC_SAFE_POINT = 20;
   private static final int RAISE_EPOCH = 21;
+  private static final int NAMESPACE_SPLIT = 30;
   private static final int MERGE_PREPARE = 10;
   private static final int MERGE_FREEZE = 11;
   private static final int MERGE_THAW = 12;
@@ -46,7 +47,9 @@ public final class ControlCodec {
   }
 
   public static byte[] encode(Split split) {
-    ByteWriter out = begin(SPLIT, 64 * (1 + split.newRegions().size()))
+    ByteWriter out = begin(
+            split.startsNamespaces() ? NAMESPACE_SPLIT : SPLIT,
+            64 * (1 + split.newRegions().size()))
         .putVarint(split.expected().version())
         .putVarint(split.expected().membership())
         .putVarint(split.newRegions().size());
@@ -139,7 +142,7 @@ public final class ControlCodec {
     }
     int kind = in.takeByte();
     RegionEntry read = switch (kind) {
-      case SPLIT -> readSplit(in);
+      case SPLIT, NAMESPACE_SPLIT -> readSplit(in, kind == NAMESPACE_SPLIT);
       case COMPUTE_SUM -> new ComputeChecksum(in.takeVarint());
       case VERIFY_SUM -> new VerifyChecksum(in.takeVarint(), in.takeLong(), in.takeVarint());
       case ADVANCE_GC_SAFE_POINT -> new AdvanceGcSafePoint(in.takeVarint());
@@ -159,7 +162,7 @@ public final class ControlCodec {
     return read;
   }
 
-  private static Split readSplit(ByteReader in) {
+  private static Split readSplit(ByteReader in, boolean startsNamespaces) {
     RegionEpoch expected = readEpoch(in);
     int count = in.takeCount();
     List<Split.NewRegion> newRegions = new ArrayList<>(count);
@@ -173,6 +176,6 @@ public final class ControlCodec {
       }
       newRegions.add(new Split.NewRegion(end, region, replicas));
     }
-    return new Split(expected, newRegions);
+    return new Split(expected, newRegions, startsNamespaces);
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.region.command.lease;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
@@ -23,6 +24,12 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
   @Override
   default KeyRange written() {
     return NO_KEYS;
+  }
+
+  @Override
+  default boolean within(KeyRange range) {
+    Bytes prefix = NamespaceKeys.prefix(NamespaceKeys.of(range));
+    return routes().stream().allMatch(id -> range.contains(prefix.concat(id)));
   }
 
   /**
@@ -153,7 +160,7 @@ public sealed interface LeaseOwnerCommand extends LeaseCommand, OperationPropert
       }
       List<LeaseChange> changes = new ArrayList<>();
       for (Note checkpoint : notes) {
-        LeaseRecord lease = view.descriptor().range().contains(LeaseRecord.key(checkpoint.id()))
+        LeaseRecord lease = LeaseRecord.isOwnedBy(view.descriptor().range(), checkpoint.id())
             ? view.leases().home(checkpoint.id())
             : null;
         if (lease != null

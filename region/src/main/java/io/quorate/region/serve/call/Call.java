@@ -1,6 +1,7 @@
 package io.quorate.region.serve.call;
 
 import com.google.protobuf.ByteString;
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
@@ -53,7 +54,17 @@ public final class Call {
   /** Creates the call of a request that may write. */
   public static Call of(
       RegionRequest request, Consumer<Response> sink, long deadline, Command command) {
-    return new Call(request, sink, deadline, Footprint.of(command), command, null);
+    return of(request, sink, deadline, command, KeyRange.ALL);
+  }
+
+  /** Creates the call of a write to the region with this range. */
+  public static Call of(
+      RegionRequest request,
+      Consumer<Response> sink,
+      long deadline,
+      Command command,
+      KeyRange region) {
+    return new Call(request, sink, deadline, Footprint.in(region, command), command, null);
   }
 
   /** Creates the call of a range read. */

@@ -28,6 +28,7 @@ public final class InternalCommands {
         request,
         response -> context.post(() -> onResponse.accept(response)),
         context.now() + timeout.toNanos(),
-        command));
+        command,
+        context.descriptor().range()));
   }
 }

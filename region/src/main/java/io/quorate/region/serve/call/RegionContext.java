@@ -1,6 +1,7 @@
 package io.quorate.region.serve.call;
 
 import io.quorate.model.RegionDescriptor;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.RegionStore;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -120,6 +121,7 @@ public final class RegionContext {
     return !epochState.frozen()
         && (requested == epochState.descriptor().epoch().version()
             || (requested >= epochState.grownAt()
+                && !NamespaceKeys.isUnused(epochState.descriptor().range())
                 && call.footprint().isContainedIn(epochState.descriptor().range())));
   }
 }

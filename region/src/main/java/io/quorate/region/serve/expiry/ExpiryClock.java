@@ -1,8 +1,11 @@
 package io.quorate.region.serve.expiry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.oracle.RevisionAges;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +37,10 @@ public final class ExpiryClock {
   @GuardedBy("this")
   private long restoredUpTo;
 
+  /** Replaces {@link #restoredUpTo} in the namespaces that are being restored. */
+  @GuardedBy("this")
+  private final Map<Integer, Long> restoring = new HashMap<>();
+
   @GuardedBy("this")
   private @Nullable CompletableFuture<Void> refresh;
 
@@ -53,7 +60,7 @@ public final class ExpiryClock {
   /** Returns the time at which the key may be deleted; empty while it may belong to a restore in progress. */
   synchronized OptionalLong deadline(KeyExpiry key, long now) {
     // One more millisecond for each of the two clocks that were rounded down.
-    return key.restoredAt() > restoredUpTo
+    return key.restoredAt() > restoring.getOrDefault(NamespaceKeys.ofKey(key.key()), restoredUpTo)
         ? OptionalLong.empty()
         : OptionalLong.of(times.assignedBy(key.startRevision(), now) + key.ttlMillis() + 2);
   }
@@ -90,9 +97,11 @@ public final class ExpiryClock {
   private synchronized void learn(RevisionAges ages, long now) {
     ages.ages().forEach(age -> times.add(age.revision(), now - age.millis(), now));
     times.add(ages.revision(), now, now);
-    if (!ages.restoring()) {
-      restoredUpTo = Math.max(restoredUpTo, ages.revision());
+    restoring.keySet().retainAll(ages.restoring());
+    for (int namespace : ages.restoring()) {
+      restoring.putIfAbsent(namespace, restoredUpTo);
     }
+    restoredUpTo = Math.max(restoredUpTo, ages.revision());
   }
 
   /** Counts a queue that starts (1) or ends (-1) to hold keys. */

@@ -188,7 +188,7 @@ public final class LeaseExpiryTracker {
   /** Removes the leases that another region owns now. */
   public void retain(KeyRange range) {
     for (Long id : List.copyOf(leases.keySet())) {
-      if (!range.contains(LeaseRecord.key(id))) {
+      if (!LeaseRecord.isOwnedBy(range, id)) {
         forget(id);
       }
     }

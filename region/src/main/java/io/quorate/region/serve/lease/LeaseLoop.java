@@ -124,9 +124,9 @@ public final class LeaseLoop {
     }
     KeyRange range = context.descriptor().range();
     led.retain(range);
-    revoking.keySet().removeIf(id -> !range.contains(LeaseRecord.key(id)));
+    revoking.keySet().removeIf(id -> !LeaseRecord.isOwnedBy(range, id));
     revokers.entrySet().removeIf(entry -> {
-      boolean moved = !range.contains(LeaseRecord.key(entry.getKey()));
+      boolean moved = !LeaseRecord.isOwnedBy(range, entry.getKey());
       if (moved) {
         entry.getValue().forEach(call -> call.fail(continues()));
       }
@@ -334,7 +334,7 @@ public final class LeaseLoop {
     }
     // After a split another region may own the lease. This one does not learn then when the keys
     // are deleted.
-    if (led == null || !context.descriptor().range().contains(LeaseRecord.key(revoke.id()))) {
+    if (led == null || !LeaseRecord.isOwnedBy(context.descriptor().range(), revoke.id())) {
       call.fail(continues());
       return true;
     }

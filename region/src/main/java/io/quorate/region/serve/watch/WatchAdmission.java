@@ -1,6 +1,7 @@
 package io.quorate.region.serve.watch;
 
 import io.quorate.model.RegionError;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.serve.call.RegionContext;
@@ -46,6 +47,11 @@ public final class WatchAdmission {
         },
         () -> resolved.applied(region));
     this.wantResolved = () -> resolved.want(region);
+  }
+
+  /** Thread-safe. */
+  boolean serves(int namespace) {
+    return NamespaceKeys.serves(context.descriptor().range(), namespace);
   }
 
   public Resolver resolver() {

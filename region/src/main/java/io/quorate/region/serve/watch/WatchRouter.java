@@ -33,6 +33,12 @@ public record WatchRouter(Oracle oracle, Function<RegionId, Optional<WatchAdmiss
     });
   }
 
+  /** Returns the router for a namespace, to which the regions of all others are missing. */
+  public WatchRouter in(int namespace) {
+    return new WatchRouter(
+        oracle.in(namespace), id -> regions.apply(id).filter(region -> region.serves(namespace)));
+  }
+
   private void enter(WatchRegistration ticket) {
     regions
         .apply(ticket.region())

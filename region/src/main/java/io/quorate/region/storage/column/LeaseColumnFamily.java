@@ -2,6 +2,7 @@ package io.quorate.region.storage.column;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.lease.KeyExpiry;
@@ -44,8 +45,9 @@ public final class LeaseColumnFamily {
     void put(byte[] key, byte[] value) throws RocksDBException;
   }
 
-  public static byte[] ownedLease(long lease) {
-    return new ByteWriter(KEY_HEAD).putByte(OWNED).putLong(lease).toByteArray();
+  /** Returns the key of a lease's record in the namespace of a region. */
+  public static byte[] ownedLease(KeyRange region, long lease) {
+    return ownedBound(LeaseRecord.key(region, lease));
   }
 
   public static byte[] key(long lease, Bytes userKey) {
@@ -212,17 +214,20 @@ public final class LeaseColumnFamily {
 
   /** Adds the record of a change to a write. */
   public static void write(
-      StoreDatabase database, WriteBatchEncoder batch, RegionId region, LeaseChange change) {
+      StoreDatabase database,
+      WriteBatchEncoder batch,
+      RegionDescriptor region,
+      LeaseChange change) {
     long lease = change.lease();
     if (change instanceof LeaseChange.Registered registered) {
       batch.put(
-          database.leaseId(), registration(region, lease), registered.now().encode());
+          database.leaseId(), registration(region.id(), lease), registered.now().encode());
     } else if (change instanceof LeaseChange.Home ownerChange) {
       LeaseRecord now = ownerChange.now();
       if (now == null) {
-        batch.delete(database.leaseId(), ownedLease(lease));
+        batch.delete(database.leaseId(), ownedLease(region.range(), lease));
       } else {
-        batch.put(database.leaseId(), ownedLease(lease), now.encode());
+        batch.put(database.leaseId(), ownedLease(region.range(), lease), now.encode());
       }
     } else if (change instanceof LeaseChange.Expiry expiry) {
       KeyExpiry now = expiry.now();

@@ -2,7 +2,7 @@ package io.quorate.region.storage.column;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
-import io.quorate.model.RegionId;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
@@ -12,16 +12,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The lease records of one region on disk. Thread-safe. */
-public record StoredLeases(StoreDatabase database, RegionId region) implements LeaseView {
+public record StoredLeases(StoreDatabase database, RegionDescriptor region) implements LeaseView {
   @Override
   public @Nullable LeaseRecord home(long lease) {
-    byte[] record = database.read(StoreDatabase.LEASE, LeaseColumnFamily.ownedLease(lease));
+    byte[] record =
+        database.read(StoreDatabase.LEASE, LeaseColumnFamily.ownedLease(region.range(), lease));
     return record == null ? null : LeaseRecord.decode(record);
   }
 
   @Override
   public @Nullable Registration registration(long lease) {
-    return LeaseColumnFamily.registration(database, region, lease);
+    return LeaseColumnFamily.registration(database, region.id(), lease);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.quorate.testing.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,7 @@ final class ExpiryProperties {
   void aNewStoreContinuesTheTimeThatPdHasMeasured() {
     ExpiryClock clock = new ExpiryClock();
     refresh(
-        clock, 5_000, new RevisionAges(List.of(new RevisionAges.Age(10, 3_600_000)), 20, false));
+        clock, 5_000, new RevisionAges(List.of(new RevisionAges.Age(10, 3_600_000)), 20, Set.of()));
     assertThat(clock.deadline(new KeyExpiry(Bytes.EMPTY, 7, 3_700_000, 0), 5_000))
         .hasValue(105_002);
   }
@@ -94,10 +95,10 @@ final class ExpiryProperties {
   void restoredKeysWaitForTheEndOfTheRestore() {
     ExpiryClock clock = new ExpiryClock();
     KeyExpiry restored = new KeyExpiry(Bytes.EMPTY, 7, 1_000, 30);
-    refresh(clock, 0, new RevisionAges(List.of(), 29, false));
-    refresh(clock, 10_000, new RevisionAges(List.of(), 40, true));
+    refresh(clock, 0, new RevisionAges(List.of(), 29, Set.of()));
+    refresh(clock, 10_000, new RevisionAges(List.of(), 40, Set.of(0)));
     assertThat(clock.deadline(restored, 10_000)).isEmpty();
-    refresh(clock, 20_000, new RevisionAges(List.of(), 41, false));
+    refresh(clock, 20_000, new RevisionAges(List.of(), 41, Set.of(1)));
     assertThat(clock.deadline(restored, 20_000)).hasValue(11_002);
   }
 

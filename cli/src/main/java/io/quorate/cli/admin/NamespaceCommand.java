@@ -1,0 +1,194 @@
+package io.quorate.cli.admin;
+
+import io.quorate.cli.datamove.CloneCommand;
+import io.quorate.cli.exit.ExitCode;
+import io.quorate.cli.exit.PlacementChange;
+import io.quorate.cli.option.ClientOptions;
+import io.quorate.cli.option.Output;
+import io.quorate.cli.text.Quantities;
+import io.quorate.console.json.NamespaceJson;
+import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.proto.NamespaceSettings;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorate namespace …}. */
+@Command(
+    name = "namespace",
+    description = "Manages namespaces. To its clients, each one is a whole etcd.",
+    subcommands = CloneCommand.class)
+public final class NamespaceCommand implements Runnable {
+  private static final List<String> COLUMNS = List.of(
+      "name", "state", "port", "bytes", "quota_bytes", "keys", "regions", "requests_per_second");
+  private static final String ROW = "%-24s %-10s %-6s %-13s %-13s %-10s %-8s %s%n";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init")
+  private CommandSpec spec;
+
+  /** The namespace of a command. Filled in by picocli. */
+  static final class Name {
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the namespace.")
+    private String value = "";
+  }
+
+  /** Filled in by picocli. */
+  static final class Settings {
+    @Option(
+        names = "--quota",
+        paramLabel = "SIZE",
+        converter = Quantities.Size.class,
+        description =
+            "Size of the live keys and values from which writes are refused with NOSPACE. 0: no limit.")
+    private @Nullable Long quota;
+
+    @Option(
+        names = "--port",
+        paramLabel = "PORT",
+        description =
+            "Port on which every store and gateway serves etcd's API for the namespace. 0: none.")
+    private @Nullable Integer port;
+
+    @Option(
+        names = "--retention",
+        paramLabel = "TIME",
+        description =
+            "Age from which history is compacted. 0s: never. Unless it is set, that of the cluster applies.")
+    private @Nullable Duration retention;
+
+    @Option(
+        names = "--rate",
+        paramLabel = "N",
+        description =
+            "Requests per second at each store and gateway; every 4 KiB count as one more. Further requests wait. 0: no limit.")
+    private @Nullable Long rate;
+
+    NamespaceSettings given() {
+      NamespaceSettings.Builder given = NamespaceSettings.newBuilder();
+      Optional.ofNullable(quota).ifPresent(given::setQuotaBytes);
+      Optional.ofNullable(port).ifPresent(given::setPort);
+      Optional.ofNullable(retention).map(Duration::toMillis).ifPresent(given::setRetentionMs);
+      Optional.ofNullable(rate).ifPresent(given::setRate);
+      return given.build();
+    }
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "a command is missing: create, list, show, set, drop or clone");
+  }
+
+  @Command(name = "create", description = "Creates an empty namespace.")
+  int create(
+      @Mixin Name name,
+      @Mixin Settings settings,
+      @Mixin ClientOptions cluster,
+      @Mixin Output output) {
+    boolean closed = cluster.withOperator(client -> {
+      boolean enabled = new AuthTarget(client).isEnabled();
+      PlacementChange.await(client.namespaces().create(name.value, settings.given()));
+      return enabled;
+    });
+    if (!closed) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: every client of the cluster can enter and drop every namespace until you run 'quorate auth enable'");
+    }
+    return done(output, name, "created");
+  }
+
+  @Command(
+      name = "set",
+      description = "Changes settings of a namespace. Of 'default', only the quota can be set.")
+  int set(
+      @Mixin Name name,
+      @Mixin Settings settings,
+      @Mixin ClientOptions cluster,
+      @Mixin Output output) {
+    if (settings.given().equals(NamespaceSettings.getDefaultInstance())) {
+      throw new IllegalArgumentException(
+          "a setting is missing: --quota, --port, --retention or --rate");
+    }
+    cluster.withOperator(
+        client -> PlacementChange.await(client.namespaces().set(name.value, settings.given())));
+    return done(output, name, "changed");
+  }
+
+  @Command(
+      name = "drop",
+      description =
+          "Deletes a namespace with all its keys, leases and users. Asks for its name again.")
+  int drop(
+      @Mixin Name name,
+      @Option(
+              names = "--confirm",
+              paramLabel = "NAME",
+              description = "The name again. Default: a line of standard input.")
+          @Nullable
+          String confirmed,
+      @Mixin ClientOptions cluster,
+      @Mixin Output output)
+      throws IOException {
+    if (!name.value.equals(confirmed == null ? prompt(name) : confirmed)) {
+      throw new IllegalArgumentException(
+          "nothing was dropped: repeat the name, or add --confirm " + name.value);
+    }
+    cluster.withOperator(client -> PlacementChange.await(client.namespaces().drop(name.value)));
+    return done(output, name, "dropped");
+  }
+
+  private @Nullable String prompt(Name name) throws IOException {
+    spec.commandLine()
+        .getErr()
+        .println("This deletes all data of " + name.value + ". Type its name again:");
+    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+  }
+
+  @Command(name = "list", description = "Prints the namespaces with their size and load.")
+  int list(@Mixin ClientOptions cluster, @Mixin Output output) {
+    List<Map<String, Object>> all =
+        cluster.withOperator(client -> client.namespaces().list().join()).stream()
+            .map(NamespaceJson::of)
+            .toList();
+    output.print(all, out -> {
+      out.printf(ROW, COLUMNS.toArray());
+      all.forEach(one -> out.printf(
+          ROW, COLUMNS.stream().map(column -> one.getOrDefault(column, "-")).toArray()));
+    });
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "show",
+      description = "Prints the settings, size, load and history of a namespace.")
+  int show(@Mixin Name name, @Mixin ClientOptions cluster, @Mixin Output output) {
+    Map<String, Object> shown = NamespaceJson.of(
+        cluster.withOperator(client -> client.namespaces().show(name.value).join()));
+    output.print(
+        shown, out -> shown.forEach((field, value) -> out.printf("%-20s %s%n", field, value)));
+    return ExitCode.OK;
+  }
+
+  private static int done(Output output, Name name, String what) {
+    output.print(
+        Map.of("namespace", name.value),
+        out -> out.println("namespace " + name.value + " " + what));
+    return ExitCode.OK;
+  }
+}

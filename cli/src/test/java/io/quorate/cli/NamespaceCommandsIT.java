@@ -1,0 +1,104 @@
+package io.quorate.cli;
+
+import static io.quorate.model.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.PutOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.embedded.junit.WithQuorate;
+import io.quorate.model.KeyRange;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The life cycle of namespaces at the command line. */
+@WithQuorate(namespace = "shop")
+class NamespaceCommandsIT {
+  private final EmbeddedCluster cluster;
+
+  @TempDir
+  Path directory;
+
+  NamespaceCommandsIT(EmbeddedCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  private String run(EmbeddedCluster on, boolean succeeds, String line) {
+    StringWriter out = new StringWriter();
+    String[] arguments = Stream.of((line + " --timeout 90s --pd " + on.pdAddresses()).split(" "))
+        .map(word -> word.replace("DIR", directory.toString()))
+        .toArray(String[]::new);
+    int exitCode =
+        Quorate.execute(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+    assertThat(exitCode == 0).as("success of %s: %s", line, out).isEqualTo(succeeds);
+    return out.toString();
+  }
+
+  private String ok(String line) {
+    return run(cluster, true, line);
+  }
+
+  private static List<KeyValue> keys(EmbeddedCluster on, String namespace) {
+    try (QuorateClient client = on.client().namespace(namespace)) {
+      return client.blocking().range(KeyRange.ALL).kvs();
+    }
+  }
+
+  @Test
+  void aNamespaceIsBackedUpClonedReplacedAndDropped(QuorateClient shop) {
+    shop.blocking()
+        .put(
+            utf8("leased"),
+            utf8("1"),
+            PutOptions.DEFAULT.withLease(shop.blocking().leases().grant(3600).id()));
+    ok("put k old --namespace shop");
+    ok("role add web --namespace shop");
+    ok("namespace set shop --quota 1GiB");
+    cluster
+        .client()
+        .compactAndRemove(
+            cluster.client().blocking().put(utf8("k"), utf8("default")).revision(),
+            Duration.ofSeconds(90))
+        .join();
+    List<KeyValue> saved = keys(cluster, "shop");
+    assertThat(saved).hasSize(2);
+
+    assertThat(run(cluster, false, "backup DIR/all")).contains("--all-namespaces");
+    assertThat(run(cluster, false, "archive DIR/all")).contains("--namespace");
+    ok("backup DIR/all --all-namespaces");
+    ok("namespace clone shop copy");
+    assertThat(keys(cluster, "copy")).isEqualTo(saved);
+    assertThat(ok("role list --namespace copy")).contains("web");
+
+    long undone = shop.blocking().put(utf8("k"), utf8("new")).revision();
+    assertThat(run(cluster, false, "restore DIR/all/shop --namespace shop"))
+        .contains("already has keys");
+    ok("restore DIR/all/shop --namespace shop --replace");
+    assertThat(keys(cluster, "shop")).isEqualTo(saved);
+    assertThat(cluster.client().namespaces().show("shop").join().getInfo().getCompacted())
+        .isGreaterThan(undone + 1);
+    assertThat(ok("namespace show shop")).contains("1073741824");
+
+    assertThat(run(cluster, false, "namespace drop copy --confirm shop"))
+        .contains("nothing was dropped");
+    ok("namespace drop copy --confirm copy");
+    assertThat(run(cluster, false, "get k --namespace copy")).contains("does not exist");
+    assertThat(ok("namespace list"))
+        .contains("default", "shop")
+        .doesNotContain("copy", "restoring");
+
+    try (EmbeddedCluster other = EmbeddedCluster.builder().stores(1).start()) {
+      run(other, true, "restore DIR/all --all-namespaces");
+      assertThat(keys(other, "shop")).isEqualTo(saved);
+      assertThat(keys(other, "default")).hasSize(1).isEqualTo(keys(cluster, "default"));
+      assertThat(run(other, true, "namespace show shop")).contains("1073741824");
+    }
+  }
+}

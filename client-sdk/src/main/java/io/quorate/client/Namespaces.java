@@ -1,0 +1,141 @@
+package io.quorate.client;
+
+import io.quorate.api.Api;
+import io.quorate.auth.AuthLease;
+import io.quorate.client.placement.NamespaceClient;
+import io.quorate.client.placement.PlacementException;
+import io.quorate.concurrent.Futures;
+import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.ChangeNamespaceRequest;
+import io.quorate.proto.NamespaceSettings;
+import io.quorate.proto.NamespaceStatus;
+import io.quorate.proto.PlacementError;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Creates, changes and drops namespaces, which needs root of {@code default}. Thread-safe. Refused requests fail with {@link
+ * PlacementException} of code {@code INVALID}.
+ */
+@Api
+public final class Namespaces {
+  private static final int NAMED_KEYS = 10;
+
+  private final QuorateClient client;
+  private final Executor callbacks;
+  private final NamespaceClient placement;
+
+  Namespaces(QuorateClient client, Executor callbacks) {
+    this.client = client;
+    this.callbacks = callbacks;
+    this.placement = client.placement().namespaces();
+  }
+
+  /** Creates an empty namespace without a quota and without a port. */
+  public CompletableFuture<Void> create(String name) {
+    return create(name, NamespaceSettings.getDefaultInstance());
+  }
+
+  /** Creates an empty namespace. The first one is refused while a key begins with nine bytes {@code ff}. */
+  public CompletableFuture<Void> create(String name, NamespaceSettings settings) {
+    return client
+        .range(
+            KeyRange.prefix(NamespaceKeys.RESERVED),
+            RangeOptions.DEFAULT.withLimit(NAMED_KEYS).withKeysOnly())
+        .thenCompose(found -> {
+          if (found.count() > 0) {
+            throw refused(
+                "namespaces reserve the keys that begin with nine bytes ff: delete or move "
+                    + found.count() + " of them first: "
+                    + found.kvs().stream().map(KeyValue::key).toList());
+          }
+          return change(of(name).setCreate(settings));
+        });
+  }
+
+  /** Changes the settings that are present. Of {@code default}, only the quota can be set. */
+  public CompletableFuture<Void> set(String name, NamespaceSettings settings) {
+    return change(of(name).setSet(settings));
+  }
+
+  /** Drops a namespace with its keys, leases and users. The stores free its space afterwards. */
+  public CompletableFuture<Void> drop(String name) {
+    return change(of(name).setDrop(true));
+  }
+
+  /**
+   * Drops a namespace, and gives its name and settings to another one in the same step. That one is compacted, so that etcd's
+   * clients list again. Clients of this SDK must be opened again.
+   */
+  public CompletableFuture<Void> replace(String name, String by) {
+    return change(of(name).setReplaceBy(by))
+        .thenCompose(done ->
+            opened(name, System.nanoTime() + client.config().requestTimeout().toNanos()));
+  }
+
+  /** PD opens the namespace by itself, also after the deadline. */
+  private CompletableFuture<Void> opened(String name, long deadline) {
+    Executor later = CompletableFuture.delayedExecutor(
+        AuthLease.ACK_AFTER.toMillis(), TimeUnit.MILLISECONDS, callbacks);
+    return show(name)
+        .thenComposeAsync(
+            status -> status.getInfo().getOpening() && System.nanoTime() - deadline < 0
+                ? opened(name, deadline)
+                : CompletableFuture.completedFuture(null),
+            later);
+  }
+
+  /** Returns all namespaces to root of {@code default}, and to any other user its own. */
+  public CompletableFuture<List<NamespaceStatus>> list() {
+    return list("");
+  }
+
+  private CompletableFuture<List<NamespaceStatus>> list(String name) {
+    return publish(supported()
+        .thenCompose(supported -> supported
+            ? placement.list(name)
+            : CompletableFuture.completedFuture(NamespaceTable.EMPTY.all().stream()
+                .map(info -> NamespaceStatus.newBuilder().setInfo(info).build())
+                .toList())));
+  }
+
+  /** Returns one namespace; fails if {@link #list} would not contain it. */
+  public CompletableFuture<NamespaceStatus> show(String name) {
+    return list(name)
+        .thenApply(found -> found.stream()
+            .filter(status -> status.getInfo().getName().equals(name))
+            .findFirst()
+            .orElseThrow(() ->
+                refused("namespace " + name + " does not exist, or this user may not use it")));
+  }
+
+  /** An older placement driver does not know the requests. */
+  private CompletableFuture<Boolean> supported() {
+    return client
+        .placement()
+        .oracle()
+        .current()
+        .thenApply(now -> now.featureLevel() >= Protocol.NAMESPACES);
+  }
+
+  private CompletableFuture<Void> change(ChangeNamespaceRequest.Builder change) {
+    return publish(placement.change(change));
+  }
+
+  private static ChangeNamespaceRequest.Builder of(String name) {
+    return ChangeNamespaceRequest.newBuilder().setName(name);
+  }
+
+  private static PlacementException refused(String why) {
+    return new PlacementException(PlacementError.Code.INVALID, why);
+  }
+
+  private <T> CompletableFuture<T> publish(CompletableFuture<T> direct) {
+    return Futures.publish(direct, callbacks, Futures::cause);
+  }
+}

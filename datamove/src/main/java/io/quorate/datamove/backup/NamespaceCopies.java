@@ -1,0 +1,201 @@
+package io.quorate.datamove.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.api.Internal;
+import io.quorate.client.Namespaces;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.backup.BackupException;
+import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backs up and restores whole namespaces with the client of an operator. A backup of all has one folder for each, and a list that is
+ * written last. Not thread-safe. Blocks.
+ *
+ * @hidden
+ */
+@Internal
+public final class NamespaceCopies {
+  /** No namespace has this name. */
+  private static final String LIST = "_namespaces.json";
+
+  private static final String STAGING_SUFFIX = ".restoring";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final QuorateClient client;
+  private final Namespaces namespaces;
+
+  /** An entry of the list. The names of its components are a stored format. */
+  record Listed(
+      String name, long quotaBytes, int port, @Nullable Long retentionMs, long rate) {
+    static Listed of(NamespaceInfo info) {
+      NamespaceSettings set = info.getSettings();
+      return new Listed(
+          info.getName(),
+          set.getQuotaBytes(),
+          set.getPort(),
+          set.hasRetentionMs() ? set.getRetentionMs() : null,
+          set.getRate());
+    }
+
+    NamespaceSettings settings() {
+      NamespaceSettings.Builder settings = NamespaceSettings.newBuilder().setQuotaBytes(quotaBytes);
+      Optional.ofNullable(retentionMs).ifPresent(settings::setRetentionMs);
+      return (name.equals(NamespaceKeys.DEFAULT_NAME)
+              ? settings
+              : settings.setPort(port).setRate(rate))
+          .build();
+    }
+  }
+
+  public NamespaceCopies(QuorateClient client) {
+    this.client = client;
+    this.namespaces = client.namespaces();
+  }
+
+  /** Returns whether the place has a complete backup of all namespaces. */
+  public static boolean isBackupOfAll(FileStorage place) {
+    return place.list().stream().anyMatch(entry -> entry.name().equals(LIST));
+  }
+
+  private <T> T in(String name, Function<QuorateClient, T> work) {
+    try (QuorateClient own = client.namespace(name)) {
+      return work.apply(own);
+    }
+  }
+
+  /** Runs a backup for each namespace, one after the other. Returns the results by name. */
+  public <T> Map<String, T> backUpAll(
+      FileStorage target, BiFunction<QuorateClient, FileStorage, T> backup) {
+    if (!target.list().isEmpty()) {
+      throw new BackupException(target + " is not empty: choose a new place for the backup");
+    }
+    List<Listed> all = namespaces.list().join().stream()
+        .map(status -> Listed.of(status.getInfo()))
+        .toList();
+    if (all.stream().noneMatch(one -> one.name().equals(NamespaceKeys.DEFAULT_NAME))) {
+      throw new BackupException("only root of the namespace default can back up all namespaces");
+    }
+    Map<String, T> results = new LinkedHashMap<>();
+    all.forEach(one -> results.put(
+        one.name(), in(one.name(), own -> backup.apply(own, target.folder(one.name())))));
+    try {
+      target.put(LIST, JSON.writeValueAsBytes(all));
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
+    }
+    target.sync();
+    return results;
+  }
+
+  /** Runs a restore for each namespace of a backup of all, and restores their settings. Returns the results by name. */
+  public <T> Map<String, T> restoreAll(
+      FileStorage backup, BiFunction<QuorateClient, FileStorage, T> restore) {
+    Map<String, T> results = new LinkedHashMap<>();
+    List<Listed> all = read(backup);
+    // `default` is listed first and restored last, since it may enable authentication.
+    for (Listed one : all.subList(1, all.size())) {
+      results.put(
+          one.name(), fill(one.name(), own -> restore.apply(own, backup.folder(one.name()))));
+      // Its port opens only when it has its users.
+      namespaces.set(one.name(), one.settings()).join();
+    }
+    Listed last = all.get(0);
+    namespaces.set(last.name(), last.settings()).join();
+    results.put(last.name(), restore.apply(client, backup.folder(last.name())));
+    return results;
+  }
+
+  private static List<Listed> read(FileStorage backup) {
+    try (InputStream in = backup.read(LIST)) {
+      List<Listed> all = JSON.readValue(in, new TypeReference<List<Listed>>() {});
+      if (all == null
+          || all.isEmpty()
+          || !NamespaceKeys.DEFAULT_NAME.equals(all.get(0).name())) {
+        throw new IOException("it does not begin with the namespace default");
+      }
+      return all;
+    } catch (IOException e) {
+      throw new BackupException("cannot read " + LIST + " in " + backup + ": " + e.getMessage(), e);
+    }
+  }
+
+  private boolean exists(String name) {
+    return namespaces.list().join().stream()
+        .anyMatch(status -> status.getInfo().getName().equals(name));
+  }
+
+  /** Runs a restore or a migration into a namespace, which is created if it does not exist. */
+  public <T> T fill(String name, Function<QuorateClient, T> copy) {
+    if (!exists(name)) {
+      namespaces.create(name).join();
+    }
+    return in(name, copy);
+  }
+
+  /**
+   * Restores into a new namespace, which then replaces an existing one. That one serves until then.
+   *
+   * @param resume whether to continue with the new namespace of an interrupted run
+   * @param withoutAuth whether the new one may lack authentication although the old one has it
+   */
+  public <T> T replace(
+      String name, boolean resume, boolean withoutAuth, Function<QuorateClient, T> restore) {
+    if (name.equals(NamespaceKeys.DEFAULT_NAME)) {
+      throw new BackupException(
+          "the namespace default cannot be replaced: restore into a new cluster");
+    }
+    boolean closed = in(name, old -> new AuthTarget(old).isEnabled());
+    String staging = name + STAGING_SUFFIX;
+    if (!resume && exists(staging)) {
+      throw new BackupException("namespace " + staging
+          + " is left from another restore: continue that with --resume, or drop it");
+    }
+    T result = fill(staging, restore);
+    if (closed && !withoutAuth && !in(staging, filled -> new AuthTarget(filled).isEnabled())) {
+      throw new BackupException(
+          "namespace " + name + " requires authentication and the backup does not: enable it in "
+              + staging + " first" + AuthTarget.OR_WITHOUT_AUTH);
+    }
+    namespaces.replace(name, staging).join();
+    return result;
+  }
+
+  /**
+   * Creates a namespace with the keys, revisions, leases, users and settings of another one, except for its port.
+   *
+   * @param scratch an empty place with room for a backup
+   */
+  public RestoreLoop.Restored copy(
+      String from, String to, FileStorage scratch, int parallel, ProgressListener listener) {
+    NamespaceSettings settings = namespaces.show(from).join().getInfo().getSettings();
+    namespaces.create(to).join();
+    listener.onWriting();
+    var unused = in(from, source -> new BackupLoop(source, scratch, parallel, 0, listener).run());
+    RestoreLoop.Restored restored = in(
+        to,
+        target -> new RestoreLoop(
+                target,
+                BackupStore.open(scratch),
+                new RestoreOptions(parallel, 0, false, 0, false),
+                listener)
+            .run());
+    namespaces.set(to, settings.toBuilder().clearPort().build()).join();
+    return restored;
+  }
+}

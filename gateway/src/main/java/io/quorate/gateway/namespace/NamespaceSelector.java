@@ -1,0 +1,149 @@
+package io.quorate.gateway.namespace;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.util.internal.ThreadExecutorMap;
+import io.quorate.auth.Callers;
+import io.quorate.auth.PermissionChecker;
+import io.quorate.auth.Principal;
+import io.quorate.client.placement.AuthView;
+import io.quorate.client.placement.OracleClient;
+import io.quorate.client.placement.PlacementClient;
+import io.quorate.gateway.call.EtcdErrors;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.Selection;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.etcd.AuthGrpc;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Determines the {@link Selection} of each call of a port before its service sees it. Its copy of the namespaces is as recent as
+ * that of the users. Thread-safe; never blocks.
+ */
+public final class NamespaceSelector {
+  private static final Context.Key<Integer> PORT = Context.keyWithDefault("quorate-port", 0);
+  private static final Context.Key<Boolean> CLEANER =
+      Context.keyWithDefault("quorate-cleaner", false);
+  private static final String AUTHENTICATE = AuthGrpc.getAuthenticateMethod().getFullMethodName();
+  private static final Status OPENING =
+      Status.UNAVAILABLE.withDescription("quorate: the namespace was just restored; retry");
+
+  private final OracleClient oracle;
+  private final AuthView ofDefault;
+
+  /** @param placement a client of {@code default}, as a process of the cluster */
+  public NamespaceSelector(PlacementClient placement) {
+    this.oracle = placement.oracle();
+    this.ofDefault = new AuthView(placement, System::nanoTime);
+    oracle.followNamespaces();
+  }
+
+  /** Returns the port of a namespace on which the current call arrived; 0 on a shared port. */
+  public static int currentPort() {
+    return PORT.get();
+  }
+
+  /** Returns whether the current call has the header {@link Selection#CLEANER}. */
+  public static boolean isCleaner() {
+    return CLEANER.get();
+  }
+
+  /** Returns the interceptor for the SDK's services, whose calls may name a namespace in their header. */
+  public ServerInterceptor ofSdk() {
+    return new Interceptor(0, true);
+  }
+
+  /** Returns the interceptor for the port of a namespace, or for 0, the shared one. */
+  public ServerInterceptor ofEtcd(int port) {
+    return new Interceptor(port, false);
+  }
+
+  private final class Interceptor implements ServerInterceptor {
+    private final int port;
+    private final boolean readsHeader;
+
+    Interceptor(int port, boolean readsHeader) {
+      this.port = port;
+      this.readsHeader = readsHeader;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      // Clients send their outdated token with the login that replaces it.
+      Principal caller = call.getMethodDescriptor().getFullMethodName().equals(AUTHENTICATE)
+          ? Principal.ANONYMOUS
+          : Callers.current();
+      int requested = readsHeader ? Selection.requested(headers) : NamespaceKeys.DEFAULT;
+      if (port == 0 && requested == NamespaceKeys.DEFAULT && !Selection.mayNameNamespace(caller)) {
+        return start(Selection.accepted(NamespaceKeys.DEFAULT, caller), call, headers, next);
+      }
+      if (port == 0 && caller.isSystem() && requested > 0) {
+        return start(Selection.accepted(requested, caller), call, headers, next);
+      }
+      Function<PermissionChecker, ServerCall.Listener<Q>> start = users -> start(
+          port == 0
+              ? Selection.of(caller, requested, oracle.namespaces(), users)
+              : Selection.onPort(caller, port, oracle.namespaces(), users.image()),
+          call,
+          headers,
+          next);
+      return ofDefault.valid().map(start).orElseGet(() -> later(call, start));
+    }
+
+    private <Q, A> ServerCall.Listener<Q> start(
+        Selection selection,
+        ServerCall<Q, A> call,
+        Metadata headers,
+        ServerCallHandler<Q, A> next) {
+      if (selection.refusal().isPresent()) {
+        return refuse(call, selection.refusal().get().status());
+      }
+      if (oracle
+          .namespaces()
+          .find(selection.namespace())
+          .filter(NamespaceInfo::getOpening)
+          .isPresent()) {
+        return refuse(call, OPENING);
+      }
+      boolean unchanged = port == 0 && selection.equals(Selection.current());
+      return unchanged
+          ? next.startCall(call, headers)
+          : Contexts.interceptCall(
+              selection
+                  .context()
+                  .withValues(PORT, port, CLEANER, headers.containsKey(Selection.CLEANER)),
+              call,
+              headers,
+              next);
+    }
+  }
+
+  private <Q> ServerCall.Listener<Q> later(
+      ServerCall<Q, ?> call, Function<PermissionChecker, ServerCall.Listener<Q>> start) {
+    DeferredListener<Q> deferred = new DeferredListener<>();
+    // Services expect to start on the event loop of their connection.
+    Executor loop = ThreadExecutorMap.currentExecutor();
+    var unused = ofDefault
+        .fresh()
+        .thenAcceptAsync(
+            users -> deferred.deliverTo(start.apply(users)),
+            Context.current().fixedContextExecutor(loop == null ? Runnable::run : loop))
+        .exceptionally(failure -> {
+          deferred.deliverTo(refuse(call, EtcdErrors.of(failure).getStatus()));
+          return null;
+        });
+    return deferred;
+  }
+
+  private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status why) {
+    call.close(why, new Metadata());
+    return new ServerCall.Listener<>() {};
+  }
+}

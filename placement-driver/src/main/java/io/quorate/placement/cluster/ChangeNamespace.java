@@ -1,0 +1,131 @@
+package io.quorate.placement.cluster;
+
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.ChangeNamespaceRequest;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceSettings;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Creates, changes, drops or replaces a namespace. A drop only removes its record: each store deletes the keys of the regions
+ * that have none, so no crash can interrupt it.
+ *
+ * @param request without its envelope
+ * @param unusedId the first id that has no region yet
+ * @param revision the newest one
+ */
+public record ChangeNamespace(ChangeNamespaceRequest request, int unusedId, long revision)
+    implements PlacementRecord {
+  private static final int NAMESPACES_MAX = 4096;
+  private static final int PORT_MAX = 65_535;
+  private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._-]{0,99}");
+
+  @Override
+  public ReplayResult replay(ClusterImage image) {
+    Namespaces all = image.namespaces();
+    if (all.nonces().contains(request.getNonce())) {
+      return ReplayResult.done(image);
+    }
+    Optional<String> refusal = refusal(image);
+    if (refusal.isPresent()) {
+      return ReplayResult.refused(image, ProposalResult.Reason.INVALID, refusal.get());
+    }
+    if (request.hasCreate() && all.table().lastId() + 1 >= unusedId) {
+      return ReplayResult.refused(
+          image, ProposalResult.Reason.STALE, "the namespace has no region yet");
+    }
+    return ReplayResult.done(image.withNamespaces(apply(all).changedBy(request.getNonce())));
+  }
+
+  private Namespaces apply(Namespaces all) {
+    if (request.hasCreate()) {
+      return all.with(
+          NamespaceInfo.newBuilder()
+              .setId(all.table().lastId() + 1)
+              .setName(request.getName())
+              .setSettings(request.getCreate())
+              .setCreatedRevision(revision)
+              .build(),
+          Namespaces.Content.EMPTY);
+    }
+    NamespaceInfo info = all.table().find(request.getName()).orElseThrow();
+    if (request.hasSet()) {
+      return all.with(info.toBuilder().mergeSettings(request.getSet()).build());
+    }
+    Namespaces rest = all.without(info.getId());
+    return request.hasDrop()
+        ? rest
+        : rest.with(rest.table().find(request.getReplaceBy()).orElseThrow().toBuilder()
+            .setName(info.getName())
+            .setSettings(info.getSettings())
+            .setOpening(true)
+            .build());
+  }
+
+  private Optional<String> refusal(ClusterImage image) {
+    NamespaceTable table = image.namespaces().table();
+    String name = request.getName();
+
+    return switch (request.getChangeCase()) {
+      case CREATE -> refusalToCreate(image).or(() -> refusal(request.getCreate(), table));
+      case SET -> missing(name, table).or(() -> refusal(request.getSet(), table));
+      case DROP -> refusalToRemove(name, table);
+      case REPLACE_BY ->
+        name.equals(request.getReplaceBy())
+            ? Optional.of("a namespace cannot replace itself")
+            : refusalToRemove(name, table).or(() -> refusalToRemove(request.getReplaceBy(), table));
+      case CHANGE_NOT_SET -> Optional.of("this version does not know the change");
+    };
+  }
+
+  private Optional<String> refusal(NamespaceSettings settings, NamespaceTable table) {
+    if (request.getName().equals(NamespaceKeys.DEFAULT_NAME)
+        && (settings.hasPort() || settings.hasRetentionMs() || settings.hasRate())) {
+      return Optional.of("only the quota of the namespace default can be set");
+    }
+    if (settings.getQuotaBytes() < 0 || settings.getRetentionMs() < 0 || settings.getRate() < 0) {
+      return Optional.of("quota, retention and rate must not be negative");
+    }
+    if (settings.getPort() < 0 || settings.getPort() > PORT_MAX) {
+      return Optional.of("a port must be 1 to " + PORT_MAX + ", or 0 for none");
+    }
+    return table
+        .onPort(settings.getPort())
+        .filter(other -> !other.getName().equals(request.getName()))
+        .map(other -> "namespace " + other.getName() + " already has port " + settings.getPort());
+  }
+
+  private Optional<String> refusalToCreate(ClusterImage image) {
+    String name = request.getName();
+    if (!NAME.matcher(name).matches()) {
+      return Optional.of(
+          "the name of a namespace has 1 to 100 of the characters a-z 0-9 . _ - and begins with a letter or digit");
+    }
+    if (image.namespaces().table().find(name).isPresent()) {
+      return Optional.of("namespace " + name + " already exists");
+    }
+    if (image.namespaces().contents().size() >= NAMESPACES_MAX) {
+      return Optional.of(
+          "the cluster already has " + NAMESPACES_MAX + " namespaces: drop one first");
+    }
+    return image.auth().users().keySet().stream()
+        .filter(user -> user.startsWith(name + "/"))
+        .findFirst()
+        .map(user -> "the name of user " + user
+            + " would select the namespace: delete the user, or choose another name");
+  }
+
+  private static Optional<String> refusalToRemove(String name, NamespaceTable table) {
+    return name.equals(NamespaceKeys.DEFAULT_NAME)
+        ? Optional.of("the namespace default cannot be dropped or replaced")
+        : missing(name, table);
+  }
+
+  private static Optional<String> missing(String name, NamespaceTable table) {
+    return table.find(name).isPresent()
+        ? Optional.empty()
+        : Optional.of("namespace " + name + " does not exist");
+  }
+}

@@ -1,0 +1,69 @@
+package io.quorate.placement.node.admin;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.NamespaceStatus;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** Exports the namespaces with the highest value of each metric. One thread calls it; any thread reads the metrics. */
+final class NamespaceMeters {
+  /** Bounds the number of time series. */
+  private static final int NAMESPACES_MAX = 100;
+
+  private final MeterRegistry registry;
+  private final Map<MultiGauge, ToDoubleFunction<NamespaceStatus>> gauges = new LinkedHashMap<>();
+  private volatile Map<String, NamespaceStatus> byName = Map.of();
+
+  NamespaceMeters(MeterRegistry registry) {
+    this.registry = registry;
+    add(
+        "quorate.namespace.size.bytes",
+        "size of the live keys and values",
+        NamespaceStatus::getLiveBytes);
+    add(
+        "quorate.namespace.quota.used",
+        "used part of the quota; 0 without one",
+        NamespaceMeters::used);
+    add(
+        "quorate.namespace.request.rate",
+        "requests to its regions per second",
+        NamespaceStatus::getRequestsPerSecond);
+    add(
+        "quorate.namespace.latency.seconds",
+        "mean time of a request in its region",
+        status -> status.getLatencyMicros() / 1e6);
+  }
+
+  private void add(String name, String description, ToDoubleFunction<NamespaceStatus> value) {
+    gauges.put(MultiGauge.builder(name).description(description).register(registry), value);
+  }
+
+  private static double used(NamespaceStatus status) {
+    long quota = NamespaceTable.quota(status.getInfo());
+    return quota == 0 ? 0 : (double) status.getLiveBytes() / quota;
+  }
+
+  void show(List<NamespaceStatus> all) {
+    byName = all.stream()
+        .collect(Collectors.toMap(status -> status.getInfo().getName(), status -> status));
+    gauges.forEach((gauge, value) -> gauge.register(all.stream()
+        .sorted(Comparator.comparingDouble(value).reversed())
+        .limit(NAMESPACES_MAX)
+        .<MultiGauge.Row<?>>map(status -> row(status.getInfo().getName(), value))
+        .toList()));
+  }
+
+  private MultiGauge.Row<?> row(String name, ToDoubleFunction<NamespaceStatus> value) {
+    // Prometheus on Kubernetes overwrites a label `namespace`.
+    return MultiGauge.Row.of(
+        Tags.of("name", name),
+        () -> value.applyAsDouble(byName.getOrDefault(name, NamespaceStatus.getDefaultInstance())));
+  }
+}

@@ -1,0 +1,104 @@
+package io.quorate.placement.node.serve;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.model.Wire;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.Selection;
+import io.quorate.placement.node.group.PlacementErrors;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.LocatedRegion;
+import io.quorate.proto.LookupRegionsRequest;
+import io.quorate.proto.LookupRegionsResponse;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.PlacementError;
+import io.quorate.proto.StoreHistory;
+import io.quorate.proto.StoreStats;
+import io.quorate.proto.StoreStatus;
+import java.util.List;
+
+/** The regions and stores as the clients of one namespace see them. Created for one call. Thread-safe. */
+final class NamespaceView {
+  private final PlacementGroup group;
+  private final KeyMapping keys;
+  private final boolean operator;
+
+  /** Creates the view of the call that the current thread serves. */
+  NamespaceView(PlacementGroup group) {
+    Selection selection = Selection.current();
+    this.group = group;
+    this.keys = new KeyMapping(selection.namespace());
+    this.operator = isDefault() && group.isOperator(selection.caller());
+  }
+
+  private boolean isDefault() {
+    return keys.namespace() == NamespaceKeys.DEFAULT;
+  }
+
+  LookupRegionsResponse lookup(LookupRegionsRequest request) {
+    boolean all = operator && request.getAllNamespaces();
+    LookupRegionsResponse found = switch (request.getByCase()) {
+      case RANGE -> lookup(Wire.range(request.getRange()), request.getLimit(), all);
+      case KEY -> lookup(KeyRange.single(Bytes.of(request.getKey())), request.getLimit(), all);
+      case REGION_ID -> group.registry().lookup(new RegionId(request.getRegionId()));
+      case BY_NOT_SET ->
+        LookupRegionsResponse.newBuilder()
+            .setError(PlacementErrors.of(
+                PlacementError.Code.INVALID, "the lookup needs a range, a key or a region"))
+            .build();
+    };
+    return all
+        ? found
+        : found.toBuilder()
+            .clearRegions()
+            .addAllRegions(visible(found.getRegionsList()))
+            .build();
+  }
+
+  private LookupRegionsResponse lookup(KeyRange range, int limit, boolean all) {
+    boolean mapped = !isDefault()
+        || group.registry().regions(KeyRange.of(NamespaceKeys.RESERVED, Bytes.EMPTY), 2).stream()
+            .anyMatch(
+                region -> NamespaceKeys.isBoundary(region.descriptor().range().end()));
+    return group.registry().lookup(mapped && !all ? keys.stored(range) : range, limit);
+  }
+
+  List<LocatedRegion> visible(List<LocatedRegion> regions) {
+    return regions.stream()
+        .flatMap(located -> keys
+            .visible(located.getRegion())
+            .map(own -> located.toBuilder().setRegion(own).build())
+            .stream())
+        .toList();
+  }
+
+  /** Adds the stores. Another namespace than {@code default} learns only what concerns its own requests. */
+  void list(List<StoreStatus> stores, List<MemberDisk> disks, ListStoresResponse.Builder response) {
+    stores.forEach(store -> response.addStores(
+        store.hasStats() ? store.toBuilder().setStats(visible(store.getStats())).build() : store));
+    if (isDefault()) {
+      response.addAllMemberDisks(disks);
+    }
+    group
+        .image()
+        .namespaces()
+        .table()
+        .find(keys.namespace())
+        .filter(info -> !isDefault() || NamespaceTable.quota(info) > 0)
+        .flatMap(info -> group.usage(List.of(info)))
+        .ifPresent(own -> response.setNamespace(own.get(0)));
+  }
+
+  private StoreStats.Builder visible(StoreStats stats) {
+    return isDefault()
+        ? stats.toBuilder().clearNamespaces()
+        : StoreStats.newBuilder()
+            .setOutOfSpace(stats.getOutOfSpace())
+            .setHistory(StoreHistory.newBuilder()
+                .setSettled(stats.getNamespaces().getSettledOrDefault(keys.namespace(), 0)));
+  }
+}

@@ -1,0 +1,183 @@
+package io.quorate.store.background;
+
+import io.quorate.client.DeleteOptions;
+import io.quorate.client.NamespaceClients;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.OracleClient;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.Termination;
+import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.StoreStats;
+import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.serve.RegionHost;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does a store's periodic work for namespaces: passes their GC safe points on, measures their regions, and empties the regions of
+ * dropped ones. It keeps nothing on disk: after a crash the next leader of such a region finds what is left.
+ *
+ * <p>Owner: {@code StoreNode}. Has its own thread, which starts with the first namespace or quota.
+ */
+public final class NamespaceLoop implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceLoop.class);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+  private static final long TICK_MILLIS = 500;
+  private static final int LEASES_AT_ONCE = 256;
+
+  /** Time for the other stores to end the watches of a dropped namespace before its keys are deleted. */
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  private final StoreEngine engine;
+  private final OracleClient oracle;
+  private final Supplier<NamespaceClients> clients;
+  private final RegionSizes sizes = new RegionSizes();
+  private final ScheduledExecutorService thread;
+  private final RepeatedFailureLog failures =
+      new RepeatedFailureLog("work for namespaces failed, retrying", LOG::warn);
+  private final AtomicBoolean started = new AtomicBoolean();
+
+  // Confined to the thread.
+  private final Map<RegionId, Long> dueAt = new HashMap<>();
+  private CompletableFuture<?> emptying = CompletableFuture.completedFuture(null);
+
+  public NamespaceLoop(
+      StoreEngine engine, OracleClient oracle, Supplier<NamespaceClients> clients) {
+    this.engine = engine;
+    this.oracle = oracle;
+    this.clients = clients;
+    this.thread = Executors.newSingleThreadScheduledExecutor(
+        DaemonThreads.named("store-" + engine.self() + "-namespaces"));
+  }
+
+  /** Requests the namespaces if PD has reported another version. Thread-safe; never blocks. */
+  public void onVersion(long version) {
+    if (version != oracle.namespaces().version()) {
+      var unused = oracle.current();
+    }
+    if (version > 0 && started.compareAndSet(false, true)) {
+      var unused =
+          thread.scheduleWithFixedDelay(this::tickOrLog, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Adds the report to a heartbeat. Thread-safe. */
+  public void addTo(StoreStats.Builder stats) {
+    stats
+        .getNamespacesBuilder()
+        .addAllSizes(sizes.all())
+        .putAllSettled(engine.history().settledTargets())
+        .setHasReplicas(engine.regions().stream()
+            .anyMatch(region -> namespace(region) != NamespaceKeys.DEFAULT));
+  }
+
+  private static int namespace(RegionHost region) {
+    return NamespaceKeys.of(region.descriptor().range());
+  }
+
+  private void tickOrLog() {
+    try {
+      NamespaceTable table = oracle.namespaces();
+      List<RegionHost> led = engine.led();
+      engine.history().targets(gcSafePoints(table));
+      sizes.update(led.stream().filter(region -> isMeasured(region, table)).toList(), table);
+      emptyDropped(led, table);
+    } catch (RuntimeException e) {
+      // Catch all exceptions: one failed tick must not stop the loop.
+      failures.failed(e);
+    }
+  }
+
+  private static boolean isMeasured(RegionHost region, NamespaceTable table) {
+    return namespace(region) != NamespaceKeys.DEFAULT
+        || NamespaceTable.quota(table.find(NamespaceKeys.DEFAULT).orElseThrow()) > 0;
+  }
+
+  private Map<Integer, Long> gcSafePoints(NamespaceTable table) {
+    Map<Integer, Long> targets = new HashMap<>();
+    table.all().stream()
+        .filter(info -> info.getGcSafePoint() > 0)
+        .forEach(info -> targets.put(info.getId(), info.getGcSafePoint()));
+    long newest = engine.highestRevision();
+    engine.regions().stream()
+        .filter(region -> table.isDropped(namespace(region)))
+        .forEach(region -> targets.merge(
+            namespace(region), Math.min(newest, region.lastRevision() + 1), Math::max));
+    return targets;
+  }
+
+  private void emptyDropped(List<RegionHost> led, NamespaceTable table) {
+    if (!emptying.isDone() || table.lastId() == 0) {
+      return;
+    }
+    List<RegionHost> left = led.stream()
+        .filter(region -> table.isDropped(namespace(region)))
+        .filter(region -> sizes.hasKeys(region)
+            || region.leases().count() > 0
+            || !region.revoking().isEmpty())
+        .toList();
+    clients
+        .get()
+        .closeIf(id ->
+            table.isDropped(id) && left.stream().noneMatch(region -> namespace(region) == id));
+    dueAt
+        .keySet()
+        .retainAll(
+            left.stream().map(region -> region.descriptor().id()).collect(Collectors.toSet()));
+    long now = System.nanoTime();
+    for (RegionHost region : left) {
+      RegionId id = region.descriptor().id();
+      if (now - dueAt.computeIfAbsent(id, any -> now + GRACE_NANOS) >= 0 && emptying.isDone()) {
+        // After a failure, the other regions come first.
+        dueAt.remove(id);
+        emptying = empty(region).exceptionally(failure -> {
+          LOG.info(
+              "emptying a dropped region failed, retrying: region={} cause={}",
+              id,
+              failure.getMessage());
+          return null;
+        });
+      }
+    }
+  }
+
+  private CompletableFuture<Void> empty(RegionHost region) {
+    KeyRange range = region.descriptor().range();
+    KeyMapping keys = KeyMapping.of(range);
+    QuorateClient client = clients.get().of(keys.namespace());
+    return client
+        .deleteRange(keys.visible(range), DeleteOptions.DEFAULT)
+        .thenCompose(deleted -> region.leases().ids())
+        .thenCompose(ids -> CompletableFuture.allOf(Arrays.stream(ids)
+            .boxed()
+            .limit(LEASES_AT_ONCE)
+            .map(client.leases()::revoke)
+            .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  @Override
+  public void close() {
+    started.set(true);
+    if (!Termination.interrupt(thread, CLOSE_TIMEOUT)) {
+      throw new IllegalStateException("the scan of a namespace did not stop in time");
+    }
+  }
+}

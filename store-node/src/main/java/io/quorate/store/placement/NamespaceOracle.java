@@ -1,0 +1,67 @@
+package io.quorate.store.placement;
+
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.region.oracle.Oracle;
+import io.quorate.region.oracle.OracleState;
+import io.quorate.region.oracle.RevisionAges;
+import io.quorate.region.oracle.RevisionBatch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The store's oracle with the compacted revision of one namespace. Thread-safe.
+ *
+ * @param table is at least as recent as every response of the oracle
+ */
+record NamespaceOracle(Oracle shared, Supplier<NamespaceTable> table, int namespace)
+    implements Oracle {
+  private OracleState own(OracleState state) {
+    long compacted =
+        table.get().find(namespace).map(NamespaceInfo::getCompacted).orElse(0L);
+    return new OracleState(
+        state.revision(),
+        Math.min(compacted, state.revision()),
+        state.authRevision(),
+        state.featureLevel(),
+        state.term());
+  }
+
+  @Override
+  public CompletableFuture<RevisionBatch> next(int count) {
+    return next(count, List.of());
+  }
+
+  @Override
+  public CompletableFuture<RevisionBatch> next(int count, List<String> traces) {
+    return shared
+        .next(count, traces)
+        .thenApply(batch -> new RevisionBatch(batch.first(), batch.last(), own(batch.state())));
+  }
+
+  @Override
+  public CompletableFuture<OracleState> current() {
+    return current(List.of());
+  }
+
+  @Override
+  public CompletableFuture<OracleState> current(List<String> traces) {
+    return shared.current(traces).thenApply(this::own);
+  }
+
+  @Override
+  public CompletableFuture<RevisionAges> ages() {
+    return shared.ages();
+  }
+
+  @Override
+  public OracleState newestKnown() {
+    return own(shared.newestKnown());
+  }
+
+  @Override
+  public long lastingRetriesFrom() {
+    return shared.lastingRetriesFrom();
+  }
+}

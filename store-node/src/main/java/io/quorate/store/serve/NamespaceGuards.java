@@ -1,0 +1,135 @@
+package io.quorate.store.serve;
+
+import io.quorate.auth.AuthError;
+import io.quorate.client.NamespaceClients;
+import io.quorate.gateway.namespace.NamespaceSelector;
+import io.quorate.memory.RequestMemory;
+import io.quorate.model.RegionError;
+import io.quorate.model.Wire;
+import io.quorate.namespace.KeyMapping;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.RateLimit;
+import io.quorate.namespace.Selection;
+import io.quorate.proto.NamespaceReport;
+import io.quorate.proto.Response;
+import io.quorate.proto.StoreStats;
+import io.quorate.region.engine.StoreEngine;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Gives each stream of the SDK its way to the regions of its namespace. Owned by the store. Thread-safe; never blocks. */
+public final class NamespaceGuards {
+  private final AccessGuard ofDefault;
+  private final EngineDispatch dispatch;
+  private final RequestMemory memory;
+  private final Supplier<NamespaceTable> table;
+  private final Supplier<NamespaceClients> clients;
+  private final Map<Integer, Shared> shared = new ConcurrentHashMap<>();
+
+  /** What the streams of one namespace have in common. */
+  private record Shared(NamespaceLoad load, RateLimit limit) {}
+
+  public NamespaceGuards(
+      AccessGuard ofDefault,
+      EngineDispatch dispatch,
+      Supplier<NamespaceTable> table,
+      Supplier<NamespaceClients> clients,
+      RequestMemory memory) {
+    this.memory = memory;
+    this.ofDefault = ofDefault;
+    this.dispatch = dispatch;
+    this.table = table;
+    this.clients = clients;
+    shared.put(NamespaceKeys.DEFAULT, new Shared(dispatch.load(), new RateLimit()));
+  }
+
+  /** Returns the guard for a new stream. */
+  public AccessGuard guard(Selection selection) {
+    int id = selection.namespace();
+    if (id == NamespaceKeys.DEFAULT) {
+      return ofDefault;
+    }
+    KeyMapping keys = new KeyMapping(id);
+    Shared own =
+        shared.computeIfAbsent(id, any -> new Shared(new NamespaceLoad(), new RateLimit()));
+    RegionDispatch regions = unlessDropped(id, dispatch.in(keys, own.load()));
+    AccessGuard guard = selection.isByOperator()
+        ? ofDefault.forOperators(regions)
+        : ofDefault.forUsers(
+            regions, next -> limited(id, own.limit(), next), clients.get().users(id));
+    if (!selection.caller().isSystem()) {
+      guard.start(id, clients.get().of(id), dispatch.engine(), memory);
+    }
+    return guard;
+  }
+
+  /** Only the stores' own clients, which delete its keys, still reach a dropped namespace. */
+  private RegionDispatch unlessDropped(int id, RegionDispatch regions) {
+    if (NamespaceSelector.isCleaner()) {
+      return regions;
+    }
+    return (envelope, request, sink) -> {
+      if (table.get().isDropped(id)) {
+        sink.accept(AccessGuard.refused(request, AuthError.NAMESPACE_NOT_FOUND.text()));
+      } else {
+        regions.handle(envelope, request, sink);
+      }
+    };
+  }
+
+  /** A request above the rate waits in its client, which retries it until its deadline. */
+  private RegionDispatch limited(int id, RateLimit limit, RegionDispatch regions) {
+    return (envelope, request, sink) -> {
+      long rate = table.get().find(id).map(info -> info.getSettings().getRate()).orElse(0L);
+      if (rate == 0 || !(StreamAdmission.takesTurns(request) || request.hasImportKeys())) {
+        regions.handle(envelope, request, sink);
+        return;
+      }
+      int bytes = request.getSerializedSize();
+      boolean large = bytes >= RateLimit.TOKEN_BYTES
+          || (request.hasRange() && !Wire.range(request.getRange().getRange()).isSingle());
+      long wait = limit.reserve(rate, large, bytes, 0, System.nanoTime());
+      if (wait > 0) {
+        int millis = (int) Math.min(1000, 1 + TimeUnit.NANOSECONDS.toMillis(wait));
+        sink.accept(Response.newBuilder()
+            .setRequestId(request.getRequestId())
+            .setRegionError(Wire.error(new RegionError.ServerBusy(
+                millis, "etcdserver: too many requests: the rate of the namespace is " + rate)))
+            .build());
+        return;
+      }
+      regions.handle(envelope, request, response -> {
+        limit.charge(large, response.getSerializedSize(), System.nanoTime());
+        sink.accept(response);
+      });
+    };
+  }
+
+  /** Returns what a new stream of watches needs of its namespace. */
+  public WatchScope watches(Selection selection) {
+    int id = selection.namespace();
+    StoreEngine engine = dispatch.engine();
+    return new WatchScope(
+        guard(selection),
+        new KeyMapping(id),
+        engine::connect,
+        region -> engine.region(region).map(found -> found.descriptor().range()),
+        () -> table.get().isDropped(id));
+  }
+
+  /** Adds the recent load of each namespace. */
+  public void addTo(StoreStats.Builder stats) {
+    NamespaceTable known = table.get();
+    shared.keySet().removeIf(known::isDropped);
+    long now = System.nanoTime();
+    shared.forEach((id, own) -> {
+      NamespaceReport.Load load = own.load().recent(now);
+      if (load.getRequests() > 0) {
+        stats.getNamespacesBuilder().putLoads(id, load);
+      }
+    });
+  }
+}
