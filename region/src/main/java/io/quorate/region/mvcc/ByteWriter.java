@@ -63,6 +63,12 @@ public final class ByteWriter {
     return this;
   }
 
+  /** Like {@link #putRaw}, for a value that only a checksum follows. Grows exactly, so that {@link #toByteArray} need not copy it again. */
+  public ByteWriter putLast(Bytes value) {
+    buffer = Arrays.copyOf(buffer, length + value.length() + Integer.BYTES);
+    return putRaw(value);
+  }
+
   /** Appends the length and the bytes. */
   public ByteWriter putBytes(Bytes bytes) {
     return putVarint(bytes.length()).putRaw(bytes);

@@ -36,7 +36,7 @@ public final class VersionRecord {
    * @param sequence sequence number of the client; 0 if the write has no idempotency key
    */
   public static byte[] encode(Version version, long client, long sequence) {
-    ByteWriter out = new ByteWriter(40 + version.value().length());
+    ByteWriter out = new ByteWriter(HEAD_BYTES);
     int kind = version.isLive() ? PUT : TOMBSTONE;
     boolean expires = version.ttlMillis() > 0;
     out.putByte(expires ? FORMAT_WITH_TTL : FORMAT);
@@ -53,7 +53,7 @@ public final class VersionRecord {
         .putVarint(expires ? version.ttlMillis() : version.lease())
         .putChecksum(0);
     int value = out.length();
-    return out.putRaw(version.value()).putChecksum(value).toByteArray();
+    return out.putLast(version.value()).putChecksum(value).toByteArray();
   }
 
   /**

@@ -77,13 +77,18 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
   }
 
   public byte[] encode() {
-    ByteWriter out = new ByteWriter(56 + version.value().length());
-    write(out);
-    return out.putChecksum(0).toByteArray();
+    return writeNumbers(new ByteWriter(VersionRecord.HEAD_BYTES))
+        .putLast(version.value())
+        .putChecksum(0)
+        .toByteArray();
   }
 
   /** Writes everything except the checksum. */
   void write(ByteWriter out) {
+    writeNumbers(out).putRaw(version.value());
+  }
+
+  private ByteWriter writeNumbers(ByteWriter out) {
     out.putByte(inPlace ? FORMAT_IN_PLACE : FORMAT)
         .putVarint(version.modRevision())
         .putVarint(version.sub())
@@ -99,8 +104,8 @@ public record Head(Version version, int valueBytes, boolean inPlace, long client
       if (sequence != 0) {
         out.putLong(client);
       }
-      out.putRaw(version.value());
     }
+    return out;
   }
 
   public static Head decode(byte[] record) {
