@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,9 +75,13 @@ class ContentionSimulation {
   @Test
   void whereAllWantTheSameKeysTheyGoOneAfterTheOther() {
     Result alone = new Run(databases, 1, 2).play();
-    Result many = new Run(databases, 64, 2).play();
-    assertThat(many.done()).as("%s beside %s", many, alone).isGreaterThan(alone.done() / 2);
-    assertThat(many.leastShare()).as("%s", many).isGreaterThan(0.3);
+    // Single seconds differ by a quarter.
+    List<Result> many =
+        Stream.generate(() -> new Run(databases, 64, 2).play()).limit(3).toList();
+    assertThat(many.stream().mapToLong(Result::done).sum() / many.size())
+        .as("%s beside %s", many, alone)
+        .isGreaterThan(alone.done() / 2);
+    assertThat(many).allMatch(one -> one.leastShare() > 0.3);
   }
 
   @Test

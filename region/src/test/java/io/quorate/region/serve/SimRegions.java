@@ -50,12 +50,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -67,7 +69,10 @@ import org.rocksdb.WriteBatch;
  * simulated.
  */
 final class SimRegions {
-  private static final AtomicLong LAST_ID = new AtomicLong(1 << 20);
+  /** Ids are part of keys, and so of the order in hash tables. They must not depend on the tests that used other databases before. */
+  private static final Map<RaftDatabase, AtomicLong> LAST_IDS =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private static final long TICK_NANOS = 50_000_000;
   private static final int TICKS_TO_RESOLVE = 20;
 
@@ -75,6 +80,7 @@ final class SimRegions {
   final SimOracle oracle;
   final Bytes prefix;
   final RegionDescriptor first;
+  private final AtomicLong lastId;
   private final SimFaults faults;
   private final List<SimDisk> disks;
   private final RegionHostConfig config;
@@ -118,6 +124,7 @@ final class SimRegions {
     this.faults = faults;
     this.disks = databases.stream().map(SimDisk::new).toList();
     this.config = config;
+    this.lastId = LAST_IDS.computeIfAbsent(databases.get(0), first -> new AtomicLong(1 << 20));
     RegionId id = newId();
     // Short, so that the range also contains lease ids, which have eight bytes.
     this.prefix =
@@ -149,8 +156,8 @@ final class SimRegions {
     tick();
   }
 
-  static RegionId newId() {
-    return new RegionId(LAST_ID.incrementAndGet());
+  private RegionId newId() {
+    return new RegionId(lastId.incrementAndGet());
   }
 
   int stores() {
