@@ -149,7 +149,7 @@ class KvClientContractIT {
     QuorateClient user =
         QuorateClient.open(config.withCredentials(Credentials.user("shop/web", "secret")));
     OPEN.add(0, user);
-    SUBJECTS.add(new Subject("client, web, namespace", user, "app/"));
+    SUBJECTS.add(0, new Subject("client, web, namespace", user, "app/"));
   }
 
   @AfterAll

@@ -249,7 +249,8 @@ class NamespaceIsolationIT {
         name.equals("as_user")
             ? List.of("root")
             : name.matches("name|user|role") ? List.of("web") : List.of();
-      case INT -> name.equals("ttl_ms") ? List.of(1) : List.of();
+      case INT ->
+        name.equals("ttl_ms") ? List.of(1) : name.equals("timeout_ms") ? List.of(1000) : List.of();
       case BYTE_STRING ->
         switch (name) {
           case "key", "keys", "start", "primary", "prefix", "from", "at", "name" ->

@@ -16,6 +16,9 @@ final class ConnectionLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** All client ports share the descriptors, also those of namespaces. */
+  static final ConnectionLimit OF_PROCESS = ofProcess();
+
   private final long total;
   private final long perAddress;
 
@@ -35,7 +38,7 @@ final class ConnectionLimit {
   }
 
   /** Allows a third of the file descriptors. Table files take up to half, and logs and peers need the rest. */
-  static ConnectionLimit ofProcess() {
+  private static ConnectionLimit ofProcess() {
     long descriptors =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? unix.getMaxFileDescriptorCount()

@@ -39,7 +39,7 @@ public final class HttpPort {
    */
   public static ServerCredentials of(
       Optional<ListenerTls> tls, Supplier<? extends ChannelHandler> http) {
-    return of(tls, http, ConnectionLimit.ofProcess(), UnaryOperator.identity());
+    return of(tls, http, ConnectionLimit.OF_PROCESS, UnaryOperator.identity());
   }
 
   /** @param beforeGrpc returns the first handler of an HTTP/2 connection, which must install the given one */

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * store's work cannot delay them. Thread-safe.
  */
 public final class SharedPort {
-  private final ConnectionLimit limit = ConnectionLimit.ofProcess();
+  private final ConnectionLimit limit = ConnectionLimit.OF_PROCESS;
   private final Set<Channel> placementConnections = ConcurrentHashMap.newKeySet();
   private final IoThreads placementLoops;
   private final LateHttp http;

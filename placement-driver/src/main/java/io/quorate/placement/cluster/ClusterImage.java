@@ -178,6 +178,8 @@ public record ClusterImage(
       // users and roles.
       builder.auth = new AuthImage(
           cluster.marks().auth(), /* enabled= */ false, new TreeMap<>(), new TreeMap<>(), 0);
+      builder.namespaces =
+          Namespaces.recovered(cluster.lastNamespace(), cluster.marks().bound(), builder.auth);
     });
   }
 

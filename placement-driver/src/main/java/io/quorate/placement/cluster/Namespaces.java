@@ -44,6 +44,29 @@ public record Namespaces(NamespaceTable table, Map<Integer, Content> contents, L
     nonces = List.copyOf(nonces);
   }
 
+  /**
+   * Returns the namespaces of a cluster whose PD data was lost. They have no port and no users, so only an operator reaches them.
+   *
+   * @param bound above every revision, and so above every GC safe point of their regions
+   * @param noUsers newer than every copy of the lost users
+   */
+  static Namespaces recovered(int lastId, long bound, AuthImage noUsers) {
+    NamespaceUpdate.Builder all = NamespaceUpdate.newBuilder().setVersion(bound).setLastId(lastId);
+    Map<Integer, Content> contents = new HashMap<>();
+    for (int id = 1; id <= lastId; id++) {
+      all.addChangedBuilder()
+          .setId(id)
+          .setName("recovered-" + id)
+          .setCompacted(bound)
+          .setGcSafePoint(bound)
+          .setAuthRevision(noUsers.revision());
+      contents.put(id, new Content(History.EMPTY, noUsers));
+    }
+    return lastId == 0
+        ? NONE
+        : new Namespaces(NamespaceTable.EMPTY.with(all.build()), contents, List.of());
+  }
+
   Content content(int id) {
     return contents.getOrDefault(id, Content.DROPPED);
   }

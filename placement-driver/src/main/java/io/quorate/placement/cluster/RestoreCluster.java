@@ -2,6 +2,7 @@ package io.quorate.placement.cluster;
 
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
+import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param lastId not below any id assigned to a region or replica
  * @param marks the bound is above every revision that may have been assigned
  * @param stores all stores that remain in the cluster
+ * @param lastNamespace highest id of a namespace with a region
  */
 public record RestoreCluster(
     long clusterId,
@@ -25,10 +27,28 @@ public record RestoreCluster(
     long lastStoreId,
     long lastId,
     ClusterImage.Marks marks,
-    List<StoreDescriptor> stores)
+    List<StoreDescriptor> stores,
+    int lastNamespace)
     implements PlacementRecord {
   public RestoreCluster {
     stores = List.copyOf(stores);
+  }
+
+  /** Restores a cluster without namespaces. */
+  public RestoreCluster(
+      long clusterId,
+      long featureLevel,
+      long lastStoreId,
+      long lastId,
+      ClusterImage.Marks marks,
+      List<StoreDescriptor> stores) {
+    this(clusterId, featureLevel, lastStoreId, lastId, marks, stores, 0);
+  }
+
+  /** Returns the record with the namespaces up to this id. One of them proves that the cluster had their feature level. */
+  public RestoreCluster withNamespaces(int last) {
+    long level = last == 0 ? featureLevel : Math.max(featureLevel, Protocol.NAMESPACES);
+    return new RestoreCluster(clusterId, level, lastStoreId, lastId, marks, stores, last);
   }
 
   @Override

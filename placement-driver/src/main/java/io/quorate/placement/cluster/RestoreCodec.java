@@ -24,6 +24,9 @@ final class RestoreCodec {
     for (StoreDescriptor store : restore.stores()) {
       PlacementCodec.writeStore(out, store);
     }
+    if (restore.lastNamespace() > 0) {
+      out.writeInt(restore.lastNamespace());
+    }
   }
 
   static RestoreCluster read(DataInputStream in) throws IOException {
@@ -38,6 +41,13 @@ final class RestoreCodec {
     for (int i = 0; i < count; i++) {
       stores.add(PlacementCodec.readStore(in));
     }
-    return new RestoreCluster(clusterId, featureLevel, lastStoreId, lastId, marks, stores);
+    return new RestoreCluster(
+        clusterId,
+        featureLevel,
+        lastStoreId,
+        lastId,
+        marks,
+        stores,
+        in.available() > 0 ? in.readInt() : 0);
   }
 }

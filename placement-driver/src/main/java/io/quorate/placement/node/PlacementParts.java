@@ -88,7 +88,8 @@ public record PlacementParts(
 
   /** Returns a copy that connects to other members with these channels. They must be marked as {@link PlacementTraffic}. */
   public PlacementParts withChannels(ChannelFactory toMembers) {
-    return new PlacementParts(servers, toMembers, metrics, key, certificates, tokenTtl);
+    return new PlacementParts(
+        servers, toMembers, metrics, key, certificates, tokenTtl, backendQuota);
   }
 
   /** Returns a copy with this lifetime of users' tokens. */

@@ -103,6 +103,9 @@ final class PlacementSamples {
     add("change-auth", new ChangeAuth(change.build()));
     add("change-namespace", CREATE);
     add("in-namespace", new InNamespace(1, new Compact(2, 3)));
+    add(
+        "restore-cluster-with-namespaces",
+        new RestoreCluster(1, 2, 3, 4, new ClusterImage.Marks(7, 6, 5, 8), List.of(), 9));
     add("space-alarm", new SetSpaceAlarm(1, true, 2));
     add("open-namespace", new OpenNamespace(1, 2));
     add("raise-feature-level", new RaiseFeatureLevel(2));

@@ -72,7 +72,6 @@ final class RequestPaths {
         new WriteLoop(context, config, oracle, raft, services.alarm(), inFlight, responder);
     this.handover = new Handover(context, raft, services.moves().handoverPause().toNanos());
     this.watches = watches.apply(inFlight);
-
     InternalCommands commands =
         new InternalCommands(context, writes, services.leases().config().callTimeout());
     BackgroundTurns turns = new BackgroundTurns(context, services.background(), services.alarm());

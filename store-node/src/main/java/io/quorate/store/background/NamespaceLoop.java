@@ -85,8 +85,11 @@ public final class NamespaceLoop implements AutoCloseable {
         .getNamespacesBuilder()
         .addAllSizes(sizes.all())
         .putAllSettled(engine.history().settledTargets())
-        .setHasReplicas(engine.regions().stream()
-            .anyMatch(region -> namespace(region) != NamespaceKeys.DEFAULT));
+        .setLastId(engine.regions().stream()
+            .map(region -> region.descriptor().range())
+            .mapToInt(range -> NamespaceKeys.of(range) - (NamespaceKeys.isUnused(range) ? 1 : 0))
+            .max()
+            .orElse(NamespaceKeys.DEFAULT));
   }
 
   private static int namespace(RegionHost region) {

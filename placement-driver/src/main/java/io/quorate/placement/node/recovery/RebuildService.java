@@ -62,14 +62,7 @@ final class RebuildService {
       refuse(out, invalid("no store has joined yet: start the stores"));
       return;
     }
-    if (group.registry().stores().orElse(List.of()).stream()
-        .anyMatch(store -> store.getStats().getNamespaces().getHasReplicas())) {
-      refuse(
-          out,
-          invalid(
-              "the stores hold namespaces, whose names and users were only in the lost data: restore their backups into a new cluster"));
-      return;
-    }
+
     Set<StoreId> silent = new TreeSet<>(group.rebuild().silent(group.registry()));
     RebuildPlan known = plan.get();
     if (!known.holes().isEmpty()) {
@@ -97,7 +90,11 @@ final class RebuildService {
       refuse(out, invalid(refusal.get()));
       return;
     }
-    RestoreCluster record = plan.finish(lost(request));
+    int lastNamespace = group.registry().stores().orElse(List.of()).stream()
+        .mapToInt(store -> store.getStats().getNamespaces().getLastId())
+        .max()
+        .orElse(0);
+    RestoreCluster record = plan.finish(lost(request)).withNamespaces(lastNamespace);
     LOG.warn("rebuild completed by an administrator: request={}", record);
     group.propose(
         record,
