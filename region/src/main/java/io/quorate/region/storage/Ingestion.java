@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.EnvOptions;
-import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
@@ -95,14 +94,11 @@ final class Ingestion {
       return;
     }
     Path file = file(region);
-    try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
+    try {
       // A file that a crash has left may be a link to one that RocksDB uses.
       Files.deleteIfExists(file);
       write(family, sorted, writer, file);
-      store
-          .database()
-          .db()
-          .ingestExternalFile(store.database().family(family), List.of(file.toString()), options);
+      store.database().ingest(family, List.of(file.toString()));
     } catch (RocksDBException e) {
       throw store.database().readFailed("ingesting a file into region " + region, e);
     } catch (IOException e) {

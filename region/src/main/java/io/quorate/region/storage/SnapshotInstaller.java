@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -232,14 +231,8 @@ public final class SnapshotInstaller {
         }
       }
     }
-    try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
-      for (Map.Entry<String, List<String>> family : byFamily.entrySet()) {
-        store
-            .database()
-            .db()
-            .ingestExternalFile(
-                store.database().family(family.getKey()), family.getValue(), options);
-      }
+    for (Map.Entry<String, List<String>> family : byFamily.entrySet()) {
+      store.database().ingest(family.getKey(), family.getValue());
     }
     after.accept(Step.INGESTED);
   }

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -253,6 +254,13 @@ public final class StoreDatabase {
   public void writeReplayable(WriteBatchEncoder records) {
     try (WriteBatch batch = new WriteBatch(records.toBatch())) {
       writeReplayable(batch);
+    }
+  }
+
+  /** Moves table files into a family. The files stay where they are if that fails. */
+  public void ingest(String family, List<String> files) throws RocksDBException {
+    try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
+      TryAgain.retry(() -> db.ingestExternalFile(family(family), files, options));
     }
   }
 
