@@ -53,6 +53,18 @@ public final class HttpPort {
     return InternalNettyServerCredentials.create(new Negotiator(context, http, limit, beforeGrpc));
   }
 
+  /** @deprecated use {@link #of(Optional, Supplier)} */
+  @Deprecated
+  public static ServerCredentials plaintext(Supplier<? extends ChannelHandler> http) {
+    return of(Optional.empty(), http);
+  }
+
+  /** @deprecated use {@link #of(Optional, Supplier)} */
+  @Deprecated
+  public static ServerCredentials tls(ListenerTls tls, Supplier<? extends ChannelHandler> http) {
+    return of(Optional.of(tls), http);
+  }
+
   /** Installs the first handlers of each connection. Thread-safe. */
   private record Negotiator(
       Optional<SslContext> tls,
