@@ -16,7 +16,6 @@ import java.util.List;
 
 /**
  * Fills the directories of a store and a placement driver, and ends without closing them. Run by build/golden-cluster.
- * Uses only the API of the first release.
  */
 final class GoldenCluster {
   public static void main(String[] args) throws IOException {
@@ -24,6 +23,12 @@ final class GoldenCluster {
     EmbeddedCluster cluster = EmbeddedCluster.builder().stores(1).splitKeys("m").dataDir(directory).start();
     QuorateClient client = cluster.client();
     BlockingClient kv = client.blocking();
+    // The creation waits for the feature level, so that all writes have its formats.
+    client.namespaces().create("shop").join();
+    try (QuorateClient shop = client.namespace("shop")) {
+      shop.leases().grant(4_000, 71).join();
+      shop.blocking().put(utf8("a"), utf8("blob".repeat(5_000)), PutOptions.DEFAULT.withLease(71));
+    }
     List<Long> revisions = new ArrayList<>();
     kv.put(utf8("a"), utf8("compacted"));
     long compacted = kv.put(utf8("a"), utf8("first")).revision();

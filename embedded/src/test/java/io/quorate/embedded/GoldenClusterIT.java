@@ -74,7 +74,17 @@ class GoldenClusterIT {
       assertThat(kv.range(KeyRange.ALL).kvs())
           .extracting(item -> item.key().toUtf8() + "=" + item.value().toUtf8())
           .containsExactly("a=third", "b=both", "z=regions");
+      if (level >= Protocol.NAMESPACES) {
+        assertNamespaceIsWhole(client.namespace("shop"));
+      }
     }
+  }
+
+  private static void assertNamespaceIsWhole(QuorateClient shop) {
+    assertThat(shop.blocking().range(KeyRange.ALL).kvs())
+        .extracting(item -> item.value().toUtf8())
+        .containsExactly("blob".repeat(5_000));
+    assertThat(shop.leases().timeToLive(LEASE, true).join().keys()).containsExactly(utf8("a"));
   }
 
   private static Stream<String> lines(QuorateClient client, long revision) {
