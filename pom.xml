@@ -356,7 +356,7 @@
                   <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>fedf471</version></dependency>
                 </oldVersion>
                 <parameter>
-                  <excludes>
+                  <excludes combine.children="append">
                     <!-- Only the type argument of their result has a new name; stores use them, programs do not. -->
                     <exclude>io.quorate.client.placement.AuthView#fresh()</exclude>
                     <exclude>io.quorate.client.placement.AuthView#valid()</exclude>
