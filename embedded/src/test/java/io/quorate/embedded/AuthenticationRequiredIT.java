@@ -136,7 +136,8 @@ class AuthenticationRequiredIT {
         channel.shutdownNow();
       }
     }
-    assertThat(unserved).isEmpty();
+    // Only `quorate server run` serves it, to form a cluster.
+    assertThat(unserved).containsExactly("quorate.ServerDiscovery/Describe");
   }
 
   private static boolean isRefusal(Status status) {

@@ -79,6 +79,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -686,9 +687,8 @@ class EtcdErrorsIT {
     } finally {
       auth(root).authDisable(AuthDisableRequest.getDefaultInstance());
     }
-    // Users can provoke this error only with a very high number of logins. Its text is the same as
-    // above.
-    for (AuthError error : AuthError.values()) {
+    // etcd has no namespaces. SelectionTest covers their error.
+    for (AuthError error : EnumSet.complementOf(EnumSet.of(AuthError.NAMESPACE_NOT_FOUND))) {
       assertThat(provoked).as("%s is in no table", error).contains(error.text());
     }
   }
