@@ -102,23 +102,26 @@ public final class EtcdGateway implements AutoCloseable {
     ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
     Access access = new Access(client, context.key().isPresent());
     WaiterQueue line = new WaiterQueue(client);
-    MemoryGate memory = new MemoryGate(context.memory());
+    RequestMemory memory = requestMemory.of(namespace);
+    int watches =
+        namespace == NamespaceKeys.DEFAULT ? Integer.MAX_VALUE : memory.watchesPerNamespace();
     FairShareInterceptor turns = new FairShareInterceptor(
         gate, Tenants.BY_USER_OR_CLIENT.in(namespace), ForkJoinPool.commonPool());
     Stream<ServerServiceDefinition> data = Stream.of(
-        new KvService(client, headers, context.memory(), disk).definition(),
-        new WatchService(client, headers, access, context.progressEvery(), context.memory(), disk)
+        new KvService(client, headers, memory, disk).definition(),
+        new WatchService(client, headers, access, context.progressEvery(), memory, disk, watches)
             .definition());
     Stream<ServerServiceDefinition> others = Stream.<BindableService>of(
             new LeaseService(client, headers),
             new LockService(client, headers, line),
             new ElectionService(client, headers, line),
             new ClusterService(client, headers, context.tls() ? "https" : "http"),
-            new MaintenanceService(client, headers, context.memory()),
+            new MaintenanceService(client, headers, memory),
             new AuthService(client, headers, access),
             new HealthService(context.trouble()))
         .map(BindableService::bindService);
-    List<ServerInterceptor> gates = new ArrayList<>(List.of(memory, endless, leader));
+    List<ServerInterceptor> gates =
+        new ArrayList<>(List.of(new MemoryGate(memory), endless, leader));
     if (!access.isOpen()) {
       gates.add(new AccessGate(access));
     }
@@ -128,7 +131,7 @@ public final class EtcdGateway implements AutoCloseable {
               .find(namespace)
               .map(info -> info.getSettings().getRate())
               .orElse(0L),
-          context.memory().pool(Part.CALLS).limit() / 2));
+          memory.pool(Part.CALLS).limit() / 2));
     }
     gates.add(turns);
     return Stream.concat(data, others)
@@ -139,11 +142,13 @@ public final class EtcdGateway implements AutoCloseable {
   /** The services of one listening port. Its JSON calls have a channel of their own, so no header can change their namespace. */
   public final class Port implements AutoCloseable {
     private final List<ServerServiceDefinition> services;
+    private final int number;
     private final EtcdPages ownPages;
     private final Server inside;
     private final ManagedChannel channel;
 
     private Port(int number, EtcdPages ownPages) {
+      this.number = number;
       this.ownPages = ownPages;
       this.services = ofDefault.stream()
           .map(service ->
@@ -173,7 +178,10 @@ public final class EtcdGateway implements AutoCloseable {
 
     /** Creates the handler of an HTTP/1.1 connection. */
     public HttpConnection http() {
-      return new HttpConnection(channel, ownPages, requestMemory);
+      int namespace = number == 0
+          ? NamespaceKeys.DEFAULT
+          : namespaces().onPort(number).map(NamespaceInfo::getId).orElse(NamespaceKeys.DEFAULT);
+      return new HttpConnection(channel, ownPages, requestMemory.of(namespace));
     }
 
     @Override
@@ -201,6 +209,7 @@ public final class EtcdGateway implements AutoCloseable {
   /** Ends the streams of dropped namespaces, and frees their services. Blocks. */
   public void closeDroppedNamespaces() {
     router.closeDropped(namespaces());
+    requestMemory.forget(namespaces()::isDropped);
   }
 
   /**

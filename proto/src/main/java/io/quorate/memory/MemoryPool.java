@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the bytes that one kind of request memory uses, up to a limit. Waiting reservations are served in order.
@@ -25,15 +27,17 @@ public final class MemoryPool {
   private final long limit;
   private final Duration timeout;
 
-  // Guarded by this.
+  /** The pool of which this one is a {@link #share}. It is never called under this one's lock. */
+  private final @Nullable MemoryPool whole;
+
+  /** Common to a pool and its shares. */
+  private final LongAdder refusals;
+
   @GuardedBy("this")
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
   @GuardedBy("this")
   private long used;
-
-  @GuardedBy("this")
-  private long refusals;
 
   @GuardedBy("this")
   private boolean everContended;
@@ -49,12 +53,32 @@ public final class MemoryPool {
    * @param timeout how long a reservation may wait
    */
   public MemoryPool(String name, long limit, Duration timeout) {
+    this(name, limit, timeout, null);
+  }
+
+  private MemoryPool(String name, long limit, Duration timeout, @Nullable MemoryPool whole) {
     if (limit < 1) {
       throw new IllegalArgumentException("the memory pool " + name + " needs a limit above 0");
     }
     this.name = name;
     this.limit = limit;
     this.timeout = timeout;
+    this.whole = whole;
+    this.refusals = whole == null ? new LongAdder() : whole.refusals;
+  }
+
+  /**
+   * Returns a pool that takes its bytes from this one, and grants no more once it has half of them. Its further
+   * reservations wait in a queue of their own, so they do not delay those of others.
+   */
+  MemoryPool share() {
+    return new MemoryPool(name, (limit + 1) / 2, timeout, this);
+  }
+
+  /** An empty share grants any size, so that a namespace accepts requests as large as the process does. */
+  @GuardedBy("this")
+  private boolean fits(long bytes) {
+    return bytes <= limit - used || (whole != null && used == 0);
   }
 
   /** Creates a pool without a limit, for processes that have no budget. */
@@ -75,55 +99,64 @@ public final class MemoryPool {
   }
 
   /** Returns the number of failed reservations since the start. */
-  public synchronized long refusals() {
-    return refusals;
+  public long refusals() {
+    return refusals.sum();
   }
 
   /** Counts a request that was rejected only for its size. */
-  public synchronized void refused() {
-    refusals++;
+  public void refused() {
+    refusals.increment();
   }
 
   /** Returns whether reservations are waiting, or recently found too little memory. */
-  public synchronized boolean isContended() {
-    return !waiting.isEmpty()
-        || (everContended && System.nanoTime() - contendedNanos < CONTENDED_NANOS);
+  public boolean isContended() {
+    synchronized (this) {
+      if (!waiting.isEmpty()
+          || (everContended && System.nanoTime() - contendedNanos < CONTENDED_NANOS)) {
+        return true;
+      }
+    }
+    return whole != null && whole.isContended();
   }
 
   @GuardedBy("this")
-  private void recordContention() {
+  private void recordRefusal() {
+    refusals.increment();
     everContended = true;
     contendedNanos = System.nanoTime();
   }
 
   /** Returns whether the limit is reached. */
-  public synchronized boolean isFull() {
-    return used >= limit;
+  public boolean isFull() {
+    return used() >= limit || (whole != null && whole.isFull());
   }
 
   /** Reserves the bytes if they are free now and no other reservation is waiting. Otherwise counts a refusal. */
-  public synchronized boolean tryReserve(long bytes) {
-    if (!waiting.isEmpty() || bytes > limit - used) {
-      refusals++;
-      recordContention();
-      return false;
-    }
-    used += bytes;
-    return true;
+  public boolean tryReserve(long bytes) {
+    return tryTake(bytes, /* passes= */ false);
   }
 
   /**
    * Like {@link #tryReserve}, for requests that need more memory to finish. They take precedence over waiting
    * reservations.
    */
-  public synchronized boolean tryGrow(long bytes) {
-    if (bytes > limit - used) {
-      refusals++;
-      recordContention();
-      return false;
+  public boolean tryGrow(long bytes) {
+    return tryTake(bytes, /* passes= */ true);
+  }
+
+  private boolean tryTake(long bytes, boolean passes) {
+    synchronized (this) {
+      if (!fits(bytes) || (!passes && !waiting.isEmpty())) {
+        recordRefusal();
+        return false;
+      }
+      used += bytes;
     }
-    used += bytes;
-    return true;
+    if (whole == null || whole.tryTake(bytes, passes)) {
+      return true;
+    }
+    releaseOwn(bytes);
+    return false;
   }
 
   /**
@@ -133,15 +166,27 @@ public final class MemoryPool {
    *     limit, or were not free in time
    */
   public CompletableFuture<Void> reserve(long bytes) {
+    MemoryPool from = whole;
+    if (from == null) {
+      return reserveOwn(bytes);
+    }
+    return reserveOwn(bytes)
+        .thenCompose(own -> from.reserve(bytes).whenComplete((granted, failure) -> {
+          if (failure != null) {
+            releaseOwn(bytes);
+          }
+        }));
+  }
+
+  private CompletableFuture<Void> reserveOwn(long bytes) {
     Waiting next = new Waiting(bytes, new CompletableFuture<>());
     synchronized (this) {
-      if (waiting.isEmpty() && bytes <= limit - used) {
+      if (waiting.isEmpty() && fits(bytes)) {
         used += bytes;
         return CompletableFuture.completedFuture(null);
       }
-      if (bytes > limit || waiting.size() >= WAITING_MAX || timeout.isZero()) {
-        refusals++;
-        recordContention();
+      if ((whole == null && bytes > limit) || waiting.size() >= WAITING_MAX || timeout.isZero()) {
+        recordRefusal();
         return CompletableFuture.failedFuture(exhausted());
       }
       waiting.add(next);
@@ -158,8 +203,7 @@ public final class MemoryPool {
       if (!waiting.remove(late)) {
         return;
       }
-      refusals++;
-      recordContention();
+      recordRefusal();
       granted = grant();
     }
     late.granted().completeExceptionally(exhausted());
@@ -170,12 +214,24 @@ public final class MemoryPool {
    * Counts bytes that are already in use, even above the limit. No reservation is granted until the sum is below the
    * limit again.
    */
-  public synchronized void add(long bytes) {
-    used += bytes;
+  public void add(long bytes) {
+    synchronized (this) {
+      used += bytes;
+    }
+    if (whole != null) {
+      whole.add(bytes);
+    }
   }
 
   /** Releases bytes that were reserved or added. */
   public void release(long bytes) {
+    if (whole != null) {
+      whole.release(bytes);
+    }
+    releaseOwn(bytes);
+  }
+
+  private void releaseOwn(long bytes) {
     if (bytes == 0) {
       return;
     }
@@ -194,9 +250,7 @@ public final class MemoryPool {
       return List.of();
     }
     List<Waiting> granted = new ArrayList<>();
-    for (Waiting next = waiting.peek();
-        next != null && next.bytes() <= limit - used;
-        next = waiting.peek()) {
+    for (Waiting next = waiting.peek(); next != null && fits(next.bytes()); next = waiting.peek()) {
       waiting.remove();
       used += next.bytes();
       granted.add(next);

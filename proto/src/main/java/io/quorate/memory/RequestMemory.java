@@ -4,6 +4,8 @@ import io.quorate.model.RequestLimits;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 /**
  * Limits the bytes that requests use in one process, with one pool for each kind. The shares are fixed, so no kind of
@@ -13,7 +15,11 @@ public final class RequestMemory {
   /** With less memory, a request of etcd's maximum size would not fit into its pool. */
   public static final long LEAST_BYTES = 16 << 20;
 
-  public static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(5);
+  public static final Duration DEFAULT_MAX_WAIT = Duration.ofSeconds(5);
+
+  /** @deprecated use {@link #DEFAULT_MAX_WAIT} */
+  @Deprecated
+  public static final Duration DEFAULT_PATIENCE = DEFAULT_MAX_WAIT;
 
   /** The kinds of request memory. */
   public enum Part {
@@ -48,6 +54,7 @@ public final class RequestMemory {
   private final Duration timeout;
   private final Spool spool;
   private final Map<Part, MemoryPool> pools = new EnumMap<>(Part.class);
+  private final Map<Integer, RequestMemory> shares = new ConcurrentHashMap<>();
 
   /**
    * Divides a budget.
@@ -77,9 +84,26 @@ public final class RequestMemory {
     }
   }
 
+  private RequestMemory(RequestMemory whole) {
+    this.bytes = whole.bytes;
+    this.timeout = whole.timeout;
+    this.spool = whole.spool.share();
+    whole.pools.forEach((part, pool) -> pools.put(part, pool.share()));
+  }
+
+  /** Returns the memory that a namespace may use: half of each part and of the spool, and all of them for {@code default}. */
+  public RequestMemory of(int namespace) {
+    return namespace == 0 ? this : shares.computeIfAbsent(namespace, id -> new RequestMemory(this));
+  }
+
+  /** Forgets the shares of dropped namespaces. Their requests still release what they hold. */
+  public void forget(IntPredicate namespaces) {
+    shares.keySet().removeIf(namespaces::test);
+  }
+
   /** Creates pools from the default share of the heap, with a timeout of five seconds. */
   public static RequestMemory ofHeap() {
-    return new RequestMemory(defaultBytes(), DEFAULT_PATIENCE);
+    return new RequestMemory(defaultBytes(), DEFAULT_MAX_WAIT);
   }
 
   /** Returns the share of this JVM's heap that {@link MemoryBudget#requestBytes} assigns to requests. */
@@ -95,6 +119,11 @@ public final class RequestMemory {
   /** Returns the size of the largest request that fits into its pools beside some small ones. */
   public int maxRequestBytes() {
     return (int) Math.min(RequestLimits.HIGHEST.bytes(), bytes / 8);
+  }
+
+  /** Returns how many watches of etcd's API one namespace may have. Each takes a few KiB of heap beside these pools. */
+  public int watchesPerNamespace() {
+    return (int) Math.min(100_000, bytes / 4096);
   }
 
   /** Returns how long a request may wait for memory. */

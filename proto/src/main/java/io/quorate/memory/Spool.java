@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the temporary files that hold data which are too large for memory. Together they take at most half of the free
@@ -18,6 +19,7 @@ public final class Spool {
   private final Path directory;
   private final long limit;
   private final AtomicLong used = new AtomicLong();
+  private final @Nullable Spool whole;
 
   /**
    * Creates a spool.
@@ -26,6 +28,11 @@ public final class Spool {
    * @param limit maximum size of all files in bytes
    */
   public Spool(Path directory, long limit) {
+    this(directory, limit, null);
+  }
+
+  private Spool(Path directory, long limit, @Nullable Spool whole) {
+    this.whole = whole;
     this.directory = directory;
     this.limit = limit;
   }
@@ -43,6 +50,11 @@ public final class Spool {
   /** Returns a spool of 4 GiB in {@code java.io.tmpdir}. */
   public static Spool temporary() {
     return in(Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /** Returns a spool that takes up to half of this one. */
+  Spool share() {
+    return new Spool(directory, limit / 2, this);
   }
 
   /** Returns a new, empty file. The caller must close it. */
@@ -65,6 +77,9 @@ public final class Spool {
   }
 
   void reserve(long bytes) throws IOException {
+    if (whole != null) {
+      whole.reserve(bytes);
+    }
     long allowed = Math.min(limit, directory.toFile().getUsableSpace());
     if (used.addAndGet(bytes) > allowed) {
       release(bytes);
@@ -75,5 +90,8 @@ public final class Spool {
 
   void release(long bytes) {
     used.addAndGet(-bytes);
+    if (whole != null) {
+      whole.release(bytes);
+    }
   }
 }

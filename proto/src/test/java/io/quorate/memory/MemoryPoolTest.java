@@ -72,4 +72,31 @@ class MemoryPoolTest {
     assertThatThrownBy(() -> new RequestMemory(1000, Duration.ZERO))
         .isInstanceOf(IllegalArgumentException.class);
   }
+
+  @Test
+  void theWaitingReservationsOfAShareDoNotDelayOthers() {
+    MemoryPool whole = new MemoryPool("test", 100, Duration.ofHours(1));
+    MemoryPool flood = whole.share();
+
+    assertThat(flood.tryReserve(40)).isTrue();
+    CompletableFuture<Void> waiting = flood.reserve(40);
+
+    assertThat(waiting).isNotDone();
+    assertThat(whole.share().reserve(50)).isCompleted();
+    flood.release(40);
+    assertThat(waiting).isCompleted();
+    assertThat(whole.used()).isEqualTo(90);
+  }
+
+  @Test
+  void anEmptyShareGrantsWhatItsPoolHas() {
+    MemoryPool whole = new MemoryPool("test", 100, Duration.ofHours(1));
+    MemoryPool share = whole.share();
+
+    assertThat(share.tryReserve(101)).isFalse();
+    assertThat(share.reserve(101)).isCompletedExceptionally();
+    assertThat(share.tryReserve(90)).isTrue();
+    assertThat(share.tryGrow(1)).isFalse();
+    assertThat(whole.refusals()).isEqualTo(3);
+  }
 }

@@ -64,7 +64,7 @@ public record StoreLimits(
         responseBytes,
         responseBacklogBytes,
         0,
-        RequestMemory.DEFAULT_PATIENCE);
+        RequestMemory.DEFAULT_MAX_WAIT);
   }
 
   public static StoreLimits defaults() {

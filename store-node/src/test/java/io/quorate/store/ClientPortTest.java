@@ -147,7 +147,7 @@ class ClientPortTest {
         ? Optional.of(
             CompletableFuture.completedFuture(new HttpPages.Page(200, "text/plain", "well")))
         : Optional.empty();
-    RequestMemory memory = new RequestMemory(64 << 20, RequestMemory.DEFAULT_PATIENCE);
+    RequestMemory memory = new RequestMemory(64 << 20, RequestMemory.DEFAULT_MAX_WAIT);
     http.serve(() -> new HttpConnection(inside, pages, memory));
   }
 

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ final class ConnectionLimit {
 
   private final long total;
   private final long perAddress;
+  private final @Nullable ConnectionLimit whole;
 
   @GuardedBy("this")
   private final Map<String, Integer> open = new HashMap<>();
@@ -33,8 +35,18 @@ final class ConnectionLimit {
 
   /** Allows one address three quarters of the total. */
   ConnectionLimit(long total) {
+    this(total, null);
+  }
+
+  private ConnectionLimit(long total, @Nullable ConnectionLimit whole) {
+    this.whole = whole;
     this.total = total;
     this.perAddress = total - total / 4;
+  }
+
+  /** Returns a limit that takes up to half of this one. */
+  ConnectionLimit share() {
+    return new ConnectionLimit(total / 2, this);
   }
 
   /** Allows a third of the file descriptors. Table files take up to half, and logs and peers need the rest. */
@@ -61,6 +73,9 @@ final class ConnectionLimit {
   synchronized boolean tryOpen(String address) {
     int ofAddress = open.getOrDefault(address, 0);
     if (count < total && ofAddress < perAddress) {
+      if (whole != null && !whole.tryOpen(address)) {
+        return false;
+      }
       open.put(address, ofAddress + 1);
       count++;
       return true;
@@ -83,5 +98,8 @@ final class ConnectionLimit {
     open.computeIfPresent(
         address, (same, connections) -> connections == 1 ? null : connections - 1);
     count--;
+    if (whole != null) {
+      whole.closed(address);
+    }
   }
 }

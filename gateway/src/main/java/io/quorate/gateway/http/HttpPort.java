@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -51,6 +52,13 @@ public final class HttpPort {
     Optional<SslContext> context =
         tls.map(files -> files.context(builder -> builder.applicationProtocolConfig(BOTH)));
     return InternalNettyServerCredentials.create(new Negotiator(context, http, limit, beforeGrpc));
+  }
+
+  /** Like {@link #of(Optional, Supplier)} for the port of a namespace, whose addresses together may have half of the connections. */
+  public static Function<Optional<ListenerTls>, ServerCredentials> ofNamespace(
+      Supplier<? extends ChannelHandler> http) {
+    ConnectionLimit share = ConnectionLimit.OF_PROCESS.share();
+    return tls -> of(tls, http, share, UnaryOperator.identity());
   }
 
   /** @deprecated use {@link #of(Optional, Supplier)} */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -46,6 +47,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final WatchBackend backend;
   private final Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission;
   private final MemoryPool memory;
+  private final Semaphore freeWatches;
   private final ServerCallStreamObserver<Object> call;
   private final WatchSender sender;
   private final Map<Long, ServedWatch> watches = new HashMap<>();
@@ -74,15 +76,18 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    * Creates the stream of the call that the current thread serves.
    *
    * @param permission returns the error if the client may not watch a range
+   * @param freeWatches has a permit for each further watch of the namespace
    */
   EtcdWatchStream(
       WatchBackend backend,
       Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission,
       RequestMemory memory,
+      Semaphore freeWatches,
       ServerCallStreamObserver<Object> call) {
     this.backend = backend;
     this.permission = permission;
     this.memory = memory.pool(Part.WATCHES);
+    this.freeWatches = freeWatches;
     this.call = call;
     this.sender = new WatchSender(call, memory, this::locked, this::fail);
     call.setOnReadyHandler(() -> locked(() -> {}));
@@ -173,6 +178,14 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       after(admission, now -> refuse(now.revision(), refusal));
       return;
     }
+    if (!freeWatches.tryAcquire()) {
+      after(
+          admission,
+          now -> refuse(
+              now.revision(),
+              "quorate: the namespace has too many watches on this server; close some, or use another server"));
+      return;
+    }
     ServedWatch watch = new ServedWatch(
         this, request.getWatchId() == 0 ? freeId() : request.getWatchId(), range, request);
     watches.put(watch.id(), watch);
@@ -245,7 +258,9 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   }
 
   private void remove(ServedWatch watch) {
-    watches.remove(watch.id(), watch);
+    if (watches.remove(watch.id(), watch)) {
+      freeWatches.release();
+    }
     progress.remove(watch);
     watch.close();
   }
@@ -336,6 +351,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     sender.end();
     releaseHeld();
     watches.values().forEach(ServedWatch::close);
+    freeWatches.release(watches.size());
     watches.clear();
     awaitingDemand.clear();
   }

@@ -23,6 +23,7 @@ import io.quorate.proto.etcd.WatchRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -35,12 +36,14 @@ public final class WatchService implements WatchBackend {
   private final Duration progress;
   private final RequestMemory memory;
   private final Executor disk;
+  private final Semaphore freeWatches;
 
   /**
    * Creates the service.
    *
    * @param progress interval of progress notifications on idle watches
    * @param disk reads and writes large responses
+   * @param watches maximum number of watches of all streams
    */
   public WatchService(
       QuorateClient client,
@@ -48,7 +51,9 @@ public final class WatchService implements WatchBackend {
       Access access,
       Duration progress,
       RequestMemory memory,
-      Executor disk) {
+      Executor disk,
+      int watches) {
+    this.freeWatches = new Semaphore(watches);
     this.client = client;
     this.headers = headers;
     this.access = access;
@@ -68,9 +73,11 @@ public final class WatchService implements WatchBackend {
   private StreamObserver<WatchRequest> open(StreamObserver<Object> responses) {
     Principal caller = Callers.current();
     return new EtcdWatchStream(
-        this, range -> access.refusalToWatch(caller, range), memory, (ServerCallStreamObserver<
-                Object>)
-            responses);
+        this,
+        range -> access.refusalToWatch(caller, range),
+        memory,
+        freeWatches,
+        (ServerCallStreamObserver<Object>) responses);
   }
 
   @Override

@@ -14,4 +14,16 @@ class ConnectionLimitTest {
     limit.closed("a");
     assertThat(limit.tryOpen("c")).isTrue();
   }
+
+  @Test
+  void aNamespaceLeavesHalfOfTheConnections() {
+    ConnectionLimit limit = new ConnectionLimit(4);
+    ConnectionLimit share = limit.share();
+
+    assertThat(Stream.of("a", "b", "c").map(share::tryOpen)).containsExactly(true, true, false);
+    assertThat(Stream.of("a", "b", "c").map(limit::tryOpen)).containsExactly(true, true, false);
+    assertThat(limit.share().tryOpen("d")).isFalse();
+    share.closed("a");
+    assertThat(limit.tryOpen("c")).isTrue();
+  }
 }

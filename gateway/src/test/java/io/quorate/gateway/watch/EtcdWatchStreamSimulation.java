@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,7 +99,11 @@ class EtcdWatchStreamSimulation {
       this.random = new Random(seed);
       this.count = count;
       this.stream = new EtcdWatchStream(
-          this, range -> CompletableFuture.completedFuture(Optional.empty()), memory, this);
+          this,
+          range -> CompletableFuture.completedFuture(Optional.empty()),
+          memory,
+          new Semaphore(Integer.MAX_VALUE),
+          this);
     }
 
     void play() {

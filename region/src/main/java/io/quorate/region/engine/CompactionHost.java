@@ -3,6 +3,9 @@ package io.quorate.region.engine;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
 import io.quorate.concurrent.Termination;
+import io.quorate.failure.ClosedException;
+import io.quorate.failure.CorruptDataException;
+import io.quorate.failure.DiskFailedException;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.history.GcLoop;
 import io.quorate.region.storage.RangeCompactor;
@@ -13,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,18 +56,24 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
   }
 
   private void limitBlobGarbage() {
-    try {
-      compactor.limitBlobGarbage();
-    } catch (IllegalStateException e) {
-      blobFailures.failed(e);
-    }
+    guarded(compactor::limitBlobGarbage, blobFailures::failed);
   }
 
   private void compactUnowned() {
+    guarded(
+        compactor::compactUnowned,
+        e -> LOG.warn("file compaction of removed replicas failed: cause={}", e.getMessage()));
+  }
+
+  /** The data is unchanged after a failure, and a later compaction can free the space. */
+  private static void guarded(Runnable work, Consumer<RuntimeException> onStorageFailure) {
     try {
-      compactor.compactUnowned();
-    } catch (IllegalStateException e) {
-      LOG.warn("file compaction of removed replicas failed: cause={}", e.getMessage());
+      work.run();
+    } catch (ClosedException | CorruptDataException | DiskFailedException e) {
+      onStorageFailure.accept(e);
+    } catch (RuntimeException e) {
+      // A scheduled executor would swallow the exception and cancel the task.
+      LOG.error("file compaction violated an invariant", e);
     }
   }
 
@@ -82,10 +92,9 @@ final class CompactionHost implements GcLoop.Compactor, AutoCloseable {
 
   private void run(RegionDescriptor region) {
     try {
-      compactor.compact(region);
-    } catch (IllegalStateException e) {
-      // The data is unchanged. A later compaction can free the space.
-      LOG.warn("file compaction failed: region={} cause={}", region, e.getMessage());
+      guarded(
+          () -> compactor.compact(region),
+          e -> LOG.warn("file compaction failed: region={} cause={}", region, e.getMessage()));
     } finally {
       busy.set(false);
     }

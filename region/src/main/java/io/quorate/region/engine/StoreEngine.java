@@ -104,7 +104,8 @@ public final class StoreEngine implements AutoCloseable {
     this.threads = new EngineThreads(config, parts.metrics());
     this.watchFactory =
         new WatchFactory(config.watch(), parts.metrics(), Spool.in(database.directory()));
-    var leaders = new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
+    SplitElectionMetrics leaders =
+        new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
     this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
     this.merges = new MergeLoop(
         new StoreMerges(self, hosts, raft, database),

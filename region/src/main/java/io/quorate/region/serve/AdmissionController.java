@@ -325,12 +325,15 @@ final class AdmissionController {
 
   /**
    * Returns whether the write must be refused because disk space ran out. A retried write passes: an earlier attempt
-   * may have been applied, and only the log shows it.
+   * may have been applied, and only the log shows it. At the quota of a namespace it ends as unknown instead, since any
+   * client can call its writes retries.
    */
   private boolean isWithoutSpace(Call call, Command command) {
-    return !call.idempotencyKey().repeated()
-        && command.addsData()
-        && space.refuses(store.epochState().descriptor());
+    RegionDescriptor region = store.epochState().descriptor();
+    return command.addsData()
+        && (call.idempotencyKey().repeated()
+            ? space.isTenantOverQuota(region)
+            : space.refuses(region));
   }
 
   /**

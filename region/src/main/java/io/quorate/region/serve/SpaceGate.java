@@ -40,6 +40,12 @@ public final class SpaceGate {
     return lacksDiskSpace(region) || overQuota.test(NamespaceKeys.of(region.range()));
   }
 
+  /** Returns whether the region belongs to a namespace other than {@code default} that has reached its quota. */
+  boolean isTenantOverQuota(RegionDescriptor region) {
+    int namespace = NamespaceKeys.of(region.range());
+    return namespace != NamespaceKeys.DEFAULT && overQuota.test(namespace);
+  }
+
   /** Returns whether the cause concerns the cluster or {@code default}. The quota of another namespace does not. */
   public boolean raisesAlarm(RegionDescriptor region) {
     return NamespaceKeys.of(region.range()) == NamespaceKeys.DEFAULT

@@ -31,6 +31,7 @@ public final class WatchConnection {
   private final Executor threads;
   private final LongSupplier compacted;
   private final Consumer<WatchRegistration> router;
+  private final WatchFactory.Share share;
   private final MemoryQuota memoryQuota;
   private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
   private final ConcurrentLinkedQueue<Cursor> scheduled = new ConcurrentLinkedQueue<>();
@@ -42,7 +43,7 @@ public final class WatchConnection {
 
   WatchConnection(
       WatchLimits limits,
-      MemoryQuota store,
+      WatchFactory.Share share,
       WatchSink sink,
       Executor threads,
       LongSupplier compacted,
@@ -52,7 +53,8 @@ public final class WatchConnection {
     this.threads = threads;
     this.compacted = compacted;
     this.router = router;
-    this.memoryQuota = new MemoryQuota(limits.connectionBytes(), store);
+    this.memoryQuota = new MemoryQuota(limits.connectionBytes(), share.events());
+    this.share = share;
   }
 
   // ------------------------------------------------------------------ calls from the client
@@ -77,13 +79,15 @@ public final class WatchConnection {
       sendFinal(refused(
           spec.id(),
           "a watch needs an id, a range that is not empty and a start revision above 0"));
-    } else if (cursors.size() >= limits.watches()) {
+    } else if (cursors.size() >= limits.watches() || !share.freeWatches().tryAcquire()) {
       sendFinal(WatchResponse.newBuilder()
           .setWatchId(spec.id())
           .setMoved(Wire.error(new RegionError.ServerBusy(
-              1000, "the connection already has " + limits.watches() + " watches")))
+              1000,
+              "the connection or its namespace already has " + limits.watches() + " watches")))
           .build());
     } else if (cursors.putIfAbsent(spec.id(), cursor) != null) {
+      share.freeWatches().release();
       sendFinal(refused(spec.id(), "watch " + spec.id() + " already exists on this stream"));
     } else {
       router.accept(new WatchRegistration(this, cursor, region, epochVersion));
@@ -116,7 +120,7 @@ public final class WatchConnection {
     if (hub == null) {
       // The region has not admitted the watch yet. If it does so later, entered() finds the watch
       // cancelled.
-      if (cursors.remove(id, cursor)) {
+      if (remove(cursor)) {
         sendFinal(WatchResponse.newBuilder().setWatchId(id).setCancelled(true).build());
       }
     } else {
@@ -142,11 +146,19 @@ public final class WatchConnection {
   }
 
   private void leave(Cursor cursor) {
-    cursors.remove(cursor.spec().id(), cursor);
+    remove(cursor);
     WatchHub hub = cursor.hub();
     if (hub != null) {
       hub.drop(cursor);
     }
+  }
+
+  private boolean remove(Cursor cursor) {
+    boolean removed = cursors.remove(cursor.spec().id(), cursor);
+    if (removed) {
+      share.freeWatches().release();
+    }
+    return removed;
   }
 
   public int watches() {
@@ -168,7 +180,7 @@ public final class WatchConnection {
   }
 
   void onRejected(Cursor cursor, RegionError error) {
-    if (cursors.remove(cursor.spec().id(), cursor)) {
+    if (remove(cursor)) {
       sendFinal(WatchResponse.newBuilder()
           .setWatchId(cursor.spec().id())
           .setMoved(Wire.error(error))
@@ -177,7 +189,7 @@ public final class WatchConnection {
   }
 
   void ended(Cursor cursor) {
-    cursors.remove(cursor.spec().id(), cursor);
+    remove(cursor);
   }
 
   /** Schedules a watcher that has data to send. */

@@ -1,9 +1,13 @@
 package io.quorate.region.watch;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.memory.Spool;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.RegionStore;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -16,6 +20,13 @@ public final class WatchFactory {
   private final MemoryQuota memoryQuota;
   private final WatchMeters meters;
   private final ScanCache scans;
+
+  /** By namespace, as long as it has a connection. */
+  private final LoadingCache<Integer, Share> shares =
+      Caffeine.newBuilder().weakValues().build(this::newShare);
+
+  /** What all connections of a namespace may use together. */
+  record Share(MemoryQuota events, Semaphore freeWatches) {}
 
   /** Creates a factory whose version scans use the JVM's temporary directory. */
   public WatchFactory(WatchLimits limits, MeterRegistry metrics) {
@@ -55,6 +66,14 @@ public final class WatchFactory {
       Executor threads,
       LongSupplier compacted,
       Consumer<WatchRegistration> router) {
-    return new WatchConnection(limits, memoryQuota, sink, threads, compacted, router);
+    return new WatchConnection(
+        limits, shares.get(sink.namespace()), sink, threads, compacted, router);
+  }
+
+  private Share newShare(int namespace) {
+    return namespace == NamespaceKeys.DEFAULT
+        ? new Share(memoryQuota, new Semaphore(Integer.MAX_VALUE))
+        : new Share(
+            new MemoryQuota(limits.storeBytes() / 2, memoryQuota), new Semaphore(limits.watches()));
   }
 }

@@ -29,6 +29,9 @@ final class RegionSizes {
   /** Scans that may follow each other without a pause, as the sum of their pauses. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** What a lease counts towards the quota: about its memory in the leader. */
+  private static final int LEASE_BYTES = 256;
+
   private record Measured(
       NamespaceReport.RegionSize size, long appliedIndex, long writtenBytes, long at, long took) {}
 
@@ -86,7 +89,8 @@ final class RegionSizes {
             NamespaceReport.RegionSize.newBuilder()
                 .setRegionId(descriptor.id().value())
                 .setEpochVersion(descriptor.epoch().version())
-                .setLiveBytes(size.bytes())
+                .setLiveBytes(
+                    size.bytes() + (long) LEASE_BYTES * region.leases().count())
                 .setKeys(size.keys())
                 .build(),
             appliedIndex,

@@ -133,7 +133,7 @@ public final class ListenerHost implements AutoCloseable {
         settings.tracer(),
         settings.gates());
     return new ListenerHost(same, threads, List.copyOf(hosts.values()))
-        .listenOnAll(files -> HttpPort.of(files, http));
+        .listenOnAll(HttpPort.ofNamespace(http));
   }
 
   private ListenerHost listenOnAll(Function<Optional<ListenerTls>, ServerCredentials> credentials) {

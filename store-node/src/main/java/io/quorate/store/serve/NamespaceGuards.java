@@ -61,7 +61,7 @@ public final class NamespaceGuards {
         : ofDefault.forUsers(
             regions, next -> limited(id, own.limit(), next), clients.get().users(id));
     if (!selection.caller().isSystem()) {
-      guard.start(id, clients.get().of(id), dispatch.engine(), memory);
+      guard.start(id, clients.get().of(id), dispatch.engine(), memory.of(id));
     }
     return guard;
   }

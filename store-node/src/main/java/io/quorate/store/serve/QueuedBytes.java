@@ -2,7 +2,7 @@ package io.quorate.store.serve;
 
 import io.quorate.memory.MemoryPool;
 
-/** Limits the size of the pending requests of a store. Owner: {@link StoreService}. Thread-safe. */
+/** Limits the size of the pending requests of a store, or of one namespace in it. Owner: {@link StoreService}. Thread-safe. */
 final class QueuedBytes {
   private final long limit;
   private final MemoryPool memory;

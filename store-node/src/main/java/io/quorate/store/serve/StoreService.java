@@ -26,7 +26,6 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   private final EnvelopeCheck check;
   private final Function<Selection, AccessGuard> guards;
   private final StoreLimits limits;
-  private final QueuedBytes queuedBytes;
   private final RequestMemory memory;
   private final BooleanSupplier busy;
   private final FairGate gate = new FairGate();
@@ -58,7 +57,6 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
     this.guards = guards;
     this.limits =
         limits.withRequestBytes(Math.min(limits.requestBytes(), memory.maxRequestBytes()));
-    this.queuedBytes = new QueuedBytes(limits.queuedBytes(), memory.pool(Part.REGION_REQUESTS));
     this.memory = memory;
   }
 
@@ -70,14 +68,17 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
     Principal caller = selection.caller();
     AccessGuard guard = guards.apply(selection);
     RegionDispatch regions = guard.of(caller, why -> created[0].endWhenIdle(why.status()));
+    RequestMemory own = memory.of(selection.namespace());
     created[0] = new ExchangeStream(
         call,
         check,
         regions,
         guard.ofStore(),
         limits,
-        queuedBytes,
-        memory,
+        new QueuedBytes(
+            own == memory ? limits.queuedBytes() : limits.queuedBytes() / 2,
+            own.pool(Part.REGION_REQUESTS)),
+        own,
         counters,
         busy,
         gate,
@@ -105,6 +106,6 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
   }
 
   public long queuedRequestBytes() {
-    return queuedBytes.used();
+    return memory.pool(Part.REGION_REQUESTS).used();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.store.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.WatchRequest;
 import io.quorate.proto.WatchResponseBatch;
@@ -40,8 +41,17 @@ public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
     } else if (streams.size() > MAX_STREAMS) {
       stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
           "this store already has " + MAX_STREAMS + " watch streams"));
+    } else if (hasOverHalf(stream.namespace())) {
+      stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
+          "the namespace already has " + MAX_STREAMS / 2 + " watch streams on this store"));
     }
     return stream;
+  }
+
+  private boolean hasOverHalf(int namespace) {
+    return namespace != NamespaceKeys.DEFAULT
+        && streams.size() > MAX_STREAMS / 2
+        && streams.stream().filter(open -> open.namespace() == namespace).count() > MAX_STREAMS / 2;
   }
 
   private Status stopping() {
