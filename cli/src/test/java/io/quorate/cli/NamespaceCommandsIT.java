@@ -6,15 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
+import io.quorate.concurrent.Termination;
+import io.quorate.datamove.archive.ArchiveSource;
+import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.junit.WithQuorate;
 import io.quorate.model.KeyRange;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,5 +111,74 @@ class NamespaceCommandsIT {
       assertThat(keys(other, "default")).hasSize(1).isEqualTo(keys(cluster, "default"));
       assertThat(run(other, true, "namespace show shop")).contains("1073741824");
     }
+  }
+
+  @Test
+  void archiveMirrorAndFeedOfAllFollowCreationsAndDrops() throws Exception {
+    ExecutorService commands = Executors.newCachedThreadPool();
+    try (EmbeddedCluster source = EmbeddedCluster.builder().stores(1).start();
+        EmbeddedCluster mirror = EmbeddedCluster.builder().stores(1).start()) {
+      run(source, true, "namespace create early --quota 1GiB");
+      run(source, true, "put k first --namespace early");
+      long before;
+      try {
+        Stream.of(
+                "archive DIR/archive",
+                "changes --to-files DIR/feed k",
+                "mirror --to " + mirror.pdAddresses())
+            .forEach(line -> commands.execute(() -> run(source, true, line + " --all-namespaces")));
+        before = putAndAwaitArchives(source, "default-0", "early-1");
+        eventually(
+            () -> assertThat(run(mirror, true, "get k --namespace early")).contains("first"));
+        run(source, true, "namespace clone early late");
+        run(source, true, "namespace drop early --confirm early");
+        run(source, true, "put k second --namespace late");
+        var unused = putAndAwaitArchives(source, "default-0", "late-2");
+        eventually(
+            () -> assertThat(run(mirror, true, "get k --namespace late")).contains("second"));
+        eventually(() -> assertThat(textIn("feed/late-2")).contains("second"));
+        eventually(() -> assertThat(textIn("archive")).contains("\"dropped\":true"));
+        assertThat(textIn("feed/early-1")).doesNotContain("second");
+      } finally {
+        assertThat(Termination.interrupt(commands, Duration.ofSeconds(90))).isTrue();
+      }
+      try (EmbeddedCluster newest = EmbeddedCluster.builder().stores(1).start();
+          EmbeddedCluster past = EmbeddedCluster.builder().stores(1).start()) {
+        assertThat(run(newest, true, "restore DIR/archive --all-namespaces"))
+            .contains("left out early-1");
+        assertThat(keys(newest, "late")).isEqualTo(keys(source, "late"));
+        assertThat(run(past, true, "restore DIR/archive --all-namespaces --to-revision " + before))
+            .contains("left out late-2");
+        assertThat(run(past, true, "get k --namespace early")).contains("first");
+        assertThat(run(past, true, "namespace show early")).contains("1073741824");
+      }
+    }
+  }
+
+  /** Returns a revision that all the archives can restore. */
+  private long putAndAwaitArchives(EmbeddedCluster source, String... folders) {
+    LongConsumer await = revision -> Stream.of(folders)
+        .forEach(folder -> eventually(() -> ArchiveSource.at(
+                new DirectoryStorage(directory.resolve("archive/" + folder)), revision)
+            .close()));
+    await.accept(0);
+    long revision = source.client().blocking().put(utf8("k"), utf8("default")).revision();
+    await.accept(revision);
+    return revision;
+  }
+
+  private String textIn(String folder) throws IOException {
+    StringBuilder text = new StringBuilder();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(directory.resolve(folder), "*.json*")) {
+      for (Path file : files) {
+        text.append(Files.readString(file));
+      }
+    }
+    return text.toString();
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(assertion);
   }
 }

@@ -3,13 +3,17 @@ package io.quorate.cli.datamove;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.client.QuorateClient;
 import io.quorate.datamove.Archive;
+import io.quorate.datamove.archive.NamespaceArchives;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,6 +72,11 @@ public final class ArchiveCommand implements Callable<Integer> {
           "How long the cluster keeps changes for this archive while it is not running, at most 24h. Default: ${DEFAULT-VALUE}.")
   private Duration keepHistory = Duration.ZERO;
 
+  @Option(
+      names = "--all-namespaces",
+      description = "Archive every namespace, also later ones, into a folder NAME-ID.")
+  private boolean all;
+
   @Mixin
   private TransferOptions transfer = new TransferOptions();
 
@@ -86,19 +95,34 @@ public final class ArchiveCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     FileStorage target = storage.open(to);
     int parallel = transfer.parallel();
+    if (all) {
+      return cluster.forAllNamespaces(operator -> {
+        EachNamespace archives = new EachNamespace(
+            operator,
+            err::println,
+            (namespace, client, lines) ->
+                archive(client, target.folder(EachNamespace.label(namespace)), parallel, lines));
+        new NamespaceArchives(target).run(operator, archives, err::println);
+      });
+    }
     return cluster.withClient(client -> {
-      cluster.requireNamespaceChosen(client, "and run one archive for each");
-      Archive.of(client, target)
-          .name(name)
-          .baseEvery(baseEvery)
-          .keep(keep)
-          .keepHistory(keepHistory)
-          .parallel(parallel)
-          .bytesPerSecond(transfer.rate())
-          .listener(ProgressListener.ofLines(err::println))
-          .run();
+      cluster.requireNamespaceChosen(client, "or add --all-namespaces");
+      archive(client, target, parallel, err::println);
       return ExitCode.OK;
     });
+  }
+
+  private void archive(
+      QuorateClient client, FileStorage target, int parallel, Consumer<String> lines) {
+    Archive.of(client, target)
+        .name(name)
+        .baseEvery(baseEvery)
+        .keep(keep)
+        .keepHistory(keepHistory)
+        .parallel(parallel)
+        .bytesPerSecond(transfer.rate())
+        .listener(ProgressListener.ofLines(lines))
+        .run();
   }
 
   /** {@code quorate archive verify}. */

@@ -14,6 +14,7 @@ import io.quorate.datamove.sink.ChangeJson;
 import io.quorate.datamove.sink.ChangeTarget;
 import io.quorate.datamove.sink.ChangeTargetLoop;
 import io.quorate.datamove.sink.FeedPlan;
+import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +84,12 @@ public final class ChangesCommand implements Callable<Integer> {
       description = "Exit when the copy is complete and its checkpoint is printed.")
   private boolean copyOnly;
 
+  @Option(
+      names = "--all-namespaces",
+      description =
+          "Store the changes of every namespace, also of later ones, in DIR/NAME-ID or in the topic TOPIC.NAME-ID.")
+  private boolean all;
+
   @Mixin
   private SinkOptions sink = new SinkOptions();
 
@@ -110,10 +118,23 @@ public final class ChangesCommand implements Callable<Integer> {
         .withKeepHistory(keepHistory);
     ChangeFeedOptions feed = previous ? options.withPrevious() : options;
     Optional<Checkpoint> start = from();
+    PrintWriter err = spec.commandLine().getErr();
+    if (all) {
+      if (!toSink || start.isPresent() || copyOnly) {
+        throw new IllegalArgumentException(
+            "--all-namespaces needs --to-files or --to-kafka, and cannot be used with --from or --copy-only");
+      }
+      return cluster.forAllNamespaces(operator -> new EachNamespace(
+              operator,
+              err::println,
+              (namespace, client, lines) ->
+                  store(client, feed, EachNamespace.label(namespace), lines))
+          .run(listed -> {}));
+    }
     return cluster.withClient(client -> {
       try {
         if (toSink) {
-          store(client, start.map(feed::from).orElse(feed));
+          store(client, start.map(feed::from).orElse(feed), "", err::println);
         } else {
           print(client, feed, start);
         }
@@ -134,9 +155,10 @@ public final class ChangesCommand implements Callable<Integer> {
     return start;
   }
 
-  private void store(QuorateClient client, ChangeFeedOptions feed) throws InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
-    try (ChangeTarget target = sink.open(feed.name(), new ChangeJson(cluster::put))) {
+  private void store(
+      QuorateClient client, ChangeFeedOptions feed, String part, Consumer<String> lines)
+      throws InterruptedException {
+    try (ChangeTarget target = sink.open(feed.name(), part, new ChangeJson(cluster::put))) {
       new ChangeTargetLoop(
               client,
               target,
@@ -145,7 +167,7 @@ public final class ChangesCommand implements Callable<Integer> {
               ChangeSinkOptions.DEFAULT
                   .withRetryFor(sink.retryFor().orElse(keepHistory))
                   .withCopyOnly(copyOnly),
-              ProgressListener.ofLines(err::println))
+              ProgressListener.ofLines(lines))
           .run();
     }
   }

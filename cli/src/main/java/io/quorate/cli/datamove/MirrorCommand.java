@@ -5,14 +5,21 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.server.MetricsOptions;
 import io.quorate.cli.server.Observed;
+import io.quorate.client.QuorateClient;
 import io.quorate.datamove.Mirror;
+import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.etcd.EtcdClient;
+import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -108,19 +115,30 @@ public final class MirrorCommand implements Callable<Integer> {
       description = "Accept a target without authentication although the source requires it.")
   private boolean withoutAuth;
 
+  @Option(
+      names = "--all-namespaces",
+      description =
+          "Mirror every namespace, also later ones, into one of the same name, which is created if it is missing.")
+  private boolean all;
+
   @Mixin
   private MetricsOptions metrics = new MetricsOptions();
 
   @Mixin
   private ClientOptions cluster = new ClientOptions();
 
+  private final Set<Report> reports = ConcurrentHashMap.newKeySet();
+
   @Override
   public Integer call() {
     Bytes from = cluster.bytes(prefix);
     Bytes replaced = into == null ? from : cluster.bytes(into);
+    if (all) {
+      return mirrorAll(from, replaced);
+    }
     return cluster.withClient(source -> {
       if (from.isEmpty()) {
-        cluster.requireNamespaceChosen(source, "and run one mirror for each");
+        cluster.requireNamespaceChosen(source, "or add --all-namespaces");
       }
       if (target.toEtcd != null) {
         try (EtcdClient to = etcd.open(target.toEtcd)) {
@@ -135,13 +153,52 @@ public final class MirrorCommand implements Callable<Integer> {
     });
   }
 
+  private int mirrorAll(Bytes from, Bytes replaced) {
+    String addresses = target.to;
+    if (addresses == null || !toNamespace.isEmpty() || equalAt != null) {
+      throw new IllegalArgumentException(
+          "--all-namespaces needs --to, and cannot be used with --to-namespace or --from-revision");
+    }
+    return cluster.withClient(
+        addresses,
+        toUser,
+        "",
+        to -> cluster.forAllNamespaces(operator -> {
+          boolean closedTarget = new AuthTarget(to).isEnabled();
+          if (!closedTarget && !withoutAuth && new AuthTarget(operator).isEnabled()) {
+            throw AuthTarget.openTarget();
+          }
+          EachNamespace mirrors = new EachNamespace(
+              operator, spec.commandLine().getErr()::println, (namespace, source, lines) -> {
+                String own = namespace.getName();
+                new NamespaceCopies(to).createIfMissing(own);
+                // Without a port, only the operator and its own users reach a namespace.
+                boolean closed = closedTarget
+                    && to.namespaces().show(own).join().getInfo().getSettings().getPort() == 0;
+                try (QuorateClient copy = to.namespace(own)) {
+                  follow(
+                      Mirror.of(source, copy)
+                          .prefix(from, replaced)
+                          .withoutAuth(withoutAuth || closed),
+                      lines);
+                }
+              });
+          withMetrics(() -> mirrors.run(listed -> {}));
+        }));
+  }
+
   /** Prints the progress, and keeps the lag for the metric. */
-  private final class Report implements ProgressListener {
+  private static final class Report implements ProgressListener {
+    private final Consumer<String> lines;
     private volatile long behind;
+
+    Report(Consumer<String> lines) {
+      this.lines = lines;
+    }
 
     @Override
     public void onLine(String line) {
-      spec.commandLine().getErr().println(line);
+      lines.accept(line);
     }
 
     @Override
@@ -151,12 +208,33 @@ public final class MirrorCommand implements Callable<Integer> {
   }
 
   private int run(Mirror mirror) {
-    Report report = new Report();
-    mirror.name(name).keepHistory(keepHistory).withoutAuth(withoutAuth).listener(report);
     Optional.ofNullable(equalAt).ifPresent(mirror::fromRevision);
+    withMetrics(
+        () -> follow(mirror.withoutAuth(withoutAuth), spec.commandLine().getErr()::println));
+    return ExitCode.OK;
+  }
+
+  private void follow(Mirror mirror, Consumer<String> lines) throws InterruptedException {
+    Report report = new Report(lines);
+    reports.add(report);
+    try {
+      mirror.name(name).keepHistory(keepHistory).listener(report).run();
+    } finally {
+      reports.remove(report);
+    }
+  }
+
+  private interface Work {
+    void run() throws InterruptedException;
+  }
+
+  private void withMetrics(Work work) {
     try (Observed<AutoCloseable> served = metrics.start(
         registry -> {
-          Gauge.builder("quorate.mirror.behind", report, now -> now.behind)
+          Gauge.builder(
+                  "quorate.mirror.behind",
+                  reports,
+                  each -> each.stream().mapToLong(report -> report.behind).max().orElse(0))
               .baseUnit("revisions")
               .description("revisions of the source that are not in the target yet")
               .register(registry);
@@ -165,10 +243,9 @@ public final class MirrorCommand implements Callable<Integer> {
         node -> new CompletableFuture<>(),
         node -> "")) {
       spec.commandLine().getErr().println("mirror " + name + " started" + served.metricsText());
-      mirror.run();
+      work.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return ExitCode.OK;
   }
 }

@@ -7,16 +7,20 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.Restore;
 import io.quorate.datamove.archive.ArchiveSource;
+import io.quorate.datamove.archive.NamespaceArchives;
+import io.quorate.datamove.archive.NamespaceArchives.Archived;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +109,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--all-namespaces",
       description =
-          "Restore what 'backup --all-namespaces' wrote, with the settings of each namespace.")
+          "Restore what 'backup' or 'archive' wrote with --all-namespaces, with the settings of each namespace.")
   private boolean all;
 
   @Mixin
@@ -133,22 +137,49 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private int restoreAll(int parallel) {
-    if (replace || prefix != null || revision != 0 || time != null) {
+    if (replace || prefix != null) {
       throw new IllegalArgumentException(
-          "--all-namespaces cannot be used with --replace, --prefix, --to-revision or --to-time");
+          "--all-namespaces cannot be used with --replace or --prefix");
     }
-    FileStorage backup = from.allNamespaces()
-        .orElseThrow(() -> new BackupException(from + " is no complete backup of all namespaces"));
-    Map<String, Restore.Result> each = cluster.withOperator(client -> new NamespaceCopies(client)
-        .restoreAll(
-            backup,
-            (target, folder) ->
-                prepare(BackupStore.open(folder), target, parallel).run()));
+    FileStorage place = from.allNamespaces()
+        .orElseThrow(() ->
+            new BackupException(from + " is no complete backup or archive of all namespaces"));
+    Map<String, Restore.Result> each = NamespaceArchives.isArchiveOfAll(place)
+        ? restoreArchives(place, parallel)
+        : restoreBackups(place, parallel);
     output.print(each, out -> each.forEach((name, one) -> out.println(name + ": " + text(one))));
     return ExitCode.OK;
   }
 
-  private BackupSource openArchive(FileStorage archive) {
+  private Map<String, Restore.Result> restoreBackups(FileStorage place, int parallel) {
+    requireNoPointInTime();
+    return cluster.withOperator(client -> new NamespaceCopies(client)
+        .restoreAll(
+            place,
+            (target, folder) ->
+                prepare(BackupStore.open(folder), target, parallel).run()));
+  }
+
+  private Map<String, Restore.Result> restoreArchives(FileStorage place, int parallel) {
+    requireValidPointInTime();
+    NamespaceArchives archives = new NamespaceArchives(place);
+    long wanted = time == null ? revision : archives.revisionAt(time);
+    long to = wanted == 0 ? archives.lastRevision() : wanted;
+    PrintWriter err = spec.commandLine().getErr();
+    Map<String, Archived> selected = archives.at(to, err::println);
+    err.println("restoring revision " + to);
+    return cluster.withOperator(client -> new NamespaceCopies(client)
+        .restoreAll(
+            selected.values().stream().map(Archived::namespace).toList(), (target, name) -> {
+              FileStorage folder =
+                  place.folder(Objects.requireNonNull(selected.get(name)).folder());
+              try (BackupSource source = ArchiveSource.at(folder, to)) {
+                return prepare(source, target, parallel).run();
+              }
+            }));
+  }
+
+  private void requireValidPointInTime() {
     if (revision < 0 || (revision > 0 && time != null)) {
       throw new IllegalArgumentException(
           "set --to-revision to a positive revision, or --to-time, but not both");
@@ -157,7 +188,10 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--resume needs --to-revision with the revision that the first run printed: the archive may have grown");
     }
+  }
 
+  private BackupSource openArchive(FileStorage archive) {
+    requireValidPointInTime();
     BackupSource source = ArchiveSource.at(
         archive, time == null ? revision : ArchiveSource.revisionAt(archive, time));
     spec.commandLine()
@@ -166,11 +200,15 @@ public final class RestoreCommand implements Callable<Integer> {
     return source;
   }
 
-  private BackupSource openBackup() {
+  private void requireNoPointInTime() {
     if (revision != 0 || time != null) {
       throw new IllegalArgumentException(
           "--to-revision and --to-time need an archive; " + from + " is none");
     }
+  }
+
+  private BackupSource openBackup() {
+    requireNoPointInTime();
     return from.open(leaseTtl);
   }
 

@@ -107,13 +107,20 @@ final class SinkOptions {
             .map(path -> String.valueOf(path.toAbsolutePath().normalize().getFileName())));
   }
 
-  /** Opens the destination. */
-  ChangeTarget open(String name, ChangeJson json) throws InterruptedException {
+  /**
+   * Opens the destination.
+   *
+   * @param part its subdirectory, or the end of its topic; may be empty
+   */
+  ChangeTarget open(String name, String part, ChangeJson json) throws InterruptedException {
     if (files != null) {
-      return new FileTarget(files, fileBytes, json);
+      return new FileTarget(files.resolve(part), fileBytes, json);
     }
     if (kafka != null && topic != null) {
-      return KafkaTarget.open(KafkaSettings.of(kafka, kafkaProperties()), topic, name);
+      return KafkaTarget.open(
+          KafkaSettings.of(kafka, kafkaProperties()),
+          part.isEmpty() ? topic : topic + "." + part,
+          name);
     }
     throw new IllegalStateException("no destination was given");
   }

@@ -3,6 +3,7 @@ package io.quorate.cli.datamove;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.backup.SnapshotFile;
 import io.quorate.datamove.archive.ArchiveSource;
+import io.quorate.datamove.archive.NamespaceArchives;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.EtcdSnapshotSource;
@@ -38,11 +39,13 @@ final class SourceOptions {
   @Mixin
   private StorageOptions storage = new StorageOptions();
 
-  /** Returns the place if it contains a backup of all namespaces. */
+  /** Returns the place if it contains a backup or an archive of all namespaces. */
   Optional<FileStorage> allNamespaces() {
     return Files.isRegularFile(path)
         ? Optional.empty()
-        : Optional.of(storage.open(path)).filter(NamespaceCopies::isBackupOfAll);
+        : Optional.of(storage.open(path))
+            .filter(place ->
+                NamespaceCopies.isBackupOfAll(place) || NamespaceArchives.isArchiveOfAll(place));
   }
 
   /** Returns the place if it contains an archive. */

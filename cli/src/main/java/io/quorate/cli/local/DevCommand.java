@@ -102,7 +102,7 @@ public final class DevCommand implements Callable<Integer> {
         .configureStores(config -> config
             .withBounds(
                 cacheBytes,
-                config.limits().withMemory(requestBytes, RequestMemory.DEFAULT_PATIENCE))
+                config.limits().withMemory(requestBytes, RequestMemory.DEFAULT_MAX_WAIT))
             .withDatabase(database))
         .configurePds(config -> config.withHistory(fresh.retention().limits()))
         .readyTimeout(fresh.timeout());

@@ -98,6 +98,23 @@ public final class ClientOptions {
     return withClient(pd, user, "", work);
   }
 
+  /** Work for all namespaces that ends when its thread is interrupted. */
+  public interface Endless {
+    void run(QuorateClient operator) throws InterruptedException;
+  }
+
+  /** Runs the work with the operator's client, and returns the exit code. */
+  public int forAllNamespaces(Endless work) {
+    return withOperator(operator -> {
+      try {
+        work.run(operator);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      return ExitCode.OK;
+    });
+  }
+
   /** Runs a function with a client of the selected namespace, which is created if it does not exist. */
   public <T> T withNewNamespace(Function<QuorateClient, T> work) {
     return withOperator(client -> namespace.isEmpty()

@@ -9,6 +9,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NamespaceInfo;
@@ -34,16 +35,15 @@ public final class NamespaceCopies {
   /** No namespace has this name. */
   private static final String LIST = "_namespaces.json";
 
-  private static final String STAGING_SUFFIX = ".restoring";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final QuorateClient client;
   private final Namespaces namespaces;
 
   /** An entry of the list. The names of its components are a stored format. */
-  record Listed(
+  public record Listed(
       String name, long quotaBytes, int port, @Nullable Long retentionMs, long rate) {
-    static Listed of(NamespaceInfo info) {
+    public static Listed of(NamespaceInfo info) {
       NamespaceSettings set = info.getSettings();
       return new Listed(
           info.getName(),
@@ -106,18 +106,22 @@ public final class NamespaceCopies {
   /** Runs a restore for each namespace of a backup of all, and restores their settings. Returns the results by name. */
   public <T> Map<String, T> restoreAll(
       FileStorage backup, BiFunction<QuorateClient, FileStorage, T> restore) {
+    return restoreAll(read(backup), (own, name) -> restore.apply(own, backup.folder(name)));
+  }
+
+  /** Same, for any source. The restore receives the name of its namespace. */
+  public <T> Map<String, T> restoreAll(
+      List<Listed> all, BiFunction<QuorateClient, String, T> restore) {
     Map<String, T> results = new LinkedHashMap<>();
-    List<Listed> all = read(backup);
     // `default` is listed first and restored last, since it may enable authentication.
     for (Listed one : all.subList(1, all.size())) {
-      results.put(
-          one.name(), fill(one.name(), own -> restore.apply(own, backup.folder(one.name()))));
+      results.put(one.name(), fill(one.name(), own -> restore.apply(own, one.name())));
       // Its port opens only when it has its users.
       namespaces.set(one.name(), one.settings()).join();
     }
     Listed last = all.get(0);
     namespaces.set(last.name(), last.settings()).join();
-    results.put(last.name(), restore.apply(client, backup.folder(last.name())));
+    results.put(last.name(), restore.apply(client, last.name()));
     return results;
   }
 
@@ -142,10 +146,14 @@ public final class NamespaceCopies {
 
   /** Runs a restore or a migration into a namespace, which is created if it does not exist. */
   public <T> T fill(String name, Function<QuorateClient, T> copy) {
+    createIfMissing(name);
+    return in(name, copy);
+  }
+
+  public void createIfMissing(String name) {
     if (!exists(name)) {
       namespaces.create(name).join();
     }
-    return in(name, copy);
   }
 
   /**
@@ -161,7 +169,7 @@ public final class NamespaceCopies {
           "the namespace default cannot be replaced: restore into a new cluster");
     }
     boolean closed = in(name, old -> new AuthTarget(old).isEnabled());
-    String staging = name + STAGING_SUFFIX;
+    String staging = name + EachNamespace.STAGING_SUFFIX;
     if (!resume && exists(staging)) {
       throw new BackupException("namespace " + staging
           + " is left from another restore: continue that with --resume, or drop it");

@@ -1,0 +1,181 @@
+package io.quorate.datamove.transfer;
+
+import io.quorate.api.Internal;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.backup.BackupException;
+import io.quorate.client.changes.Outage;
+import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.Termination;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceStatus;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Runs one endless transfer for each namespace of a cluster, each on a thread of its own, and follows creations and drops. One
+ * namespace cannot stop the others: its failure is reported, and its transfer starts again. Not thread-safe. Blocks.
+ *
+ * @hidden
+ */
+@Internal
+public final class EachNamespace {
+  /** Ends the name of a namespace that is filled to replace another one. */
+  public static final String STAGING_SUFFIX = ".restoring";
+
+  private static final long POLL_MILLIS = 1_000;
+  private static final long RETRY_MILLIS = 30_000;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Each transfer begins with a copy of all keys. */
+  private static final int STARTS_PER_POLL = 4;
+
+  /** An archive, a mirror or a feed. */
+  public interface Transfer {
+    /** Runs until its thread is interrupted. */
+    void run(NamespaceInfo namespace, QuorateClient client, Consumer<String> lines)
+        throws InterruptedException;
+  }
+
+  private final QuorateClient operator;
+  private final Transfer transfer;
+  private final Consumer<String> lines;
+  private final Map<Integer, Future<?>> running = new ConcurrentHashMap<>();
+  private final BlockingQueue<RuntimeException> failureOfDefault = new ArrayBlockingQueue<>(1);
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(DaemonThreads.named("namespace-transfer"));
+
+  public EachNamespace(QuorateClient operator, Consumer<String> lines, Transfer transfer) {
+    this.operator = operator;
+    this.lines = lines;
+    this.transfer = transfer;
+  }
+
+  /** Returns the name of a namespace's folder or topic. One that replaces it has another history, and so another label. */
+  public static String label(NamespaceInfo namespace) {
+    return namespace.getName() + "-" + namespace.getId();
+  }
+
+  /**
+   * Runs until the thread is interrupted or the transfer of {@code default} fails, which is how wrong options show.
+   *
+   * @param onListed receives all covered namespaces every second, before the transfers of new ones start
+   */
+  public void run(Consumer<List<NamespaceInfo>> onListed) throws InterruptedException {
+    List<NamespaceStatus> first = operator.namespaces().list().join();
+    Set<Integer> covered = first.stream()
+        .map(status -> status.getInfo().getId())
+        .collect(Collectors.toCollection(HashSet::new));
+    if (!covered.contains(NamespaceKeys.DEFAULT)) {
+      throw new BackupException("only root of the namespace default can use --all-namespaces");
+    }
+    try {
+      while (true) {
+        list().map(all -> cover(all, covered)).ifPresent(now -> {
+          onListed.accept(now);
+          follow(now);
+        });
+        RuntimeException failure = failureOfDefault.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        if (failure != null) {
+          throw failure;
+        }
+      }
+    } finally {
+      running.clear();
+      Termination.interrupt(threads, STOP_TIMEOUT);
+    }
+  }
+
+  private Optional<List<NamespaceStatus>> list() {
+    try {
+      return Optional.of(operator.namespaces().list().join());
+    } catch (CompletionException e) {
+      if (!Outage.isTemporary(Futures.cause(e))) {
+        throw e;
+      }
+      lines.accept(
+          "listing the namespaces failed, retrying: " + Futures.cause(e).getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** A new namespace is covered from its first key on. Before, its transfer would make a restore into it fail. */
+  private static List<NamespaceInfo> cover(List<NamespaceStatus> all, Set<Integer> covered) {
+    all.stream()
+        .filter(status -> status.getKeys() > 0 && !status.getInfo().getRestoring())
+        .forEach(status -> covered.add(status.getInfo().getId()));
+    return all.stream()
+        .map(NamespaceStatus::getInfo)
+        .filter(
+            info -> covered.contains(info.getId()) && !info.getOpening() && !isStaging(info, all))
+        .toList();
+  }
+
+  private static boolean isStaging(NamespaceInfo info, List<NamespaceStatus> all) {
+    return info.getName().endsWith(STAGING_SUFFIX)
+        && all.stream()
+            .anyMatch(other -> info.getName().equals(other.getInfo().getName() + STAGING_SUFFIX));
+  }
+
+  private void follow(List<NamespaceInfo> covered) {
+    Set<Integer> ids = covered.stream().map(NamespaceInfo::getId).collect(Collectors.toSet());
+    running.forEach((id, job) -> {
+      if (!ids.contains(id)) {
+        running.remove(id);
+        job.cancel(true);
+      }
+    });
+    for (NamespaceInfo info : covered.stream()
+        .filter(one -> !running.containsKey(one.getId()))
+        .limit(STARTS_PER_POLL)
+        .toList()) {
+      FutureTask<Boolean> job = new FutureTask<>(() -> repeat(info), true);
+      running.put(info.getId(), job);
+      threads.execute(job);
+    }
+  }
+
+  private void repeat(NamespaceInfo info) {
+    Consumer<String> own = line -> lines.accept(info.getName() + ": " + line);
+    try {
+      for (long pause = 0; running.containsKey(info.getId()); pause = RETRY_MILLIS) {
+        Thread.sleep(pause);
+        runOnce(info, own);
+      }
+    } catch (InterruptedException stopped) {
+      own.accept("stopped");
+    }
+  }
+
+  private void runOnce(NamespaceInfo info, Consumer<String> own) throws InterruptedException {
+    try (QuorateClient client = operator.namespace(info.getName())) {
+      // The name may have passed to another namespace since it was listed.
+      if (operator.namespaces().show(info.getName()).join().getInfo().getId() == info.getId()) {
+        transfer.run(info, client, own);
+      }
+    } catch (RuntimeException e) {
+      if (info.getId() == NamespaceKeys.DEFAULT) {
+        var unused = failureOfDefault.offer(e);
+      } else {
+        own.accept("failed, next attempt in " + RETRY_MILLIS / 1000 + " s: "
+            + Futures.cause(e).getMessage());
+      }
+    }
+  }
+}
