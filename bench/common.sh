@@ -54,3 +54,16 @@ metric() { curl -s "127.0.0.1:$1/metrics" | awk -v name="$2" '$1 ~ "^" name "([{
 
 # stop_cluster DIRECTORY: stops the cluster if there is one. Never fails, so that a trap continues.
 stop_cluster() { "$quorate" cluster stop --dir "$1" >/dev/null 2>&1 || true; }
+
+# shared_mib PID,…: prints the memory of the processes in MiB, with shared pages counted once.
+shared_mib() {
+  local pid
+  for pid in ${1//,/ }; do cat "/proc/$pid/smaps_rollup" || exit; done | awk '$1 == "Pss:" { sum += $2 } END { printf "%.0f\n", sum / 1024 }'
+}
+
+# cpu_ms PID,…: prints the processor time of the processes in milliseconds.
+cpu_ms() {
+  local pid
+  for pid in ${1//,/ }; do cat "/proc/$pid/stat" || exit; done \
+    | awk -v tick="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); sum += $12 + $13 } END { printf "%.0f\n", sum * 1000 / tick }'
+}

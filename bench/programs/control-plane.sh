@@ -20,8 +20,8 @@ stop_program() {
 
 api_is_ready() { curl -sf -o /dev/null --cacert "$KUBE_CA" -H "Authorization: Bearer $KUBE_TOKEN" "https://127.0.0.1:$KUBE_PORT/readyz"; }
 
-# start_control_plane [OPTION…]: stores its objects at $endpoints. The options are for the API server.
-start_control_plane() {
+# start_api_server [OPTION…]: stores its objects at $endpoints.
+start_api_server() {
   export KUBE_TOKEN=$(openssl rand -hex 16) KUBE_CA=$work/kube/apiserver.crt KUBECONFIG=$work/kubeconfig
   echo "$KUBE_TOKEN,admin,admin,system:masters" >"$work/tokens.csv"
   openssl genrsa -out "$work/accounts.key" 2048 2>/dev/null
@@ -40,6 +40,11 @@ YML
     --service-account-issuer=https://127.0.0.1 --service-account-key-file="$work/accounts.key" \
     --service-account-signing-key-file="$work/accounts.key" "$@"
   until_true 180 "the API server is ready" api_is_ready
+}
+
+# start_control_plane [OPTION…]: the same, with controller manager and scheduler.
+start_control_plane() {
+  start_api_server "$@"
   local common=(--kubeconfig="$KUBECONFIG" --secure-port=0 --kube-api-qps=200 --kube-api-burst=200)
   launch kube-controller-manager kube-controller-manager "${common[@]}" --service-account-private-key-file="$work/accounts.key" \
     --root-ca-file="$KUBE_CA" --flex-volume-plugin-dir="$work/plugins"

@@ -80,7 +80,7 @@ class Kubelet:
         def local(word):
             word = re.sub(r'\$\((\w+)\)', lambda match: variables[match[1]], word).replace('0.0.0.0', address)
             for mount in container['volumeMounts']:
-                if f"={mount['mountPath']}/" in word:
+                if f"={mount['mountPath']}/" in word + '/':
                     return word.replace(mount['mountPath'], str(volumes[mount['name']]), 1)
             return word
         memory = f"--memory={container['resources']['limits']['memory']}B"

@@ -11,9 +11,10 @@ import kubeapi
 from kubeapi import Api, report, start_nodes, until
 from kubelet import Kubelet
 
-work, chart = sys.argv[1:]
+work, chart, servers = sys.argv[1:]
 OBJECTS = '/api/v1/namespaces/quorate'
-PDS = ','.join(f'db-pd-{i}.db-pd.quorate.svc.cluster.local:2381' for i in range(3))
+PD_SET, PD_PORT, PD_PODS = ('db-store', 2379, 0) if servers else ('db-pd', 2381, 3)
+PDS = ','.join(f'{PD_SET}-{i}.{PD_SET}.quorate.svc.cluster.local:{PD_PORT}' for i in range(3))
 AUTHORITY = [f'--pd={PDS}', '--cacert=ca.crt']
 CONNECTION = [*AUTHORITY, '--cert=tls.crt', '--key=tls.key']
 api = Api()
@@ -32,10 +33,10 @@ def prepare():
 
 def install(stores):
     values = (f'store.replicas={stores},store.resources.limits.memory=1Gi,store.resources.requests.memory=1Gi,'
-              'tlsSecret=tls,clientCertificates=required,zones=true,splitKeys={g,p}')
+              'tlsSecret=tls,clientCertificates=required,zones=true,splitKeys={g,p}') + (',servers=true' if servers else '')
     done = subprocess.run(['helm', 'upgrade', '--install', 'db', chart, '-n', 'quorate', '--set', values], capture_output=True, text=True)
     assert done.returncode == 0 and 'PodSecurity' not in done.stderr, done.stderr
-    until(300, f'{stores} stores are ready', lambda: len(pods()) == len(ready_pods()) == 3 + stores)
+    until(300, f'{stores} stores are ready', lambda: len(pods()) == len(ready_pods()) == PD_PODS + stores)
 
 
 def pods():

@@ -11,6 +11,7 @@ import io.quorate.bench.load.SummaryCommand;
 import io.quorate.bench.load.TxnLoadCommand;
 import io.quorate.bench.micro.MicroCommand;
 import io.quorate.bench.multiraft.GroupCostCommand;
+import io.quorate.bench.namespace.NamespacesCommand;
 import io.quorate.bench.overload.LightClientCommand;
 import io.quorate.bench.overload.OverloadCommand;
 import io.quorate.bench.watch.CatchUpCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Command;
       PlacementLoadCommand.class,
       GroupCostCommand.class,
       MicroCommand.class,
+      NamespacesCommand.class,
       OverloadCommand.class,
       LightClientCommand.class,
       RehearsalCommand.class

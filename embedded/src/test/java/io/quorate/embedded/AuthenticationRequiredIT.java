@@ -136,7 +136,7 @@ class AuthenticationRequiredIT {
         channel.shutdownNow();
       }
     }
-    // Only `quorate server run` serves it, to form a cluster.
+    // Only `quorate server run` serves it, to form a cluster. ServersIT tests who may call it.
     assertThat(unserved).containsExactly("quorate.ServerDiscovery/Describe");
   }
 

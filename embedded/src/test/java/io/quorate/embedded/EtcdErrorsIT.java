@@ -19,6 +19,9 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.namespace.Selection;
+import io.quorate.proto.ResponseBatch;
+import io.quorate.proto.StoreServiceGrpc;
 import io.quorate.proto.etcd.AuthDisableRequest;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.AuthGrpc;
@@ -79,7 +82,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -687,10 +689,20 @@ class EtcdErrorsIT {
     } finally {
       auth(root).authDisable(AuthDisableRequest.getDefaultInstance());
     }
-    // etcd has no namespaces. SelectionTest covers their error.
-    for (AuthError error : EnumSet.complementOf(EnumSet.of(AuthError.NAMESPACE_NOT_FOUND))) {
+    unknownNamespace();
+    for (AuthError error : AuthError.values()) {
       assertThat(provoked).as("%s is in no table", error).contains(error.text());
     }
+  }
+
+  private static void unknownNamespace() throws Exception {
+    Metadata headers = new Metadata();
+    headers.put(Selection.HEADER, "7");
+    ReceivedResponses<ResponseBatch> received = new ReceivedResponses<>();
+    StoreServiceGrpc.newStub(NamespaceCluster.with(headers, channel))
+        .exchange(received)
+        .onCompleted();
+    provoked.add(String.valueOf(Status.fromThrowable(received.failure()).getDescription()));
   }
 
   private static void namesAndRoles(AuthGrpc.AuthBlockingStub root) {

@@ -13,17 +13,23 @@ public final class BenchTarget {
       description = "Placement driver addresses, host:port,… (default ${DEFAULT-VALUE}).")
   private String placement = "";
 
+  @Option(
+      names = "--namespace",
+      defaultValue = "${env:QUORATE_NAMESPACE:-}",
+      description = "Namespace (default QUORATE_NAMESPACE).")
+  private String namespace = "";
+
   @Mixin
   private ClientTlsOptions tls = new ClientTlsOptions();
 
   /** Opens a new client, which the caller must close. */
   public QuorateClient open() {
-    return QuorateClient.open(config());
+    return QuorateClient.open(config(), namespace);
   }
 
   /** Opens a new client without idempotency keys. It does not retry writes with an unknown outcome. */
   public QuorateClient openWithoutNames() {
-    return QuorateClient.open(config().withRetriedWrites(false));
+    return QuorateClient.open(config().withRetriedWrites(false), namespace);
   }
 
   private ClientConfig config() {

@@ -36,7 +36,7 @@ public final class CompactCommand implements Callable<Integer> {
   private boolean physical;
 
   @Option(
-      names = "--patience",
+      names = {"--wait-timeout", "--patience"},
       paramLabel = "TIME",
       defaultValue = "60s",
       description = "With --physical: maximum time to wait. Default: ${DEFAULT-VALUE}.")

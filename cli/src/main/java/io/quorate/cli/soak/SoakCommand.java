@@ -171,28 +171,22 @@ public final class SoakCommand implements Callable<Integer> {
     if (loopDisks > 0) {
       cluster.useLoopDisks(loopDisks);
     }
-    cluster.start();
-    long end = System.nanoTime() + soak.duration().toNanos();
-    long roundSeed = soak.firstSeed();
-    long endSeed = roundSeed + rounds;
     SoakLoop.Pace pace = new SoakLoop.Pace(threads, pause, calm, soak.down(), soak.recovery());
     SoakLoop.Changes shapes = new SoakLoop.Changes(
         changes, changeKinds, changeWorkers, Duration.ofMinutes(CHANGES_MINUTES_MAX));
-    SoakLoop loop = new SoakLoop(
-        cluster, keys, pace, shapes, txns, System.currentTimeMillis() * VALUES_PER_MILLI);
-    do {
-      RoundReport report = loop.round(roundSeed, SoakLoop.faults(roundSeed, faults, selected));
-      results().append(report.toJson());
-      out.println("seed " + roundSeed + ": " + report.counts() + " " + report.strikes());
-      out.flush();
-      if (!report.violations().isEmpty()) {
-        report.violations().forEach(out::println);
-        out.println("invariant violated; the cluster in " + soak.directory() + " is still running");
-        return ExitCode.NO;
-      }
-      roundSeed++;
-    } while (roundSeed < endSeed && System.nanoTime() - end < 0);
-    cluster.stop();
+    boolean passed = soak.run(cluster, rounds, out, () -> {
+      SoakLoop loop = new SoakLoop(
+          cluster, keys, pace, shapes, txns, System.currentTimeMillis() * VALUES_PER_MILLI);
+      return seed -> {
+        RoundReport report = loop.round(seed, SoakLoop.faults(seed, faults, selected));
+        results().append(report.toJson());
+        out.println("seed " + seed + ": " + report.counts() + " " + report.strikes());
+        return report.violations();
+      };
+    });
+    if (!passed) {
+      return ExitCode.NO;
+    }
     out.println("total: " + sums());
     return ExitCode.OK;
   }

@@ -3,11 +3,16 @@ package io.quorate.cli.soak;
 import io.quorate.cli.local.ClusterLayout;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.cli.server.ClusterShape;
+import io.quorate.soak.load.NamespaceLoad;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Options of all soak tests: the cluster, the duration, and the faults' timing. Filled in by picocli. */
@@ -70,6 +75,14 @@ final class SoakOptions {
   @Option(names = "--servers", description = "See 'cluster start'.")
   private boolean servers;
 
+  @Option(
+      names = "--namespaces",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Also runs this many namespaces with equal keys and lease ids, which are split, merged, dropped and created again. Default: 0.")
+  private int namespaces;
+
   Path directory() {
     return directory;
   }
@@ -110,5 +123,49 @@ final class SoakOptions {
             new ClusterShape(splitKeys, 0, "user", 3),
             settings,
             servers));
+  }
+
+  /**
+   * Starts the cluster, and runs rounds until the time is over. Stops the cluster unless an invariant is violated.
+   *
+   * @param test creates the function that runs the round of a seed and returns its violations
+   * @return whether no invariant was violated
+   */
+  boolean run(
+      LocalClusterHost cluster,
+      int rounds,
+      PrintWriter out,
+      Supplier<LongFunction<List<String>>> test) {
+    cluster.start();
+    LongFunction<List<String>> round = test.get();
+    long end = System.nanoTime() + duration().toNanos();
+    long first = firstSeed();
+    List<String> violations = new ArrayList<>();
+    NamespaceLoad tenants =
+        new NamespaceLoad(cluster.pdAddresses(), namespaces, recovery.multipliedBy(2));
+    try (tenants) {
+      int done = 0;
+      do {
+        violations.addAll(round.apply(first + done++));
+        out.flush();
+      } while (violations.isEmpty()
+          && tenants.violations().isEmpty()
+          && done < rounds
+          && System.nanoTime() - end < 0);
+    }
+    violations.addAll(tenants.violations());
+    if (namespaces > 0) {
+      out.println("namespaces: " + tenants.counts());
+      if (!tenants.counts().containsKey("turns")) {
+        violations.add("no namespace was used");
+      }
+    }
+    violations.forEach(out::println);
+    if (violations.isEmpty()) {
+      cluster.stop();
+    } else {
+      out.println("invariant violated; the cluster in " + directory + " is still running");
+    }
+    return violations.isEmpty();
   }
 }

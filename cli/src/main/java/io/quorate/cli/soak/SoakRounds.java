@@ -111,24 +111,19 @@ final class SoakRounds {
   int run(String file, Function<Processes, LongFunction<WatchSoakLoop.Report>> test) {
     PrintWriter out = spec.commandLine().getOut();
     LocalClusterHost cluster = soak.cluster(pds, basePort, keys().splitKeys());
-    cluster.start();
-    LongFunction<WatchSoakLoop.Report> round = test.apply(cluster);
     SoakResults results = new SoakResults(soak.directory().resolve(file));
-    long end = System.nanoTime() + soak.duration().toNanos();
-    long roundSeed = soak.firstSeed();
-    do {
-      WatchSoakLoop.Report report = round.apply(roundSeed);
-      append(results, roundSeed, report);
-      out.println("seed " + roundSeed + ": " + report.counts());
-      out.flush();
-      if (!report.violations().isEmpty()) {
-        report.violations().forEach(out::println);
-        out.println("invariant violated; the cluster in " + soak.directory() + " is still running");
-        return ExitCode.NO;
-      }
-      roundSeed++;
-    } while (System.nanoTime() - end < 0);
-    cluster.stop();
+    boolean passed = soak.run(cluster, Integer.MAX_VALUE, out, () -> {
+      LongFunction<WatchSoakLoop.Report> round = test.apply(cluster);
+      return seed -> {
+        WatchSoakLoop.Report report = round.apply(seed);
+        append(results, seed, report);
+        out.println("seed " + seed + ": " + report.counts());
+        return report.violations();
+      };
+    });
+    if (!passed) {
+      return ExitCode.NO;
+    }
     out.println("total: " + sums(results));
     return ExitCode.OK;
   }
