@@ -125,7 +125,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   /** Creates a client with the given settings. */
   public static QuorateClient open(ClientConfig config) {
     LibraryVersions.require();
-    return new QuorateClient(config, null, NamespaceKeys.DEFAULT, false).withRegionPush();
+    return new QuorateClient(config, null, NamespaceKeys.DEFAULT, false).connecting();
   }
 
   /**
@@ -148,8 +148,9 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     }
   }
 
-  private QuorateClient withRegionPush() {
-    regions.directory().startPush();
+  /** Connects to the placement drivers before the first request needs them. */
+  private QuorateClient connecting() {
+    var unused = placement.members();
     return this;
   }
 
@@ -163,7 +164,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   public QuorateClient namespace(String name) {
     try {
       return inNamespace(namespaces().show(name).join().getInfo().getId(), /* cleaner= */ false)
-          .withRegionPush();
+          .connecting();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
@@ -174,7 +175,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     return parent == null ? new Namespaces(this, callbacks) : parent.namespaces();
   }
 
-  /** Opens a client of a namespace without blocking. It finds changed regions only by lookups. */
+  /** Opens a client of a namespace without blocking. */
   QuorateClient inNamespace(int id, boolean cleaner) {
     synchronized (children) {
       if (isClosed()) {

@@ -324,21 +324,6 @@ class QuorateClientTest {
   }
 
   @Test
-  void pushedRegionsSpareTheLookup() {
-    cluster.placement().enablePush();
-    try (QuorateClient pushed = QuorateClient.open(cluster.config())) {
-      pushed.blocking().put(key("a"), key("1"));
-      long next = cluster.leaderOf("a").id() % 3 + 1;
-      cluster.moveLeader("a", next);
-      cluster.placement().push();
-      Awaitility.await().until(() -> {
-        pushed.blocking().get(key("a"));
-        return !cluster.store(next).seen().isEmpty();
-      });
-    }
-  }
-
-  @Test
   void requestsThatWaitTravelTogether() {
     client.blocking().get(key("a"));
     int before = cluster.leaderOf("a").batches();

@@ -152,7 +152,8 @@ final class LeaderStream<Q, A> {
         },
         config.attemptTimeout().toMillis(),
         TimeUnit.MILLISECONDS);
-    if (opening.isReady()) {
+    // gRPC never calls onReady for a call with a single request.
+    if (opening.isReady() || method.getType().clientSendsOneMessage()) {
       becomeReady();
     }
   }

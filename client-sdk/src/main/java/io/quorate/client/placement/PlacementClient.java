@@ -29,11 +29,9 @@ import io.quorate.proto.MembersResponse;
 import io.quorate.proto.NewRegionIds;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementServiceGrpc;
-import io.quorate.proto.RegionsChanged;
 import io.quorate.proto.ShowLoadRequest;
 import io.quorate.proto.ShowLoadResponse;
 import io.quorate.proto.StoreStatus;
-import io.quorate.proto.WatchRegionsRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -350,10 +348,10 @@ public final class PlacementClient implements AutoCloseable {
 
   /** Reports all regions, then their changes, until the returned object or this client is closed. */
   public AutoCloseable watchRegions(RegionsListener listener) {
-    RegionWatch watch = new RegionWatch(listener);
+    RegionsStream watch = new RegionsStream(finder, config, loop, listener);
     loop.execute(() -> {
       streams.add(watch);
-      watch.stream.start();
+      watch.start();
     });
     return watch;
   }
@@ -387,7 +385,7 @@ public final class PlacementClient implements AutoCloseable {
     for (AutoCloseable stream : streams) {
       if (stream instanceof HeartbeatStream heartbeats) {
         heartbeats.close();
-      } else if (stream instanceof RegionWatch watch) {
+      } else if (stream instanceof RegionsStream watch) {
         watch.close();
       }
     }
@@ -446,54 +444,6 @@ public final class PlacementClient implements AutoCloseable {
       result.completeExceptionally(LeaderFinder.closedNow());
     } else {
       loop.execute(work);
-    }
-  }
-
-  /** The region stream of one listener. */
-  private final class RegionWatch implements AutoCloseable, LeaderStream.Handler<RegionsChanged> {
-    private final RegionsListener listener;
-    private final LeaderStream<WatchRegionsRequest, RegionsChanged> stream;
-
-    RegionWatch(RegionsListener listener) {
-      this.listener = listener;
-      this.stream = new LeaderStream<>(
-          finder,
-          config,
-          loop,
-          PlacementServiceGrpc.getWatchRegionsMethod(),
-          RegionsChanged::getError,
-          this);
-    }
-
-    @Override
-    public void opened() {
-      stream.send(WatchRegionsRequest.newBuilder()
-          .setEnvelope(finder.identity().envelope())
-          .build());
-      stream.halfClose();
-    }
-
-    @Override
-    public void received(RegionsChanged message) {
-      listener.changed(new RegionListing(
-          message.getRegionsList().stream().map(Located::of).toList(),
-          message.getStoresList().stream().map(Wire::store).toList(),
-          /* more= */ false));
-    }
-
-    @Override
-    public void ready() {
-      // Nothing more is sent.
-    }
-
-    @Override
-    public void broken(String reason) {
-      // The next stream starts with a full listing.
-    }
-
-    @Override
-    public void close() {
-      loop.execute(stream::close);
     }
   }
 }

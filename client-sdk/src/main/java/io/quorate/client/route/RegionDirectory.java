@@ -122,7 +122,12 @@ public final class RegionDirectory implements AutoCloseable {
     return lookup(region.range().start());
   }
 
-  /** Subscribes to changes that PD pushes. They are hints: a lost one costs only an extra round trip. */
+  /**
+   * Subscribes to all regions and their changes.
+   *
+   * @deprecated a client finds changed regions by errors and lookups, which cost PD nothing while the client is idle
+   */
+  @Deprecated
   public synchronized void startPush() {
     if (push == null) {
       push = placement.watchRegions(this::learn);
