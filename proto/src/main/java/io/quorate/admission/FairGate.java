@@ -64,7 +64,7 @@ public final class FairGate {
   /** Ends a request, whether it waits or was admitted. Idempotent. */
   public void leave(Ticket ticket, long responseBytes) {
     synchronized (this) {
-      queue.remove(ticket, responseBytes);
+      queue.remove(ticket, responseBytes, clock.getAsLong());
       if (queue.waiting() == 0) {
         return;
       }

@@ -30,7 +30,7 @@ public final class FairQueue {
    * Limits of the cost in progress. The last admitted request may exceed them.
    *
    * @param total for all tenants together
-   * @param shared for each tenant while there are others
+   * @param shared for each tenant while there are others, at most; see {@link SharedWindow}
    */
   public record Windows(long total, long shared) {
     public static final Windows DEFAULT = new Windows(4 << 20, 256 << 10);
@@ -76,6 +76,7 @@ public final class FairQueue {
     /** Virtual time at which the first waiting request ends. Constant while the flow is eligible. */
     private long finish;
 
+    private SharedWindow.Served served = new SharedWindow.Served();
     private boolean eligible;
     private long cost;
     private long costOfLastPeriod;
@@ -93,6 +94,7 @@ public final class FairQueue {
   }
 
   private final Windows windows;
+  private final SharedWindow shared;
   private final long origin;
   private final Map<String, Flow> flows = new HashMap<>();
 
@@ -107,6 +109,7 @@ public final class FairQueue {
 
   FairQueue(Windows windows, long now) {
     this.windows = windows;
+    this.shared = new SharedWindow(windows.shared());
     this.origin = now;
   }
 
@@ -119,7 +122,7 @@ public final class FairQueue {
         || load.sum() >= windows.total()) {
       return false;
     }
-    admit(ticket, flow);
+    admit(ticket, flow, now);
     return true;
   }
 
@@ -144,7 +147,7 @@ public final class FairQueue {
         flow.waiting.remove(next);
         waiting--;
         virtualTime = flow.finish;
-        admit(next, flow);
+        admit(next, flow, now);
         offer(flow);
         return next;
       }
@@ -152,7 +155,7 @@ public final class FairQueue {
     return null;
   }
 
-  void remove(Ticket ticket, long responseBytes) {
+  void remove(Ticket ticket, long responseBytes, long now) {
     Flow flow = ticket.flow;
     if (flow != null && ticket.state == Ticket.State.WAITING) {
       flow.waiting.remove(ticket);
@@ -160,6 +163,7 @@ public final class FairQueue {
     } else if (flow != null && ticket.state == Ticket.State.ADMITTED) {
       load.release(ticket.cost, tick - ticket.admittedInTick);
       flow.load.release(ticket.cost, tick - ticket.admittedInTick);
+      flow.served.add(ticket.cost, now - ticket.admittedAt);
       flow.cost += responseBytes;
       flow.responseBytes += (responseBytes - flow.responseBytes) / 8;
       offer(flow);
@@ -175,10 +179,11 @@ public final class FairQueue {
   }
 
   private boolean hasRoom(Flow flow) {
-    return flows.size() == 1 || flow.load.sum() < windows.shared();
+    return flows.size() == 1 || flow.load.sum() < shared.size();
   }
 
-  private void admit(Ticket ticket, Flow flow) {
+  private void admit(Ticket ticket, Flow flow, long now) {
+    ticket.admittedAt = now;
     ticket.state = Ticket.State.ADMITTED;
     ticket.admittedInTick = tick;
     flow.cost += ticket.cost;
@@ -203,7 +208,9 @@ public final class FairQueue {
     long periods = (tick + ticks) / TICKS_PER_PERIOD - tick / TICKS_PER_PERIOD;
     tick += ticks;
     load.advance(ticks);
+    shared.advance(flows.values().stream().map(flow -> flow.served).toList(), ticks);
     for (Flow flow : flows.values()) {
+      flow.served = new SharedWindow.Served();
       flow.load.advance(ticks);
       if (periods > 0) {
         flow.costOfLastPeriod = periods == 1 ? flow.cost : 0;

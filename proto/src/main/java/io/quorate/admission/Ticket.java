@@ -26,6 +26,7 @@ public final class Ticket {
   Runnable start = () -> {};
   FairQueue.@Nullable Flow flow;
   long admittedInTick;
+  long admittedAt;
 
   /**
    * Creates the ticket of a request.

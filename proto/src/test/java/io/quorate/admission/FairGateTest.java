@@ -116,4 +116,26 @@ class FairGateTest {
     now += 10 * FairQueue.TICK_NANOS;
     assertThat(gate.top(5)).isEmpty();
   }
+
+  @Test
+  void aFloodHasLessInProgressWhileALightTenantIsSlow() {
+    gate.leave(submit("light", 0), 0);
+    flood("flood", 100_000, 0);
+
+    assertThat(inProgressAfter(50, 10_000_000)).isEqualTo(64);
+    assertThat(inProgressAfter(150, 1_000_000)).isEqualTo(256);
+  }
+
+  /** Runs rounds of 20 ms, in which each request takes this long. Returns the number of the flood's requests in progress. */
+  private int inProgressAfter(int rounds, long nanos) {
+    for (int round = 0; round < rounds; round++) {
+      submit("light", 0);
+      now += nanos;
+      for (int i = running.size(); i > 0; i--) {
+        gate.leave(running.remove(), 0);
+      }
+      now += 20_000_000 - nanos;
+    }
+    return running.size();
+  }
 }
