@@ -8,13 +8,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
  * Advances the resolved revisions of a store's regions. One request to the oracle serves all regions: immediately when
  * a watcher waits, and periodically for regions led by this store. Thread-safe; never blocks.
  */
 public final class ResolvedRevisionLoop {
+  /** Regions without watchers that one periodic round covers. Their resolved revisions only let followers serve reads of the past. */
+  private static final int UNWATCHED_PER_ROUND = 32;
+
   private final Oracle oracle;
+  private final AtomicLong rounds = new AtomicLong();
   private final ResolvedRevisionTransport followers;
   private final Set<WatchedRegion> wanted = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean requestInFlight = new AtomicBoolean();
@@ -64,15 +70,21 @@ public final class ResolvedRevisionLoop {
   }
 
   /**
-   * Requests resolved revisions for all regions that this store leads, and sends the latest ones to their followers.
+   * Requests resolved revisions for the regions that this store leads, for those without watchers in turn, and sends the latest ones to their followers.
    * Also sends a request for each followed region with watchers here, so that its leader reports every change
    * immediately. Called periodically.
    */
   public void wantAll(Collection<? extends WatchedRegion> regions) {
     List<? extends WatchedRegion> led =
         regions.stream().filter(WatchedRegion::leading).toList();
-    followers.broadcast(led);
-    wanted.addAll(led);
+    int stride = 1 + led.size() / UNWATCHED_PER_ROUND;
+    long turn = rounds.getAndIncrement() % stride;
+    List<WatchedRegion> due = IntStream.range(0, led.size())
+        .filter(i -> i % stride == turn || led.get(i).watches().isUsed())
+        .<WatchedRegion>mapToObj(led::get)
+        .toList();
+    followers.broadcast(due);
+    wanted.addAll(due);
     requestResolvedRevision();
     for (WatchedRegion region : regions) {
       if (!region.leading() && region.watches().isUsed()) {
