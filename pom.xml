@@ -80,7 +80,8 @@
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</compiler.checks>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
          Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn. -->
-    <test.jvm.options>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</test.jvm.options>
+    <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</quick.jvm.options>
+    <test.jvm.options>-Xmx1g ${quick.jvm.options} -XX:+UseParallelGC</test.jvm.options>
     <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute. -->
     <cluster.test.forks>2</cluster.test.forks>
     <!-- Set by the profile coverage. -->
@@ -297,7 +298,6 @@
             </includes>
             <forkCount>${cluster.test.forks}</forkCount>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
-            <systemPropertyVariables><quorate.process.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</quorate.process.options></systemPropertyVariables>
           </configuration>
           <executions>
             <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
@@ -367,6 +367,9 @@
               </configuration>
             </execution>
           </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId><artifactId>appassembler-maven-plugin</artifactId><version>2.1.0</version>

@@ -15,6 +15,9 @@
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
     <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
+    <!-- Of the stores and placement drivers that tests start. -->
+    <process.jars>${project.build.directory}/${project.build.finalName}.jar${path.separator}${project.build.directory}/lib/*</process.jars>
+    <process.classes>${project.build.directory}/tests.jsa</process.classes>
   </properties>
 
   <dependencies>
@@ -75,6 +78,28 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <!-- Class data for the many processes that the tests start. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-data</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>${quick.jvm.options} -Xlog:disable "--class-path=${process.jars}" "-XX:ArchiveClassesAtExit=${process.classes}" io.quorate.cli.Quorate bench rehearse --seconds 1</commandlineArgs>
+              <!-- Without the class data the tests only take longer. -->
+              <successCodes>0,1,3,4,5,6</successCodes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables><quorate.process.options>${quick.jvm.options} -XX:+UseSerialGC --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options></systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

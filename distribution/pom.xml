@@ -30,7 +30,7 @@
         <executions><execution><id>default-jar</id><phase>none</phase></execution></executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>files-made-from-the-options</id>

@@ -46,10 +46,11 @@ record JavaCommand(List<String> prefix) {
       if (Runtime.version().feature() >= 24) {
         prefix.add("--enable-native-access=ALL-UNNAMED");
       }
-      Stream.of(System.getProperty(OPTIONS, "").split(" ", -1))
+      prefix.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path")));
+      Stream.of(System.getProperty(OPTIONS, "").split(" +(?=-)", -1))
           .filter(option -> !option.isEmpty())
           .forEach(prefix::add);
-      prefix.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), MAIN_CLASS));
+      prefix.add(MAIN_CLASS);
     }
     return new JavaCommand(prefix);
   }

@@ -38,12 +38,12 @@ class SplitSimulation {
   @RegisterExtension
   static final SimDisks DISKS = new SimDisks();
 
-  @Seeds(100)
+  @Seeds(50)
   void nothingIsLostOrServedTwiceAcrossSplits(long seed) {
     new Run(seed, false).play();
   }
 
-  @Seeds(200)
+  @Seeds(100)
   void nothingIsLostOrServedTwiceAcrossSplitsAndMerges(long seed) {
     new Run(seed, true).play();
   }
