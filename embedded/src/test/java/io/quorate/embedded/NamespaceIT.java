@@ -40,6 +40,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -372,5 +373,19 @@ class NamespaceIT {
               region -> region.measure(10).versions() == 0 && region.leases().count() == 0);
     });
     assertThat(keys(blog)).containsExactly(A);
+  }
+
+  @Test
+  void simultaneousCreationsGetDifferentRegions() {
+    List<String> names = IntStream.range(0, 8).mapToObj(i -> "many-" + i).toList();
+
+    names.stream().map(operator.namespaces()::create).toList().forEach(CompletableFuture::join);
+
+    for (String name : names) {
+      try (QuorateClient own = operator.namespace(name)) {
+        own.blocking().put(utf8(name), A);
+        assertThat(keys(own)).containsExactly(utf8(name));
+      }
+    }
   }
 }

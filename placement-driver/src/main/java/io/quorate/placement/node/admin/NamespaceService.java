@@ -1,5 +1,6 @@
 package io.quorate.placement.node.admin;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthLease;
 import io.quorate.auth.Principal;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -40,7 +42,16 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   private static final Executor AFTER_AUTH_LEASE = CompletableFuture.delayedExecutor(
       AuthLease.ACK_AFTER.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
 
+  /** With the delay of the response, below the shortest timeout of an attempt. */
+  private static final long CREATION_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+  private static final Executor POLL =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool());
+
   private final PlacementGroup group;
+
+  @GuardedBy("this")
+  private CompletableFuture<Boolean> lastCreation = CompletableFuture.completedFuture(true);
 
   public NamespaceService(PlacementGroup group) {
     this.group = group;
@@ -83,9 +94,46 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   @Override
   public void changeNamespace(
       ChangeNamespaceRequest request, StreamObserver<ChangeNamespaceResponse> out) {
-    Consumer<PlacementError> refuse = error -> AdminService.respond(
-        out, ChangeNamespaceResponse.newBuilder().setError(error).build());
-    Runnable done = () -> AdminService.respond(out, ChangeNamespaceResponse.getDefaultInstance());
+    var unused = (request.hasCreate() ? createInTurn(request) : change(request))
+        .whenComplete((error, failure) -> {
+          if (failure != null) {
+            out.onError(failure);
+          } else if (error.isPresent()) {
+            AdminService.respond(
+                out, ChangeNamespaceResponse.newBuilder().setError(error.get()).build());
+          } else {
+            // No process admits a caller by the old record after the response.
+            AFTER_AUTH_LEASE.execute(
+                () -> AdminService.respond(out, ChangeNamespaceResponse.getDefaultInstance()));
+          }
+        });
+  }
+
+  /** All creations need the same next region. Without an order, new callers would take it from those that have backed off. */
+  private synchronized CompletableFuture<Optional<PlacementError>> createInTurn(
+      ChangeNamespaceRequest request) {
+    long deadline = System.nanoTime() + CREATION_WAIT_NANOS;
+    CompletableFuture<Optional<PlacementError>> created = lastCreation
+        .thenComposeAsync(turn -> change(request), ForkJoinPool.commonPool())
+        .thenCompose(error -> error.equals(Optional.of(waiting()))
+            ? awaitRegion(deadline).thenCompose(waited -> change(request))
+            : CompletableFuture.completedFuture(error));
+    lastCreation = created
+        .handle((error, failure) -> true)
+        .completeOnTimeout(true, CREATION_WAIT_NANOS, TimeUnit.NANOSECONDS);
+    return created;
+  }
+
+  private CompletableFuture<Void> awaitRegion(long deadline) {
+    return hasRegion(group.image().namespaces().table().lastId() + 1)
+            || System.nanoTime() - deadline >= 0
+        ? CompletableFuture.allOf()
+        : CompletableFuture.allOf().thenComposeAsync(polled -> awaitRegion(deadline), POLL);
+  }
+
+  private CompletableFuture<Optional<PlacementError>> change(ChangeNamespaceRequest request) {
+    CompletableFuture<Optional<PlacementError>> outcome = new CompletableFuture<>();
+    Consumer<PlacementError> refuse = error -> outcome.complete(Optional.of(error));
     confirmed(request.getEnvelope(), refuse, revision -> {
       ClusterImage image = group.image();
       int next = image.namespaces().table().lastId() + 1;
@@ -102,7 +150,6 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
       } else if (clash.isPresent()) {
         refuse.accept(clash.get());
       } else if (image.with(change).proposalResult() instanceof ProposalResult.Refused refused) {
-
         refuse.accept(
             refused.reason() == ProposalResult.Reason.STALE
                 ? orderRegion(next)
@@ -112,10 +159,10 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
             change,
             error ->
                 refuse.accept(error.getCode() == PlacementError.Code.STALE ? waiting() : error),
-            // No process admits a caller by the old record after the response.
-            result -> AFTER_AUTH_LEASE.execute(done));
+            result -> outcome.complete(Optional.empty()));
       }
     });
+    return outcome;
   }
 
   /** A client of such a port would reach {@code default}. */
@@ -142,7 +189,7 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
         .isPresent();
   }
 
-  /** Splits the region of a namespace off the end of the keyspace. The caller's retry finds it, so PD keeps no state. */
+  /** Splits the region of a namespace off the end of the keyspace. */
   private PlacementError orderRegion(int id) {
     KeyRange keys = NamespaceKeys.range(id);
     Optional<RegionInfo> last = regionAt(keys.start());
