@@ -78,6 +78,7 @@ public final class FairQueue {
 
     private SharedWindow.Served served = new SharedWindow.Served();
     private boolean eligible;
+    private long lastCost;
     private long cost;
     private long costOfLastPeriod;
 
@@ -179,7 +180,7 @@ public final class FairQueue {
   }
 
   private boolean hasRoom(Flow flow) {
-    return flows.size() == 1 || flow.load.sum() < shared.size();
+    return flows.size() == 1 || flow.load.sum() < shared.size(flow.lastCost);
   }
 
   private void admit(Ticket ticket, Flow flow, long now) {
@@ -188,6 +189,7 @@ public final class FairQueue {
     ticket.admittedInTick = tick;
     flow.cost += ticket.cost;
     ticket.cost += flow.responseBytes;
+    flow.lastCost = ticket.cost;
     load.current += ticket.cost;
     flow.load.current += ticket.cost;
   }

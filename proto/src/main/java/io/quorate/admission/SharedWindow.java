@@ -15,6 +15,7 @@ final class SharedWindow {
   /** A slow disk also makes requests slow. The heavy tenant then keeps this fraction of the window. */
   private static final int FLOOR_DIVISOR = 4;
 
+  private static final int MIN_REQUESTS = 3;
   private static final int GROWTH_DIVISOR = 32;
 
   /** The requests of one tenant that have ended in a tick. */
@@ -38,8 +39,9 @@ final class SharedWindow {
     this.size = max;
   }
 
-  long size() {
-    return size;
+  /** Returns the window for requests of this cost. It does not narrow to fewer than can fill the stages of a write. */
+  long size(long requestCost) {
+    return Math.min(max, Math.max(size, MIN_REQUESTS * requestCost));
   }
 
   void advance(List<Served> tenants, long ticks) {
