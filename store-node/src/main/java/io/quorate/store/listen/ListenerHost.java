@@ -28,6 +28,7 @@ import io.quorate.store.StoreStartException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,6 +115,18 @@ public final class ListenerHost implements AutoCloseable {
     ListenerHost port = new ListenerHost(settings, threads::serve, addresses);
     port.onStop(shared::disconnectPlacement);
     return port.listenOnAll(shared::credentials);
+  }
+
+  /** Returns whether {@link #bindBeside} would succeed now. Far cheaper than its failure. */
+  boolean isFree(int number) {
+    for (ListenAddress each : addresses) {
+      try (ServerSocket probe = new ServerSocket()) {
+        probe.bind(each.address().withPort(number).toSocketAddress());
+      } catch (IOException inUse) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Binds another port for clients, on the hosts of this one. Where a host has addresses with and without TLS, it has TLS. */

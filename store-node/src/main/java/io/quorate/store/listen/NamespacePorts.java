@@ -94,7 +94,10 @@ public final class NamespacePorts implements AutoCloseable {
         }
       });
       failed.retainAll(table.ports());
-      table.ports().stream().filter(port -> !open.containsKey(port)).forEach(this::listen);
+      table.ports().stream()
+          .filter(
+              port -> !open.containsKey(port) && (!failed.contains(port) || clients.isFree(port)))
+          .forEach(this::listen);
       appliedVersion = table.version();
     } catch (RuntimeException e) {
       // Catch all exceptions: one failed update must not stop the later ones.
