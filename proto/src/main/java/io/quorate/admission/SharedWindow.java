@@ -13,7 +13,7 @@ final class SharedWindow {
   private static final int LIGHT_DIVISOR = 8;
 
   /** A slow disk also makes requests slow. The heavy tenant then keeps this fraction of the window. */
-  private static final int FLOOR_DIVISOR = 4;
+  private static final int MIN_SIZE_DIVISOR = 4;
 
   private static final int MIN_REQUESTS = 3;
   private static final int GROWTH_DIVISOR = 32;
@@ -51,7 +51,7 @@ final class SharedWindow {
         .mapToLong(served -> served.nanos - served.requests * SLOW_NANOS)
         .sum();
     size = excessNanos > 0 && ticks == 1
-        ? Math.max(max / FLOOR_DIVISOR, size / 2)
+        ? Math.max(max / MIN_SIZE_DIVISOR, size / 2)
         : Math.min(max, size + ticks * (max / GROWTH_DIVISOR));
   }
 }

@@ -107,11 +107,8 @@ public final class StoreEngine implements AutoCloseable {
     SplitElectionMetrics leaders =
         new SplitElectionMetrics(parts.listener(), parts.metrics(), System::nanoTime);
     this.splits = new SplitRegionStarter(self, raft, leaders, this::startSplitRegion);
-    this.merges = new MergeLoop(
-        new StoreMerges(self, hosts, raft, database),
-        config.merges(),
-        threads.merges(),
-        System::nanoTime);
+    StoreMerges replicas = new StoreMerges(self, hosts, raft, database);
+    this.merges = new MergeLoop(replicas, config.merges(), threads.merges(), System::nanoTime);
     this.life = new ReplicaLifecycle(
         config.moves(),
         self,
