@@ -89,7 +89,7 @@
               <skip>${skipTests}</skip>
               <executable>${java.home}/bin/java</executable>
               <commandlineArgs>${quick.jvm.options} -Xlog:disable "--class-path=${process.jars}" "-XX:ArchiveClassesAtExit=${process.classes}" io.quorate.cli.Quorate bench rehearse --seconds 1</commandlineArgs>
-              <!-- Without the class data the tests only take longer. -->
+              <!-- A timeout only leaves less class data. An unexpected exception, such as a missing class, fails the build. -->
               <successCodes>0,1,3,4,5,6</successCodes>
             </configuration>
           </execution>

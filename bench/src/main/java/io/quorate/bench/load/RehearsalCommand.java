@@ -118,7 +118,8 @@ public final class RehearsalCommand implements Callable<Integer> {
         .errors();
   }
 
+  /** Not YCSB's keys: the rehearsal has the class path of a server, which lacks that library. */
   private static Bytes key(SplittableRandom random) {
-    return LoadCommand.key(random.nextInt(KEYS));
+    return Bytes.utf8("user" + new SplittableRandom(random.nextInt(KEYS)).nextLong(Long.MAX_VALUE));
   }
 }
