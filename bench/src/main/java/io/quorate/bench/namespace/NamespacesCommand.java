@@ -17,6 +17,7 @@ import io.quorate.proto.etcd.AuthenticateRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,13 +27,14 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code quorate bench namespaces …}: the clients of {@code bench/namespaces}. Blocks the main thread. */
 @Command(
     name = "namespaces",
     description = "Measures namespaces on a cluster for this purpose, on this machine.",
     mixinStandardHelpOptions = true)
-public final class NamespacesCommand {
+public final class NamespacesCommand implements Callable<Integer> {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final ByteString SMALL = ByteString.copyFrom(new byte[256]);
   private static final int WATCHES = 50;
@@ -65,6 +67,26 @@ public final class NamespacesCommand {
       description = "Length of a measurement, and of its warm-up (default ${DEFAULT-VALUE}).")
   int seconds;
 
+  @Parameters(
+      paramLabel = "STEP",
+      description = "create, failover (kills the first of --pids), busy, quota or neighbour.")
+  String step = "";
+
+  @Override
+  public Integer call() {
+    switch (step) {
+      case "create" -> create();
+      case "failover" -> failover();
+      case "busy" -> busy();
+      case "quota" -> quota();
+      case "neighbour" -> {
+        return neighbour();
+      }
+      default -> throw new IllegalArgumentException("there is no step '" + step + "': see --help");
+    }
+    return 0;
+  }
+
   private static String name(int number) {
     return "n" + number;
   }
@@ -73,11 +95,8 @@ public final class NamespacesCommand {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanoTime);
   }
 
-  @Command(
-      name = "create",
-      description =
-          "Creates the namespaces, four at a time, and measures the time to the first put of each.")
-  void create() {
+  /** Creates the namespaces, four at a time, and measures the time to the first put of each. */
+  private void create() {
     ExecutorService threads = Executors.newFixedThreadPool(4, DaemonThreads.named("create"));
     try (QuorateClient operator = target.open()) {
       List<CompletableFuture<Long>> creations = IntStream.range(0, count)
@@ -109,11 +128,8 @@ public final class NamespacesCommand {
     }
   }
 
-  @Command(
-      name = "failover",
-      description =
-          "Kills the first process of --pids, and measures the time until every namespace has accepted a put.")
-  void failover() {
+  /** Kills the first process of --pids, and measures the time until every namespace has accepted a put. */
+  private void failover() {
     try (QuorateClient operator = target.open()) {
       List<QuorateClient> clients =
           IntStream.range(0, count).mapToObj(i -> operator.namespace(name(i))).toList();
@@ -135,10 +151,8 @@ public final class NamespacesCommand {
     return millisSince(began);
   }
 
-  @Command(
-      name = "busy",
-      description = "Keeps 50 watches and two puts a second on each port, by etcd's API.")
-  void busy() {
+  /** Keeps 50 watches and two puts a second on each port, by etcd's API. */
+  private void busy() {
     List<String> keys = IntStream.range(0, WATCHES).mapToObj(i -> "key/" + i).toList();
     List<EtcdTenant> tenants =
         IntStream.range(0, count).mapToObj(i -> new EtcdTenant(firstPort + i)).toList();
@@ -164,10 +178,8 @@ public final class NamespacesCommand {
     }
   }
 
-  @Command(
-      name = "quota",
-      description = "Fills a quota of 64 MiB at 1 MiB/s in the first namespace, and empties it.")
-  void quota() {
+  /** Fills a quota of 64 MiB at 1 MiB/s in the first namespace, and empties it. */
+  private void quota() {
     try (QuorateClient operator = target.open()) {
       operator
           .namespaces()
@@ -212,11 +224,8 @@ public final class NamespacesCommand {
     }
   }
 
-  @Command(
-      name = "neighbour",
-      description =
-          "Floods the first namespace in several ways beside a light client of the second. The first needs a user web with the password secret.")
-  int neighbour() {
+  /** Floods the first namespace in several ways beside a light client of the second. The first needs a user web with the password secret. */
+  private int neighbour() {
     ByteString large = ByteString.copyFrom(new byte[1_000_000]);
     AuthenticateRequest login = AuthenticateRequest.newBuilder()
         .setName(name(0) + "/web")
