@@ -161,8 +161,8 @@ final class PlacementNodeAssembly {
         new HistoryService(config, group, history, System::currentTimeMillis));
     FoundingGuard founding = foundingGuard(identity.identity(), foundingDelay);
     String address = serve(group, services, founding, raftConfig);
-    founding.onListening();
     addresses.listensAt(address);
+    founding.onListening(() -> others.ping(address));
     NamespaceHost namespaces = namespaces(group);
     PlacementLoop loop = new PlacementLoop(
         config, group, history, namespaces, recovery, levels, loads, identity, founding, draw);

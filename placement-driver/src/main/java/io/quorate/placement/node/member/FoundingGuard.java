@@ -7,14 +7,17 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.quorate.api.Internal;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.RaftFrame;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Keeps a PD that has lost its data from creating a second cluster at the address of the first. Its directory cannot
@@ -25,8 +28,10 @@ import java.util.function.LongSupplier;
  */
 @Internal
 public final class FoundingGuard implements ServerInterceptor {
-  /** PD members reconnect to each other at least once a second. */
+  /** PD members reconnect to each other within two seconds. */
   public static final Duration DELAY = Duration.ofSeconds(3);
+
+  private static final int SELF_CALLS_MAX = 4;
 
   private final long groupName;
   private final Duration delay;
@@ -57,9 +62,26 @@ public final class FoundingGuard implements ServerInterceptor {
     this.onRefusal = onRefusal;
   }
 
-  /** Starts the delay. Called when the server accepts connections. */
-  public void onListening() {
-    listeningSince = Optional.of(nanoTime.getAsLong());
+  /**
+   * Starts the delay once this member has served a call of its own. A new JVM on a busy machine needs longer than the delay for its first
+   * call. A member that cannot reach its own address starts the delay anyway.
+   */
+  public void onListening(Supplier<CompletableFuture<?>> selfCall) {
+    if (!delay.isZero() && !founded.getAsBoolean()) {
+      callSelf(selfCall, SELF_CALLS_MAX);
+    }
+  }
+
+  private void callSelf(Supplier<CompletableFuture<?>> selfCall, int attempts) {
+    var unused = selfCall.get().whenComplete((response, failure) -> {
+      if (attempts > 1
+          && failure != null
+          && Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        callSelf(selfCall, attempts - 1);
+      } else {
+        listeningSince = Optional.of(nanoTime.getAsLong());
+      }
+    });
   }
 
   /**

@@ -24,6 +24,11 @@ public final class MemberClient {
     this.channels = channels;
   }
 
+  /** Makes a call without an effect. Never blocks. */
+  public CompletableFuture<?> ping(String address) {
+    return members(address, MembersRequest.getDefaultInstance());
+  }
+
   /** The future fails if the member does not respond in time. Never blocks. */
   CompletableFuture<MembersResponse> members(String address, MembersRequest request) {
     CompletableFuture<MembersResponse> result = new CompletableFuture<>();

@@ -2,12 +2,14 @@ package io.quorate.placement.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.JoinStoreRequest;
 import io.quorate.proto.MembersRequest;
 import io.quorate.proto.RaftFrame;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FoundingGuardTest {
@@ -22,7 +24,7 @@ class FoundingGuardTest {
   void ownMembersNewStoresAndClientsDoNotPreventANewCluster() {
     now += FoundingGuard.DELAY.toNanos();
     assertThat(guard.permitsFounding()).isFalse();
-    guard.onListening();
+    guard.onListening(() -> CompletableFuture.completedFuture(true));
     guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(OWN_GROUP, 2)).build());
     guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0, 0)).build());
     guard.inspect(MembersRequest.newBuilder().setEnvelope(envelope(0xabc, 0)).build());
@@ -46,8 +48,31 @@ class FoundingGuardTest {
     assertRefused("store 3 of the existing cluster abc");
   }
 
+  @Test
+  void theDelayStartsWhenThePdServesCalls() {
+    List<CompletableFuture<Boolean>> calls = List.of(
+        CompletableFuture.failedFuture(Status.DEADLINE_EXCEEDED.asException()),
+        new CompletableFuture<>());
+    guard.onListening(calls.iterator()::next);
+    now += 10 * FoundingGuard.DELAY.toNanos();
+    assertThat(guard.permitsFounding()).isFalse();
+
+    calls.get(1).complete(true);
+    assertThat(guard.permitsFounding()).isFalse();
+    now += FoundingGuard.DELAY.toNanos();
+    assertThat(guard.permitsFounding()).isTrue();
+  }
+
+  @Test
+  void aPdThatCannotReachItselfCreatesItsCluster() {
+    guard.onListening(() -> CompletableFuture.failedFuture(Status.DEADLINE_EXCEEDED.asException()));
+    now += FoundingGuard.DELAY.toNanos();
+
+    assertThat(guard.permitsFounding()).isTrue();
+  }
+
   private void assertRefused(String reason) {
-    guard.onListening();
+    guard.onListening(() -> CompletableFuture.completedFuture(true));
     now += FoundingGuard.DELAY.toNanos();
     assertThat(guard.permitsFounding()).isFalse();
     assertThat(refusals).singleElement().asString().contains(reason);
