@@ -18,6 +18,7 @@ import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
 import io.quorate.region.split.LoadHistory;
+import io.quorate.region.split.ScanPacer;
 import io.quorate.region.split.SizeHistory;
 import io.quorate.region.split.SpareProcessors;
 import io.quorate.region.split.SplitKeys;
@@ -26,6 +27,7 @@ import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.store.SplitConfig;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +81,7 @@ public final class SplitLoop implements AutoCloseable {
   private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
   private final Map<RegionId, LoadHistory> loads = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
+  private final ScanPacer scans = new ScanPacer(System.nanoTime());
   private long loadCheckedAt;
 
   /**
@@ -119,7 +122,9 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   private void checkSizes() {
-    List<RegionHost> led = engine.led();
+    List<RegionHost> led = new ArrayList<>(engine.led());
+    // In a fixed order, a region that is due often could take all time for scans.
+    Collections.shuffle(led);
     sizes.keySet().retainAll(ids(led));
     Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : led) {
@@ -130,7 +135,8 @@ public final class SplitLoop implements AutoCloseable {
       long bytes = region.approximateBytes();
       SizeHistory history = sizes.computeIfAbsent(now.id(), id -> new SizeHistory());
       long liveKeys = region.approximateKeys();
-      if (!history.isDue(bytes, liveKeys, config.limits())) {
+      if (!history.isDue(bytes, liveKeys, config.limits())
+          || !scans.permitsScan(System.nanoTime())) {
         continue;
       }
       replicasPerStore = replicasPerStore.or(this::replicasPerStore);
@@ -140,7 +146,9 @@ public final class SplitLoop implements AutoCloseable {
       SplitLimits limits =
           config.limits().grownFor(replicasPerStore.get() / now.peers().size());
       if (history.isDue(bytes, liveKeys, limits)) {
+        long start = System.nanoTime();
         KeySizeHistogram size = region.measure(config.maxVersions());
+        scans.onScanned(start, System.nanoTime());
         history.measured(size, bytes);
         List<Bytes> keys = SplitKeys.bySize(size, limits);
         if (!keys.isEmpty()
