@@ -131,6 +131,7 @@ class NamespaceCommandsIT {
         eventually(
             () -> assertThat(run(mirror, true, "get k --namespace early")).contains("first"));
         run(source, true, "namespace clone early late");
+        run(source, true, "namespace create unused");
         run(source, true, "namespace drop early --confirm early");
         run(source, true, "put k second --namespace late");
         var unused = putAndAwaitArchives(source, "default-0", "late-2");
@@ -145,7 +146,7 @@ class NamespaceCommandsIT {
       try (EmbeddedCluster newest = EmbeddedCluster.builder().stores(1).start();
           EmbeddedCluster past = EmbeddedCluster.builder().stores(1).start()) {
         assertThat(run(newest, true, "restore DIR/archive --all-namespaces"))
-            .contains("left out early-1");
+            .contains("left out early-1", "left out unused");
         assertThat(keys(newest, "late")).isEqualTo(keys(source, "late"));
         assertThat(run(past, true, "restore DIR/archive --all-namespaces --to-revision " + before))
             .contains("left out late-2");

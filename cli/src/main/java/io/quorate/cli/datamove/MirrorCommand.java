@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -183,7 +184,9 @@ public final class MirrorCommand implements Callable<Integer> {
                       lines);
                 }
               });
-          withMetrics(() -> mirrors.run(listed -> {}));
+          withMetrics(
+              () -> mirrors.hasRecentFailure() ? Double.POSITIVE_INFINITY : behind(),
+              () -> mirrors.run(listed -> {}));
         }));
   }
 
@@ -210,6 +213,7 @@ public final class MirrorCommand implements Callable<Integer> {
   private int run(Mirror mirror) {
     Optional.ofNullable(equalAt).ifPresent(mirror::fromRevision);
     withMetrics(
+        this::behind,
         () -> follow(mirror.withoutAuth(withoutAuth), spec.commandLine().getErr()::println));
     return ExitCode.OK;
   }
@@ -228,13 +232,14 @@ public final class MirrorCommand implements Callable<Integer> {
     void run() throws InterruptedException;
   }
 
-  private void withMetrics(Work work) {
+  private double behind() {
+    return reports.stream().mapToDouble(report -> (double) report.behind).max().orElse(Double.NaN);
+  }
+
+  private void withMetrics(Supplier<Number> behind, Work work) {
     try (Observed<AutoCloseable> served = metrics.start(
         registry -> {
-          Gauge.builder(
-                  "quorate.mirror.behind",
-                  reports,
-                  each -> each.stream().mapToLong(report -> report.behind).max().orElse(0))
+          Gauge.builder("quorate.mirror.behind", behind)
               .baseUnit("revisions")
               .description("revisions of the source that are not in the target yet")
               .register(registry);

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -114,6 +115,27 @@ public final class ArchiveSource implements BackupSource {
       store.reader().read(files.get(i), records -> records.forEach(search::add));
     }
     return search.revision();
+  }
+
+  /** Returns the last time at which the archive was up to date. */
+  static Optional<Instant> lastTime(FileStorage storage) {
+    ArchiveStore store = new ArchiveStore(storage);
+    List<ChangeFile> files = store.readableChanges();
+    LongSummaryStatistics times = new LongSummaryStatistics();
+    for (int i = files.size() - 1; i >= 0 && times.getCount() == 0; i--) {
+      store
+          .reader()
+          .read(
+              files.get(i),
+              records -> records.stream()
+                  .filter(ArchiveRecord::isCheckpoint)
+                  .mapToLong(ArchiveRecord::millis)
+                  .filter(millis -> millis != ArchiveRecord.UNKNOWN_TIME)
+                  .forEach(times));
+    }
+    return times.getCount() == 0
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochMilli(times.getMax()));
   }
 
   private static boolean has(ArchiveStore store, ChangeFile file, Predicate<KeyValue> wanted) {

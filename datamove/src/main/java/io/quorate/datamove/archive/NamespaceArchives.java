@@ -14,10 +14,14 @@ import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.proto.NamespaceInfo;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -31,8 +35,11 @@ public final class NamespaceArchives {
   private static final String LOCK = "_archives.lock";
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** Archives that ran until the same stop end closer to each other. */
+  private static final Duration LAG_MAX = Duration.ofMinutes(5);
+
   private final FileStorage storage;
-  private Catalog stored = new Catalog(0, List.of());
+  private Catalog stored = new Catalog(0, List.of(), List.of());
 
   /**
    * An entry of the list. The names of its components are a stored format.
@@ -41,17 +48,25 @@ public final class NamespaceArchives {
    */
   public record Archived(String folder, Listed namespace, long createdRevision, boolean dropped) {}
 
-  /** The content of the list. The names of its components are a stored format. */
-  record Catalog(long clusterId, List<Archived> archives) {
-    Catalog with(List<NamespaceInfo> existing) {
+  /**
+   * The content of the list. The names of its components are a stored format.
+   *
+   * @param waiting names of the namespaces that have no archive yet
+   */
+  record Catalog(long clusterId, List<Archived> archives, List<String> waiting) {
+    Catalog {
+      waiting = Objects.requireNonNullElse(waiting, List.of());
+    }
+
+    Catalog with(EachNamespace.Listing existing) {
       Map<String, Archived> next = new LinkedHashMap<>();
       archives.forEach(old -> next.put(
           old.folder(), new Archived(old.folder(), old.namespace(), old.createdRevision(), true)));
-      for (NamespaceInfo info : existing) {
+      for (NamespaceInfo info : existing.covered()) {
         String folder = EachNamespace.label(info);
         next.put(folder, new Archived(folder, Listed.of(info), info.getCreatedRevision(), false));
       }
-      return new Catalog(clusterId, List.copyOf(next.values()));
+      return new Catalog(clusterId, List.copyOf(next.values()), existing.waiting());
     }
   }
 
@@ -73,7 +88,7 @@ public final class NamespaceArchives {
     }
     long cluster = operator.placement().keyspaceId().join();
     try (WriterLock lock = storage.lock(LOCK)) {
-      stored = isArchiveOfAll(storage) ? read() : new Catalog(cluster, List.of());
+      stored = isArchiveOfAll(storage) ? read() : new Catalog(cluster, List.of(), List.of());
       if (stored.clusterId() != cluster) {
         throw new BackupException(
             storage + " is the archive of another cluster: use an empty directory");
@@ -115,21 +130,39 @@ public final class NamespaceArchives {
     return ArchiveSource.revisionAt(storage.folder(read().archives().get(0).folder()), time);
   }
 
-  /** Returns the last revision that the archives of all existing namespaces have reached. */
+  /**
+   * Returns the last revision that the archives of all existing namespaces have reached.
+   *
+   * @throws BackupException if one archive ends long before another, whose later changes a restore would lose
+   */
   public long lastRevision() {
-    return read().archives().stream()
+    NavigableMap<Long, String> folders = new TreeMap<>();
+    read().archives().stream()
         .filter(one -> !one.dropped())
-        .mapToLong(one -> {
-          Timeline timeline = timeline(one);
-          if (end(timeline) == 0 || timeline.hasLooseEnd()) {
-            throw new BackupException(
-                "the archive " + one.folder()
-                    + " lacks a file or a base backup: complete it, or choose an earlier --to-revision");
-          }
-          return end(timeline);
-        })
-        .min()
-        .orElseThrow();
+        .forEach(one -> folders.put(completeEnd(one), one.folder()));
+    String behind = folders.firstEntry().getValue();
+    String ahead = folders.lastEntry().getValue();
+    if (lastTime(behind).plus(LAG_MAX).isBefore(lastTime(ahead))) {
+      throw new BackupException(
+          "the archive " + behind + " ends long before " + ahead + ": set --to-revision "
+              + folders.firstKey()
+              + " to accept the loss of later changes in all namespaces, or restore each folder by itself");
+    }
+    return folders.firstKey();
+  }
+
+  /** An archive without a time counts as far behind. */
+  private Instant lastTime(String folder) {
+    return ArchiveSource.lastTime(storage.folder(folder)).orElse(Instant.EPOCH);
+  }
+
+  private long completeEnd(Archived one) {
+    Timeline timeline = timeline(one);
+    if (end(timeline) == 0 || timeline.hasLooseEnd()) {
+      throw new BackupException("the archive " + one.folder()
+          + " lacks a file or a base backup: complete it, or choose an earlier --to-revision");
+    }
+    return end(timeline);
   }
 
   /**
@@ -140,7 +173,12 @@ public final class NamespaceArchives {
    */
   public Map<String, Archived> at(long revision, Consumer<String> leftOut) {
     Map<String, Archived> selected = new LinkedHashMap<>();
-    for (Archived one : read().archives()) {
+    Catalog catalog = read();
+    catalog
+        .waiting()
+        .forEach(name -> leftOut.accept(
+            "left out " + name + ": it was still empty or being filled, and has no archive"));
+    for (Archived one : catalog.archives()) {
       Timeline timeline = timeline(one);
       if (timeline.baseFor(revision).isPresent()) {
         selected.put(one.namespace().name(), one);

@@ -26,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -53,6 +54,13 @@ public final class EachNamespace {
         throws InterruptedException;
   }
 
+  /**
+   * The namespaces of the cluster.
+   *
+   * @param waiting names of those that have no transfer yet
+   */
+  public record Listing(List<NamespaceInfo> covered, List<String> waiting) {}
+
   private final QuorateClient operator;
   private final Transfer transfer;
   private final Consumer<String> lines;
@@ -60,6 +68,7 @@ public final class EachNamespace {
   private final BlockingQueue<RuntimeException> failureOfDefault = new ArrayBlockingQueue<>(1);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(DaemonThreads.named("namespace-transfer"));
+  private final Map<Integer, Long> failedAtNanos = new ConcurrentHashMap<>();
 
   public EachNamespace(QuorateClient operator, Consumer<String> lines, Transfer transfer) {
     this.operator = operator;
@@ -75,9 +84,9 @@ public final class EachNamespace {
   /**
    * Runs until the thread is interrupted or the transfer of {@code default} fails, which is how wrong options show.
    *
-   * @param onListed receives all covered namespaces every second, before the transfers of new ones start
+   * @param onListed receives the namespaces every second, before the transfers of new ones start
    */
-  public void run(Consumer<List<NamespaceInfo>> onListed) throws InterruptedException {
+  public void run(Consumer<Listing> onListed) throws InterruptedException {
     List<NamespaceStatus> first = operator.namespaces().list().join();
     Set<Integer> covered = first.stream()
         .map(status -> status.getInfo().getId())
@@ -89,7 +98,7 @@ public final class EachNamespace {
       while (true) {
         list().map(all -> cover(all, covered)).ifPresent(now -> {
           onListed.accept(now);
-          follow(now);
+          follow(now.covered());
         });
         RuntimeException failure = failureOfDefault.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
         if (failure != null) {
@@ -100,6 +109,12 @@ public final class EachNamespace {
       running.clear();
       Termination.interrupt(threads, STOP_TIMEOUT);
     }
+  }
+
+  /** Returns whether a transfer has failed, and has not run for a while since. Thread-safe. */
+  public boolean hasRecentFailure() {
+    long since = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(2 * RETRY_MILLIS);
+    return failedAtNanos.values().stream().anyMatch(at -> at - since > 0);
   }
 
   private Optional<List<NamespaceStatus>> list() {
@@ -116,15 +131,19 @@ public final class EachNamespace {
   }
 
   /** A new namespace is covered from its first key on. Before, its transfer would make a restore into it fail. */
-  private static List<NamespaceInfo> cover(List<NamespaceStatus> all, Set<Integer> covered) {
+  private static Listing cover(List<NamespaceStatus> all, Set<Integer> covered) {
     all.stream()
         .filter(status -> status.getKeys() > 0 && !status.getInfo().getRestoring())
         .forEach(status -> covered.add(status.getInfo().getId()));
-    return all.stream()
+    Predicate<NamespaceInfo> isCovered =
+        info -> covered.contains(info.getId()) && !info.getOpening();
+    List<NamespaceInfo> regular = all.stream()
         .map(NamespaceStatus::getInfo)
-        .filter(
-            info -> covered.contains(info.getId()) && !info.getOpening() && !isStaging(info, all))
+        .filter(info -> !isStaging(info, all))
         .toList();
+    return new Listing(
+        regular.stream().filter(isCovered).toList(),
+        regular.stream().filter(isCovered.negate()).map(NamespaceInfo::getName).toList());
   }
 
   private static boolean isStaging(NamespaceInfo info, List<NamespaceStatus> all) {
@@ -135,6 +154,7 @@ public final class EachNamespace {
 
   private void follow(List<NamespaceInfo> covered) {
     Set<Integer> ids = covered.stream().map(NamespaceInfo::getId).collect(Collectors.toSet());
+    failedAtNanos.keySet().retainAll(ids);
     running.forEach((id, job) -> {
       if (!ids.contains(id)) {
         running.remove(id);
@@ -173,6 +193,7 @@ public final class EachNamespace {
       if (info.getId() == NamespaceKeys.DEFAULT) {
         var unused = failureOfDefault.offer(e);
       } else {
+        failedAtNanos.put(info.getId(), System.nanoTime());
         own.accept("failed, next attempt in " + RETRY_MILLIS / 1000 + " s: "
             + Futures.cause(e).getMessage());
       }
