@@ -7,9 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -33,16 +31,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -61,33 +63,28 @@ class EtcdDifferenceIT {
   static Path directory;
 
   private static EtcdProcess etcd;
-  private static EmbeddedCluster cluster;
-  private static ManagedChannel ours;
+  private static NamespaceCluster cluster;
+  private static Map<String, Channel> namespaces;
 
   @BeforeAll
   static void start() throws Exception {
     Optional<Path> program = EtcdProcess.installed();
     assumeTrue(program.isPresent(), "no etcd here: install the package etcd-server to compare");
     etcd = EtcdProcess.start(program.get(), directory, FreePorts.take(2));
-    cluster = EmbeddedCluster.builder().start();
-    String address = cluster.storeAddress(1);
-    if (Boolean.getBoolean("namespace")) {
-      int port = FreePorts.take(1).get(0);
-      cluster
-          .client()
-          .namespaces()
-          .create("shop", NamespaceSettings.newBuilder().setPort(port).build())
-          .join();
-      address = "127.0.0.1:" + port;
-    }
-    ours = NettyChannelBuilder.forTarget(address).usePlaintext().build();
-    NamespaceCluster.awaitServing(ours);
+    cluster = new NamespaceCluster(3);
+    int port = FreePorts.take(1).get(0);
+    cluster.create("port", NamespaceSettings.newBuilder().setPort(port));
+    cluster.create("login", NamespaceSettings.newBuilder());
+    Channel shared = cluster.channel(cluster.processes.storeAddress(1));
+    namespaces = Map.of(
+        "default", NamespaceCluster.with(cluster.login("root"), shared),
+        "port", cluster.port(port),
+        "login", NamespaceCluster.with(cluster.login("login/root"), shared));
   }
 
   @AfterAll
   static void stop() {
-    if (ours != null) {
-      ours.shutdownNow();
+    if (cluster != null) {
       cluster.close();
     }
     if (etcd != null) {
@@ -95,8 +92,12 @@ class EtcdDifferenceIT {
     }
   }
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("seeds", 4));
+  /** The neighbours of a namespace keep the keys and leases of the same seed or of the one before. */
+  static Stream<Arguments> seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("seeds", 2))
+        .boxed()
+        .flatMap(
+            seed -> Stream.of("default", "port", "login").map(name -> Arguments.of(seed, name)));
   }
 
   /**
@@ -241,12 +242,13 @@ class EtcdDifferenceIT {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void bothRespondAlike(long seed) throws Exception {
+  void bothRespondAlike(long seed, String namespace) throws Exception {
+    Channel ours = Objects.requireNonNull(namespaces.get(namespace));
     clean(etcd.channel());
     clean(ours);
     EtcdSequence sequence = new EtcdSequence(seed);
     Writes writes = new Writes();
-    put("first", writes);
+    put(ours, "first", writes);
     Watching theirWatch = watch(etcd.channel(), writes.theirs.get(0));
     Watching ourWatch = watch(ours, writes.ours.get(0));
     for (int step = 0; step < STEPS; step++) {
@@ -254,7 +256,7 @@ class EtcdDifferenceIT {
       if (drawn.of(number -> 1) instanceof CompactionRequest) {
         // Wait for the events first: both servers cancel a watch that has not yet received
         // compacted events.
-        put("mark", writes);
+        put(ours, "mark", writes);
         theirWatch.upTo(writes.theirs.get(writes.count() - 1));
         ourWatch.upTo(writes.ours.get(writes.count() - 1));
       }
@@ -270,7 +272,7 @@ class EtcdDifferenceIT {
       }
       same(where, their, our, writes);
     }
-    put("last", writes);
+    put(ours, "last", writes);
     List<Event> theirs = theirWatch.upTo(writes.theirs.get(writes.count() - 1));
     List<Event> oursToo = ourWatch.upTo(writes.ours.get(writes.count() - 1));
     assertThat(oursToo).as("events of seed %s", seed).hasSameSizeAs(theirs);
@@ -281,7 +283,7 @@ class EtcdDifferenceIT {
     ourWatch.requests.onCompleted();
   }
 
-  private void put(String key, Writes writes) {
+  private void put(Channel ours, String key, Writes writes) {
     PutRequest put =
         PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     writes.add(revision(call(etcd.channel(), put)), revision(call(ours, put)));

@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -57,6 +58,19 @@ class EtcdWatchStreamSimulation {
   @Seeds(200)
   void manyWatches(long seed) {
     new Run(seed, 5).play();
+  }
+
+  @Test
+  void aWatchAboveTheLimitOfItsNamespaceIsRefused() {
+    Run run = new Run(1, 2);
+    run.write();
+    for (int i = 0; i < 3; i++) {
+      run.create();
+      run.runNext(run.oracle);
+    }
+
+    assertThat(run.watches).extracting(watch -> watch.created).containsExactly(true, true, false);
+    assertThat(run.refusals).singleElement().asString().contains("too many watches");
   }
 
   /** What the client knows of one watch. */
@@ -85,6 +99,8 @@ class EtcdWatchStreamSimulation {
     private final Deque<Runnable> oracle = new ArrayDeque<>();
     private final Deque<Runnable> disk = new ArrayDeque<>();
     private final Deque<Runnable> timers = new ArrayDeque<>();
+    private final List<String> refusals = new ArrayList<>();
+    private final Semaphore freeWatches;
     private final EtcdWatchStream stream;
     private WatchResponse.@Nullable Builder fragments;
     private Runnable onReady = () -> {};
@@ -98,11 +114,12 @@ class EtcdWatchStreamSimulation {
     Run(long seed, int count) {
       this.random = new Random(seed);
       this.count = count;
+      this.freeWatches = new Semaphore(count);
       this.stream = new EtcdWatchStream(
           this,
           range -> CompletableFuture.completedFuture(Optional.empty()),
           memory,
-          new Semaphore(Integer.MAX_VALUE),
+          freeWatches,
           this);
     }
 
@@ -133,7 +150,9 @@ class EtcdWatchStreamSimulation {
                 .map(event -> event.revision() + " " + event.key().toUtf8())
                 .toList());
       }
+      assertThat(refusals).isEmpty();
       onCancel.run();
+      assertThat(freeWatches.availablePermits()).isEqualTo(count);
       disk.forEach(Runnable::run);
       taken.forEach(pool -> pool.release(pool.limit()));
       assertThat(List.of(
@@ -255,7 +274,10 @@ class EtcdWatchStreamSimulation {
     }
 
     private void receive(WatchResponse response, long header) {
-      assertThat(response.getCanceled()).isFalse();
+      if (response.getCanceled()) {
+        refusals.add(response.getCancelReason());
+        return;
+      }
       assertThat(header).isBetween(1L, revision);
       if (response.getWatchId() == -1) {
         assertThat(header).as("ProgressNeverGoesBack").isGreaterThanOrEqualTo(newestSeen);
