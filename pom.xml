@@ -285,7 +285,6 @@
             <includes>
               <include>**/*Test.java</include>
               <include>**/*Script.java</include>
-              <include>**/*Properties.java</include>
             </includes>
           </configuration>
         </plugin>
@@ -295,6 +294,7 @@
             <includes>
               <include>**/*IT.java</include>
               <include>**/*Simulation.java</include>
+              <include>**/*Properties.java</include>
             </includes>
             <forkCount>${cluster.test.forks}</forkCount>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>

@@ -218,18 +218,15 @@ class CopyCommandsIT {
   void checkpointDoesNotPassDataBufferedInAPipe() throws Exception {
     cluster.client().put(Bytes.utf8("small"), Bytes.EMPTY).join();
     Path checkpoint = directory.resolve("checkpoint");
-    Process feed = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            Quorate.class.getName(),
-            "changes",
-            "small",
-            "--checkpoint-file",
-            checkpoint.toString(),
-            "--pd",
-            cluster.pdAddresses())
+    Process feed = new ProcessBuilder(ChildJvm.withTools(
+            List.of(),
+            List.of(
+                "changes",
+                "small",
+                "--checkpoint-file",
+                checkpoint.toString(),
+                "--pd",
+                cluster.pdAddresses())))
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
     try {

@@ -63,14 +63,9 @@ class S3IT {
 
   /** Starts the archive as a process of its own. */
   private Process archive(EmbeddedCluster cluster) throws Exception {
-    List<String> line = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-cp",
-        System.getProperty("java.class.path")));
-    line.addAll(S3Server.jvmOptions(directory));
-    line.add(Quorate.class.getName());
-    line.addAll(List.of(withEndpoint("archive", ARCHIVE, "--pd=" + cluster.pdAddresses())));
+    List<String> line = ChildJvm.withTools(
+        S3Server.jvmOptions(directory),
+        List.of(withEndpoint("archive", ARCHIVE, "--pd=" + cluster.pdAddresses())));
     return new ProcessBuilder(line).inheritIO().start();
   }
 

@@ -3,6 +3,7 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
@@ -81,17 +82,7 @@ class BadInputIT {
 
   /** Runs the command in a separate process, so that its log lines are checked too. */
   private static Ended process(List<String> arguments) throws IOException, InterruptedException {
-    List<String> line = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-XX:+UseSerialGC",
-        "-Xmx128m"));
-    if (Runtime.version().feature() >= 24) {
-      line.addAll(
-          List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-    }
-    line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.quorate.cli.Quorate"));
-    line.addAll(arguments);
+    List<String> line = ChildJvm.command(List.of("-Xmx128m"), arguments);
     Process process = new ProcessBuilder(line).start();
     CompletableFuture<String> err =
         CompletableFuture.supplyAsync(() -> text(process.getErrorStream()));

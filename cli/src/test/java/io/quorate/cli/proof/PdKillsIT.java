@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -62,8 +63,12 @@ class PdKillsIT {
 
     kill(1);
     Process withoutDisk = start(1, "unmounted");
-    assertThat(withoutDisk.onExit()).succeedsWithin(TIMEOUT);
-    assertThat(Files.readString(directory.resolve("unmounted.log")))
+    Path log = directory.resolve("unmounted.log");
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(withoutDisk.isAlive()).as("%s", Files.readString(log)).isFalse());
+    assertThat(Files.readString(log))
         .contains("has voted before")
         .doesNotContain("cluster created");
     start(1);
@@ -92,12 +97,6 @@ class PdKillsIT {
   /** The first member keeps the options with which it created the cluster. */
   private Process start(int member, String data) throws IOException {
     List<String> line = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-Xmx128m",
-        "-cp",
-        System.getProperty("java.class.path"),
-        Quorate.class.getName(),
         "pd",
         "run",
         "--id=" + member,
@@ -109,7 +108,7 @@ class PdKillsIT {
           .map(id -> id + "@" + address(id))
           .collect(Collectors.joining(",", "--peers=", "")));
     }
-    Process process = new ProcessBuilder(line)
+    Process process = new ProcessBuilder(ChildJvm.command(List.of("-Xmx128m"), line))
         .redirectErrorStream(true)
         .redirectOutput(
             ProcessBuilder.Redirect.appendTo(directory.resolve(data + ".log").toFile()))

@@ -13,6 +13,7 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
@@ -167,20 +168,10 @@ class TlsIT {
             + "cipher-suites=" + SUITE + "\n"
             + "client-crl-file=" + revocations + "\n"
             + "client-cert-auth=true\n");
-    List<String> line = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-XX:+UseSerialGC",
-        "-Xmx192m"));
-    if (Runtime.version().feature() >= 24) {
-      line.addAll(
-          List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-    }
-    line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.quorate.cli.Quorate"));
-    line.addAll(List.of(arguments));
+    List<String> line = new ArrayList<>(List.of(arguments));
     line.addAll(
         List.of("--data-dir", directory.resolve(name).toString(), "--config", config.toString()));
-    processes.add(new ProcessBuilder(line)
+    processes.add(new ProcessBuilder(ChildJvm.command(List.of("-Xmx192m"), line))
         .redirectErrorStream(true)
         .redirectOutput(directory.resolve(name + ".log").toFile())
         .start());
