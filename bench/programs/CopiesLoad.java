@@ -53,11 +53,11 @@ public final class CopiesLoad {
   }
 
   public static void main(String[] arguments) throws InterruptedException {
-    Duration patience = Duration.ofSeconds(10);
+    Duration timeout = Duration.ofSeconds(10);
     try (QuorateClient source =
-            QuorateClient.open(ClientConfig.of(arguments[1]).withTimeouts(patience, patience.dividedBy(4)));
+            QuorateClient.open(ClientConfig.of(arguments[1]).withTimeouts(timeout, timeout.dividedBy(4)));
         QuorateClient target =
-            QuorateClient.open(ClientConfig.of(arguments[2]).withTimeouts(patience, patience.dividedBy(4)))) {
+            QuorateClient.open(ClientConfig.of(arguments[2]).withTimeouts(timeout, timeout.dividedBy(4)))) {
       CopiesLoad load = new CopiesLoad(source, target);
       boolean equal = arguments[0].equals("run")
           ? load.run(Path.of(arguments[3]), Long.parseLong(arguments[4]))

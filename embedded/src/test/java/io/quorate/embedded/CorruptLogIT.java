@@ -54,8 +54,7 @@ class CorruptLogIT {
       // An empty replica would receive a snapshot, for which the leader reads no log entry.
       await()
           .until(() -> IntStream.rangeClosed(1, 3)
-              .allMatch(number ->
-                  cluster.store(number).orElseThrow().engine().region(region).isPresent()));
+              .allMatch(number -> Engines.of(cluster, number).region(region).isPresent()));
       Peer leader = leader(cluster);
       int leading = number(cluster, leader);
       int away = leading % 3 + 1;
@@ -64,7 +63,7 @@ class CorruptLogIT {
         cluster.client().blocking().put(Bytes.utf8("key"), Bytes.utf8("value-" + i + "-"));
       }
       assertThat(leader(cluster)).isEqualTo(leader);
-      corrupt(cluster.store(leading).orElseThrow().engine().database(), "value-30-");
+      corrupt(Engines.of(cluster, leading).database(), "value-30-");
 
       // The restarted store requests all entries that it has missed.
       cluster.startStore(away);

@@ -15,7 +15,6 @@ import io.quorate.placement.schedule.ScheduleConfig;
 import io.quorate.placement.schedule.Setting;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.storage.format.Head;
-import io.quorate.store.StoreNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +70,7 @@ class CorruptReplicaIT {
       int number = number(cluster, bad.store());
       await().until(() -> versionsInPlace(cluster, number) == KEYS);
       admin.pauseScheduler(REPAIR, Duration.ZERO).join();
-      tamper(cluster.store(number).orElseThrow().engine().database());
+      tamper(Engines.of(cluster, number).database());
       admin.check(List.of(), 0).join();
       await().until(() -> isCorrupt(cluster, number));
 
@@ -109,12 +108,12 @@ class CorruptReplicaIT {
   }
 
   private static boolean isCorrupt(EmbeddedCluster cluster, int number) {
-    return cluster.store(number).map(StoreNode::engine).stream()
+    return cluster.store(number).map(Engines::of).stream()
         .anyMatch(engine -> !engine.damaged().isEmpty());
   }
 
   private static int versionsInPlace(EmbeddedCluster cluster, int number) {
-    RaftDatabase database = cluster.store(number).orElseThrow().engine().database();
+    RaftDatabase database = Engines.of(cluster, number).database();
     if (!database.hasFamily("heads")) {
       return 0;
     }

@@ -36,7 +36,7 @@ final class Disturbance {
     return IntStream.rangeClosed(1, 3)
         .mapToObj(cluster::store)
         .flatMap(Optional::stream)
-        .flatMap(store -> store.engine().led().stream())
+        .flatMap(store -> Engines.of(store).led().stream())
         .toList();
   }
 

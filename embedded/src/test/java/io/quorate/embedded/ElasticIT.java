@@ -175,9 +175,8 @@ class ElasticIT {
   /** Waits until the numbers of leaders per store differ by less than three, which is PD's default tolerance. */
   private static void awaitLeadersSpread(EmbeddedCluster cluster, List<Integer> stores) {
     patiently().untilAsserted(() -> {
-      List<Integer> leaders = stores.stream()
-          .map(store -> cluster.store(store).orElseThrow().engine().led().size())
-          .toList();
+      List<Integer> leaders =
+          stores.stream().map(store -> Engines.of(cluster, store).led().size()).toList();
       int most = leaders.stream().mapToInt(each -> each).max().orElseThrow();
       int fewest = leaders.stream().mapToInt(each -> each).min().orElseThrow();
       assertThat(fewest).as("leaders %s", leaders).isPositive();
@@ -217,7 +216,7 @@ class ElasticIT {
         assertThat(region.region().peerOn(new StoreId(store))).isEmpty();
         assertThat(region.region().peers()).hasSize(3);
       });
-      assertThat(cluster.store((int) store).orElseThrow().engine().regions()).isEmpty();
+      assertThat(Engines.of(cluster, (int) store).regions()).isEmpty();
       assertThat(cluster.client().placement().listStores().join())
           .filteredOn(each -> each.getStore().getStoreId() == store)
           .allSatisfy(each -> assertThat(each.getStore().getState()).isEqualTo(StoreState.RETIRED));
@@ -228,7 +227,7 @@ class ElasticIT {
     return IntStream.rangeClosed(1, 4)
         .mapToObj(cluster::store)
         .flatMap(Optional::stream)
-        .map(store -> store.engine())
+        .map(Engines::of)
         .toList();
   }
 
@@ -284,7 +283,7 @@ class ElasticIT {
     for (Peer peer : peers) {
       RegionHost replica = cluster
           .store((int) peer.store().value())
-          .flatMap(store -> store.engine().region(region.region().id()))
+          .flatMap(store -> Engines.of(store).region(region.region().id()))
           .orElseThrow(() -> new AssertionError(peer + " is not there"));
       Awaitility.await()
           // Use a short timeout: after a leader change the check must be requested again.

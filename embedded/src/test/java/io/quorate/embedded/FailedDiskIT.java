@@ -53,7 +53,7 @@ class FailedDiskIT {
               .setCreateRequest(WatchCreateRequest.getDefaultInstance())
               .build());
       assertThat(watch.next().getCreated()).isTrue();
-      fail(failed.engine().database());
+      fail(Engines.of(failed).database());
       assertThat(failed.failure()).isCompleted();
 
       CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> cluster.stopStore(leading));

@@ -62,7 +62,7 @@ class GoldenClusterIT {
       // The conversion to the newest format has begun, and a crash interrupts or follows it.
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() -> cluster.store(1).orElseThrow().engine().database().hasFamily("sizes"));
+          .until(() -> Engines.of(cluster, 1).database().hasFamily("sizes"));
       cluster.killStore(1);
       cluster.startStore(1);
       assertThat(revisions.stream().flatMap(revision -> lines(client, revision)))

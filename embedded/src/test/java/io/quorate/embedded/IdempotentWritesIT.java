@@ -167,7 +167,7 @@ class IdempotentWritesIT {
     return IntStream.rangeClosed(1, 3)
         .boxed()
         .filter(store -> cluster.store(store).stream()
-            .flatMap(node -> node.engine().led().stream())
+            .flatMap(node -> Engines.of(node).led().stream())
             .anyMatch(region -> region.descriptor().range().contains(SHARED)))
         .findFirst();
   }

@@ -48,7 +48,7 @@ class LeaderTransferIT {
   private static Optional<RegionHost> leader(EmbeddedCluster cluster) {
     return IntStream.rangeClosed(1, 3)
         .mapToObj(store -> cluster.store(store).orElseThrow())
-        .flatMap(store -> store.engine().led().stream())
+        .flatMap(store -> Engines.of(store).led().stream())
         .findFirst();
   }
 }

@@ -344,7 +344,7 @@ class LeaseIT {
 
   private Optional<RegionHost> led(int store, long lease) {
     return cluster.store(store).stream()
-        .flatMap(node -> node.engine().led().stream())
+        .flatMap(node -> Engines.of(node).led().stream())
         .filter(region -> region.descriptor().range().contains(LeaseRecord.key(lease)))
         .findFirst();
   }

@@ -25,7 +25,7 @@ class LostDatabaseIT {
         .dataDir(directory.resolve("cluster"))
         .start()) {
       cluster.client().blocking().put(KEY, Bytes.utf8("value"));
-      Path database = cluster.store(1).orElseThrow().engine().database().directory();
+      Path database = Engines.of(cluster, 1).database().directory();
       cluster.stopStore(1);
       Path away = Files.move(database, directory.resolve("away"));
 

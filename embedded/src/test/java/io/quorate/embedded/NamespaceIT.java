@@ -315,6 +315,16 @@ class NamespaceIT {
   }
 
   @Test
+  void leasesWithoutKeysFillAQuota() throws Exception {
+    BlockingClient full =
+        cluster.create("leases", settings().setQuotaBytes(1_000)).blocking();
+
+    eventually()
+        .untilAsserted(() -> assertThatThrownBy(() -> full.leases().grant(3600))
+            .hasMessageContaining("database space exceeded"));
+  }
+
+  @Test
   void requestsAboveTheRateWaitAndHistoryEndsWithTheRetention() throws Exception {
     QuorateClient slow = cluster.create("slow", settings().setRate(10).setRetentionMs(1));
     Channel etcd = NamespaceCluster.with(
@@ -365,8 +375,7 @@ class NamespaceIT {
       shop.blocking().putAll(Map.of(A, A, Z, Z));
       assertThat(IntStream.rangeClosed(1, 3)
               .boxed()
-              .flatMap(store ->
-                  cluster.processes.store(store).orElseThrow().engine().regions().stream()))
+              .flatMap(store -> Engines.of(cluster.processes, store).regions().stream()))
           .filteredOn(region -> NamespaceKeys.of(region.descriptor().range()) == id)
           .hasSize(3)
           .allMatch(

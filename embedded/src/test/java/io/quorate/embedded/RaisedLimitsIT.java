@@ -311,7 +311,7 @@ class RaisedLimitsIT {
       long revision = near.blocking().get(key).orElseThrow().modRevision();
       await()
           .atMost(TIMEOUT)
-          .until(() -> of.store(store).orElseThrow().engine().regions().stream()
+          .until(() -> Engines.of(of, store).regions().stream()
               .anyMatch(region -> region.lastRevision() >= revision));
       assertThat(near.blocking()
               .range(KeyRange.single(key), RangeOptions.DEFAULT.at(revision).withStale())

@@ -74,6 +74,6 @@ class SilentSnapshotIT {
 
   /** Whether the new store has a replica, which then fetches its snapshot. */
   private static boolean isHeld(EmbeddedCluster cluster) {
-    return !cluster.store((int) NEW_STORE).orElseThrow().engine().held().isEmpty();
+    return !Engines.of(cluster, (int) NEW_STORE).held().isEmpty();
   }
 }

@@ -105,7 +105,7 @@ class SplitIT {
 
   private static List<StoreEngine> engines(EmbeddedCluster cluster) {
     return IntStream.rangeClosed(1, 3)
-        .mapToObj(store -> cluster.store(store).orElseThrow().engine())
+        .mapToObj(store -> Engines.of(cluster, store))
         .toList();
   }
 

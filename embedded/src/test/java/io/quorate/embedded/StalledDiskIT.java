@@ -23,7 +23,7 @@ class StalledDiskIT {
       int number = await().atMost(TIMEOUT).until(() -> leader(cluster), leader -> leader > 0);
       StoreNode stalled = cluster.store(number).orElseThrow();
 
-      StalledWrites hang = new StalledWrites(stalled.engine().database());
+      StalledWrites hang = new StalledWrites(Engines.of(stalled).database());
       try (hang) {
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> put(cluster, "during"));
 

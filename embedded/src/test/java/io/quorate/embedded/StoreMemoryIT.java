@@ -20,7 +20,7 @@ class StoreMemoryIT {
         .stores(1)
         .configureStores(config -> config.withDatabase(database))
         .start()) {
-      assertThat(cluster.store(1).orElseThrow().engine().database().properties())
+      assertThat(Engines.of(cluster, 1).database().properties())
           .containsEntry("rocksdb.block-cache-capacity", cache * MB);
     }
   }

@@ -23,8 +23,6 @@ import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.engine.EngineParts;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.engine.StoreEngineConfig;
-import io.quorate.region.serve.ApplyHook;
-import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.SplitLoop;
 import io.quorate.store.health.IsolationLoop;
@@ -228,9 +226,7 @@ public final class StoreNode implements AutoCloseable {
     EngineParts engineParts = new EngineParts(
         database -> raftHost(database, channels, addresses, metrics),
         highestRevision -> new PlacementOracle(placement, highestRevision),
-        PermissionHook.ALLOW_ALL,
         listener,
-        ApplyHook.NONE,
         metrics,
         space.gate());
     return StoreEngine.open(
@@ -377,7 +373,17 @@ public final class StoreNode implements AutoCloseable {
     return config.addresses().announcedPeer(ports.peers().port()).toString();
   }
 
-  /** Returns the regions of the store, for tests and for other code in the same process. */
+  /** Describes in one line what the store still waits for after its start; empty if it is ready. */
+  public String pendingStartup() {
+    return engine.raft().pendingStartup();
+  }
+
+  /**
+   * Returns the regions of the store.
+   *
+   * @deprecated exposes internal types; use a client, {@link #ledRegions} or {@link #pendingStartup}
+   */
+  @Deprecated
   public StoreEngine engine() {
     return engine;
   }

@@ -83,8 +83,8 @@ public final class RehearsalCommand implements Callable<Integer> {
 
   private static int leaderStore(EmbeddedCluster cluster) {
     return IntStream.rangeClosed(1, 3)
-        .filter(store ->
-            cluster.store(store).filter(node -> !node.engine().led().isEmpty()).isPresent())
+        .filter(
+            store -> cluster.store(store).filter(node -> node.ledRegions() > 0).isPresent())
         .findFirst()
         .orElse(1);
   }

@@ -208,7 +208,7 @@ public final class ServerNode implements AutoCloseable {
   /** Describes what has not caught up since the start; empty if another server may be stopped now. */
   public String pendingStartup() {
     return either(
-        store.engine().raft().pendingStartup(),
+        store.pendingStartup(),
         node -> directory.identity().placement() == Placement.CANDIDATE || node.isJoining()
             ? "the placement driver does not vote yet"
             : node.pendingStartup());

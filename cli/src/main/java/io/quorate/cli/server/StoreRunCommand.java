@@ -92,7 +92,7 @@ public final class StoreRunCommand implements Callable<Integer> {
                     StoreNode::failure,
                     StoreNode::trouble,
                     StoreNode::diskStall,
-                    node -> node.engine().raft().pendingStartup()),
+                    StoreNode::pendingStartup),
             running -> "store " + running.node().identity().store() + " serves clients on "
                 + running.node().clientAddress() + ", stores on "
                 + running.node().peerAddress()

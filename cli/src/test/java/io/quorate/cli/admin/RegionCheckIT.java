@@ -55,7 +55,7 @@ class RegionCheckIT {
 
   @Test
   void replicaWithACorruptFileFailsTheCheckAndStopsItsStore() throws Exception {
-    RaftDatabase database = followerStore().engine().database();
+    RaftDatabase database = followerDatabase();
     database.flush();
     LiveFileMetaData table = database.db().getLiveFilesMetaData().stream()
         .filter(
@@ -79,7 +79,7 @@ class RegionCheckIT {
 
   @Test
   void replicaThatDiffersFailsTheCheck() throws Exception {
-    RaftDatabase database = followerStore().engine().database();
+    RaftDatabase database = followerDatabase();
     try (RocksIterator version = database.db().newIterator(database.family("data"))) {
       version.seekToFirst();
       database.db().delete(database.family("data"), version.key());
@@ -93,7 +93,7 @@ class RegionCheckIT {
 
   @Test
   void replicaWithAWrongIndexFailsTheCheck() throws Exception {
-    RaftDatabase database = followerStore().engine().database();
+    RaftDatabase database = followerDatabase();
     await().atMost(TIMEOUT).until(() -> database.hasFamily("heads"));
     cluster.client().blocking().put(Bytes.utf8("key-0"), Bytes.wrap(new byte[VALUE_BYTES]));
     assertThat(check().exitCode()).isZero();
@@ -136,5 +136,10 @@ class RegionCheckIT {
         "--timeout=" + timeout.toSeconds() + "s",
         "--pd=" + cluster.pdAddresses());
     return new Ended(exitCode, out.toString());
+  }
+
+  @SuppressWarnings("deprecation")
+  private RaftDatabase followerDatabase() {
+    return followerStore().engine().database();
   }
 }

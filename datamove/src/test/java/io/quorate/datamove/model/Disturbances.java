@@ -150,8 +150,7 @@ final class Disturbances {
     if (how == Coverage.Path.STORE_CRASH) {
       // A failed database refuses all further writes, and closes without a sync.
       run.cluster()
-          .store(store)
-          .engine()
+          .engine(store)
           .database()
           .reportFailure(new RocksDBException("Input/output error"));
     }
@@ -180,7 +179,7 @@ final class Disturbances {
     try {
       ImmutableFiles.set(files);
       awaitRequests();
-      run.cluster().store(store).engine().database().flush();
+      run.cluster().engine(store).database().flush();
     } catch (DiskFailedException e) {
       run.coverage().reached(Coverage.Path.STOP_BY_FAILED_WRITE);
     } finally {
@@ -204,7 +203,7 @@ final class Disturbances {
     Files.createFile(database);
     try {
       awaitRequests();
-      run.cluster().store(store).engine().database().flush();
+      run.cluster().engine(store).database().flush();
     } catch (DiskFailedException e) {
       run.coverage().reached(Coverage.Path.STOP_BY_MISSING_DIRECTORY);
     } finally {
@@ -220,7 +219,7 @@ final class Disturbances {
     run.cluster().assertHealthy(store);
     String family = List.of("heads", "heads", "data", "changes", "lease").get(random.nextInt(5));
     run.history().note("corrupt files of " + family + " on store " + store);
-    run.cluster().store(store).engine().database().flush();
+    run.cluster().engine(store).database().flush();
     processes.killStore(store);
     List<Path> files = filesOf(store, family);
     flipFirstBlocks(files);

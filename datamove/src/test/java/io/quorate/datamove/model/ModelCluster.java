@@ -18,6 +18,7 @@ import io.quorate.model.RequestLimits;
 import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
 import io.quorate.proto.NamespaceSettings;
+import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
@@ -198,7 +199,7 @@ final class ModelCluster implements AutoCloseable {
     assertThat(store(store).failure().getNow(""))
         .as("failure of store %d", store)
         .isEmpty();
-    assertThat(store(store).engine().failures())
+    assertThat(engine(store).failures())
         .as("stopped replicas of store %d", store)
         .isEmpty();
   }
@@ -208,5 +209,10 @@ final class ModelCluster implements AutoCloseable {
     channels.values().forEach(ManagedChannel::shutdownNow);
     nearClients.values().forEach(QuorateClient::close);
     processes.close();
+  }
+
+  @SuppressWarnings("deprecation")
+  StoreEngine engine(int store) {
+    return store(store).engine();
   }
 }

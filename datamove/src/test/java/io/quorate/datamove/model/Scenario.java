@@ -251,7 +251,7 @@ final class Scenario {
   private void collectGarbage(long end) {
     compact(end);
     for (int store = 1; store <= ModelCluster.STORES; store++) {
-      GcLoop gc = run.cluster().store(store).engine().history();
+      GcLoop gc = run.cluster().engine(store).history();
       Run.eventually("garbage collection on store " + store)
           .until(() -> (neighbours.isPresent()
                   ? gc.settledTargets().getOrDefault(1, 0L)

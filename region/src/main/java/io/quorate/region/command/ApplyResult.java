@@ -50,7 +50,7 @@ public record ApplyResult(
   }
 
   /** Returns the same result with the write's idempotency key on every mutation. */
-  ApplyResult named(IdempotencyKey idempotencyKey) {
+  ApplyResult withIdempotencyKey(IdempotencyKey idempotencyKey) {
     if (mutations.isEmpty()) {
       return this;
     }

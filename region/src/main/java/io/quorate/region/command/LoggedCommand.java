@@ -34,7 +34,8 @@ public record LoggedCommand(
     if (!idempotencyKey.isPresent()) {
       return unlessLocked(view, index);
     }
-    return dedupe(view, index).orElseGet(() -> unlessLocked(view, index).named(idempotencyKey));
+    return dedupe(view, index)
+        .orElseGet(() -> unlessLocked(view, index).withIdempotencyKey(idempotencyKey));
   }
 
   private ApplyResult unlessLocked(RegionView view, long index) {

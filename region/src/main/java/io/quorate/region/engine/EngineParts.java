@@ -23,6 +23,7 @@ import java.util.function.LongFunction;
  * @param metrics registry for the engine's metrics
  * @param space determines which regions refuse writes because disk space ran out
  */
+@SuppressWarnings("deprecation") // Released hooks keep working.
 public record EngineParts(
     Function<RaftDatabase, RaftHost> raft,
     LongFunction<Oracle> oracle,
@@ -31,6 +32,16 @@ public record EngineParts(
     ApplyHook applyHook,
     MeterRegistry metrics,
     SpaceGate space) {
+  /** Creates the dependencies without hooks. */
+  public EngineParts(
+      Function<RaftDatabase, RaftHost> raft,
+      LongFunction<Oracle> oracle,
+      RegionListener listener,
+      MeterRegistry metrics,
+      SpaceGate space) {
+    this(raft, oracle, PermissionHook.ALLOW_ALL, listener, ApplyHook.NONE, metrics, space);
+  }
+
   /** Creates the dependencies of a store without disk space monitoring. */
   public EngineParts(
       Function<RaftDatabase, RaftHost> raft,

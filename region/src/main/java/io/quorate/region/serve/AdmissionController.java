@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Admits or rejects requests, and passes each on to the write, read, lease or transaction path. Runs on the region's mailbox. */
+@SuppressWarnings("deprecation") // Released hooks keep working.
 final class AdmissionController {
   /** Number of waiting reads and writes from which background work gets less time. */
   private static final int LONG_QUEUE = 64;

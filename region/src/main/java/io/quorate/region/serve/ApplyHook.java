@@ -7,7 +7,10 @@ import java.util.List;
 /**
  * Receives every write after it was applied and became readable, in log order. Called on the apply thread: must return
  * quickly.
+ *
+ * @deprecated stores install no hook; use a watch or a change feed
  */
+@Deprecated
 @FunctionalInterface
 public interface ApplyHook {
   ApplyHook NONE = (region, index, mutations) -> {};

@@ -4,7 +4,12 @@ import io.quorate.region.command.Refusal;
 import io.quorate.region.serve.call.RegionRequest;
 import java.util.Optional;
 
-/** Checks the permissions of a request at admission. Called on the region's mailbox: must return quickly. */
+/**
+ * Checks the permissions of a request at admission. Called on the region's mailbox: must return quickly.
+ *
+ * @deprecated stores install no hook; they check users and roles before a request reaches its region
+ */
+@Deprecated
 @FunctionalInterface
 public interface PermissionHook {
   PermissionHook ALLOW_ALL = request -> Optional.empty();

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Applies the committed entries of one region. Each entry sees the effects of earlier ones. A batch is one write to
  * storage, followed by its watch events. Runs on the log's apply thread; the counters are thread-safe.
  */
+@SuppressWarnings("deprecation") // Released hooks keep working.
 public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
   /** Weight of the tombstones that a batch lists on the heap: about 28,000 keys of 32 bytes. */
   private static final long DELETION_BUDGET = 8 << 20;

@@ -32,6 +32,7 @@ import java.util.function.LongSupplier;
  * @param background limits background work while clients are active
  * @param active the replicas that timers must visit
  */
+@SuppressWarnings("deprecation") // Released hooks keep working.
 public record StoreServices(
     RegionHostConfig config,
     MoveLimits moves,

@@ -36,16 +36,16 @@ public final class LeaseMessages {
       case LEASE_GRANT ->
         grant(request.getLeaseGrant().getId(), request.getLeaseGrant().getTtl());
       case LEASE_REVOKE ->
-        named(
+        ofLease(
             request.getLeaseRevoke().getId(),
             new LeaseOwnerCommand.Revoke(request.getLeaseRevoke().getId(), 0, 0));
       case LEASE_REGISTER ->
-        named(
+        ofLease(
             request.getLeaseRegister().getId(),
             new LeaseOwnerCommand.Register(
                 request.getLeaseRegister().getId(),
                 Wire.range(request.getLeaseRegister().getRange())));
-      case LEASE_STRIP -> named(request.getLeaseStrip().getId(), strip(request.getLeaseStrip()));
+      case LEASE_STRIP -> ofLease(request.getLeaseStrip().getId(), strip(request.getLeaseStrip()));
       case LEASE_KEEP_ALIVE -> keepAlive(request.getLeaseKeepAlive());
       case LEASE_TIME_TO_LIVE ->
         new Parsed.Leases(
@@ -75,7 +75,7 @@ public final class LeaseMessages {
         : new LeaseKeyCommand.DeleteKeys(at, request.getId(), request.getGrantRevision());
   }
 
-  private static Parsed named(long id, io.quorate.region.command.Command command) {
+  private static Parsed ofLease(long id, io.quorate.region.command.Command command) {
     return id == 0 ? new Parsed.Refused(Refusal.LEASE_NOT_FOUND) : new Parsed.Write(command);
   }
 

@@ -12,11 +12,10 @@ import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.raft.host.RaftConfig;
 import io.quorate.raft.host.RaftHost;
-import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.CountingOracle;
-import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionListener;
+import io.quorate.region.serve.SpaceGate;
 import io.quorate.region.serve.call.RegionRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,10 +76,9 @@ final class RegionCluster implements AutoCloseable {
                 address -> NettyChannelBuilder.forTarget(address).usePlaintext().build(),
                 new SimpleMeterRegistry()),
             highest -> oracle,
-            PermissionHook.ALLOW_ALL,
             new Silent(),
-            ApplyHook.NONE,
-            new SimpleMeterRegistry()));
+            new SimpleMeterRegistry(),
+            new SpaceGate()));
     try {
       Server server = NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.getOrDefault(id, 0)))

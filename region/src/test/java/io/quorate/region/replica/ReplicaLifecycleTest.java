@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.WriteBatch;
 
 /** Recovery of a replica after a crash or a failure during its creation or removal, on a real database. */
+@SuppressWarnings("deprecation") // The constructors take hooks.
 class ReplicaLifecycleTest {
   static final RegionId REGION = new RegionId(7);
   static final GroupId GROUP = new GroupId(7);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store misses a merge and then receives a snapshot of the merged region. */
+@SuppressWarnings("deprecation") // The constructors take hooks.
 class SnapshotAfterMergeTest {
   private static final RegionId LEFT = new RegionId(7);
   private static final RegionId RIGHT = new RegionId(8);

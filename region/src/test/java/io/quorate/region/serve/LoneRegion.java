@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import org.rocksdb.WriteBatch;
 
 /** One region with this replica as leader. Everything runs on the test's thread, and its log does nothing by itself. */
+@SuppressWarnings("deprecation") // The constructors take hooks.
 final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;
   final RegionHost host;

@@ -40,6 +40,7 @@ import org.rocksdb.WriteBatch;
  * One region with replicas on three stores, with a simulated log and oracle. The data is in real databases, which many
  * runs share; each run has its own keys.
  */
+@SuppressWarnings("deprecation") // The constructors take hooks.
 final class SimRegion {
   private static final AtomicLong LAST_ID = new AtomicLong();
   private static final long TICK_NANOS = 50_000_000;

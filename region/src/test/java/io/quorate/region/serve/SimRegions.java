@@ -68,6 +68,7 @@ import org.rocksdb.WriteBatch;
  * A part of the keyspace on three stores. It starts as one region, which is then split and merged. Logs and oracle are
  * simulated.
  */
+@SuppressWarnings("deprecation") // The constructors take hooks.
 final class SimRegions {
   /** Ids are part of keys, and so of the order in hash tables. They must not depend on the tests that used other databases before. */
   private static final Map<RaftDatabase, AtomicLong> LAST_IDS =

@@ -29,7 +29,7 @@ import org.apache.pulsar.metadata.coordination.impl.CoordinationServiceImpl;
  * leaders.
  */
 public final class PulsarMetadata {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
   private static final Optional<Long> NOT_THERE = Optional.of(-1L);
 
   private PulsarMetadata() {}
@@ -66,7 +66,7 @@ public final class PulsarMetadata {
   }
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static void require(boolean is, String what) {
@@ -103,10 +103,10 @@ public final class PulsarMetadata {
         "children of " + path + ": " + get(one.getChildren(path)));
     get(one.delete(path + "/ns1", Optional.empty()));
     require(!get(one.exists(path + "/ns1")), path + "/ns1 is deleted");
-    Stat first = get(one.put(
-        "/ledgers/id-", bytes(""), NOT_THERE, EnumSet.of(CreateOption.Sequential)));
-    Stat second = get(other.put(
-        "/ledgers/id-", bytes(""), NOT_THERE, EnumSet.of(CreateOption.Sequential)));
+    Stat first =
+        get(one.put("/ledgers/id-", bytes(""), NOT_THERE, EnumSet.of(CreateOption.Sequential)));
+    Stat second =
+        get(other.put("/ledgers/id-", bytes(""), NOT_THERE, EnumSet.of(CreateOption.Sequential)));
     require(!first.getPath().equals(second.getPath()), "sequential paths differ");
   }
 
@@ -145,7 +145,7 @@ public final class PulsarMetadata {
       throws InterruptedException {
     Notification next;
     do {
-      next = heard.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      next = heard.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       require(next != null, wanted + " is heard of");
     } while (!next.equals(wanted));
   }
@@ -187,7 +187,7 @@ public final class PulsarMetadata {
       get(election.asyncClose());
       LeaderElectionState state;
       do {
-        state = states.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        state = states.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         require(state != null, "the second leads once the first has gone");
       } while (state != LeaderElectionState.Leading);
     }
@@ -198,12 +198,13 @@ public final class PulsarMetadata {
   private static void ephemeral(String url, MetadataStoreConfig config, MetadataStoreExtended one)
       throws Exception {
     try (MetadataStoreExtended brief = MetadataStoreExtended.create(url, config)) {
-      get(brief.put("/brokers/brief", bytes("here"), NOT_THERE, EnumSet.of(CreateOption.Ephemeral)));
+      get(brief.put(
+          "/brokers/brief", bytes("here"), NOT_THERE, EnumSet.of(CreateOption.Ephemeral)));
       require(get(one.get("/brokers/brief")).orElseThrow().getStat().isEphemeral(), "ephemeral");
     }
     BlockingQueue<Notification> heard = new LinkedBlockingQueue<>();
     one.registerListener(heard::add);
-    long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (get(one.get("/brokers/brief")).isPresent()) {
       require(System.nanoTime() < giveUp, "the entry goes with the session");
       var unused = heard.poll(200, TimeUnit.MILLISECONDS);
