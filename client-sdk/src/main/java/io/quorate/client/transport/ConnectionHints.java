@@ -8,6 +8,9 @@ final class ConnectionHints {
   /** A TLS alert in the error message of an HTTP/2 client without TLS: record type 21, version 3.x. */
   private static final String ALERT_AS_PLAIN = "1503";
 
+  private static final String REQUIRES_TLS =
+      "the server seems to require TLS: set --cacert, or --cert-file and --key-file on a server";
+
   private ConnectionHints() {}
 
   /** Returns the status of a failed call in one line, with a hint if the cause is known. */
@@ -38,7 +41,13 @@ final class ConnectionHints {
   private static String ofPlain(String reasons) {
     boolean alert = reasons.contains("not settings") && reasons.contains(ALERT_AS_PLAIN);
     if (alert || reasons.contains("network closed for unknown reason")) {
-      return "the server seems to require TLS: set --cacert, or --cert-file and --key-file on a server";
+      return REQUIRES_TLS;
+    }
+    // A server that rejects the first bytes resets the connection if more bytes follow.
+    if (reasons.contains("connection reset")
+        || reasons.contains("broken pipe")
+        || reasons.contains("closedchannelexception")) {
+      return "connection reset; unless it has stopped, " + REQUIRES_TLS;
     }
     return "";
   }
