@@ -94,7 +94,7 @@ class EtcdDifferenceIT {
 
   /** The neighbours of a namespace keep the keys and leases of the same seed or of the one before. */
   static Stream<Arguments> seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("seeds", 2))
+    return LongStream.rangeClosed(1, Long.getLong("seeds", 4))
         .boxed()
         .flatMap(
             seed -> Stream.of("default", "port", "login").map(name -> Arguments.of(seed, name)));
