@@ -86,6 +86,18 @@ public final class SimCluster implements AutoCloseable {
     }
   }
 
+  /** Returns when the server has closed its connections. It may still serve a call after {@link Server#shutdownNow}. */
+  static void stop(Server server) {
+    try {
+      if (!server.shutdownNow().awaitTermination(30, TimeUnit.SECONDS)) {
+        throw new IllegalStateException("the server did not stop");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while the server stopped", e);
+    }
+  }
+
   SimTransactions transactions() {
     return transactions;
   }

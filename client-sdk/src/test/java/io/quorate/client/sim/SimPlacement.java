@@ -277,7 +277,7 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   }
 
   public void stop() {
-    server.shutdownNow();
+    SimCluster.stop(server);
   }
 
   public void restart() {

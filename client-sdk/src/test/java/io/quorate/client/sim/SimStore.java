@@ -116,7 +116,7 @@ public final class SimStore extends StoreServiceGrpc.StoreServiceImplBase implem
   }
 
   public void stop() {
-    server.shutdownNow();
+    SimCluster.stop(server);
   }
 
   public void restart() {

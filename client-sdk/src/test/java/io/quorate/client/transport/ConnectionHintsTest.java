@@ -1,0 +1,27 @@
+package io.quorate.client.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class ConnectionHintsTest {
+  private static String explain(Exception cause, boolean tls) {
+    return ConnectionHints.explain(
+        Status.UNAVAILABLE.withDescription("io exception").withCause(cause), tls);
+  }
+
+  @Test
+  void aResetSuggestsTlsOnlyToAClientWithoutIt() {
+    IOException reset = new IOException("Connection reset by peer");
+    assertThat(explain(reset, false)).contains("--cacert");
+    assertThat(explain(reset, true)).isEqualTo("UNAVAILABLE io exception");
+  }
+
+  @Test
+  void aRefusedConnectionHasNoHint() {
+    assertThat(explain(new IOException("Connection refused"), false))
+        .isEqualTo("UNAVAILABLE io exception");
+  }
+}
