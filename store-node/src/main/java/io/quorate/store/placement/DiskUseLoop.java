@@ -65,7 +65,8 @@ final class DiskUseLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
+    // An interrupt would close the files that a change of the format is opening.
+    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
       LOG.warn("measurement of the database is still running: elapsed_s={}", CLOSE_SECONDS);
     }
   }
