@@ -80,7 +80,8 @@ public final class ClosedLoop {
   /** Starts all clients, for callers that measure intervals themselves. Call it only once. */
   public void start() {
     for (int i = 0; i < clients; i++) {
-      SplittableRandom random = new SplittableRandom(i);
+      // With a fixed seed, each run would repeat the keys that the previous one has cached.
+      SplittableRandom random = new SplittableRandom();
       if (mode == Mode.THREADS) {
         Thread thread = DaemonThreads.unstarted(() -> runWaiting(random), "load-" + i);
         thread.start();

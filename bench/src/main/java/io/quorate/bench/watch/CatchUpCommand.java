@@ -90,7 +90,8 @@ public final class CatchUpCommand implements Callable<Integer> {
       for (int i = 0; i < repeat; i++) {
         watch(client, "watch 1 %", part, first, last);
         watch(client, "watch all", all, first, last);
-        range(client, "range all", all);
+        range(client, "range all", all, RangeOptions.DEFAULT);
+        range(client, "range all, old", all, RangeOptions.DEFAULT.at((first + last) / 2));
       }
     }
     return 0;
@@ -140,9 +141,9 @@ public final class CatchUpCommand implements Callable<Integer> {
     meter.print(phase, events.get());
   }
 
-  private void range(QuorateClient client, String phase, KeyRange range) {
+  private void range(QuorateClient client, String phase, KeyRange range, RangeOptions options) {
     Meter meter = new Meter();
-    long found = client.range(range, RangeOptions.DEFAULT).join().kvs().size();
+    long found = client.range(range, options).join().kvs().size();
     meter.print(phase, found);
   }
 

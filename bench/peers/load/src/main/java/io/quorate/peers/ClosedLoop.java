@@ -101,7 +101,8 @@ final class ClosedLoop {
   }
 
   private void startClients() {
-    SplittableRandom seeds = new SplittableRandom(options.seed);
+    SplittableRandom seeds =
+        options.seed == 0 ? new SplittableRandom() : new SplittableRandom(options.seed);
     for (int i = 0; i < clients; i++) {
       SplittableRandom random = seeds.split();
       if (options.mode == Mode.THREADS) {

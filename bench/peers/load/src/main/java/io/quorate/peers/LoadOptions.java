@@ -82,16 +82,13 @@ public final class LoadOptions {
   @Option(names = "--zipfian", description = "draw keys with YCSB's zipfian distribution")
   boolean zipfian;
 
-  @Option(
-      names = "--pids",
-      split = ",",
-      description = "ids of the server processes to measure")
+  @Option(names = "--pids", split = ",", description = "ids of the server processes to measure")
   List<Long> pids = List.of();
 
   @Option(
       names = "--seed",
-      defaultValue = "1",
-      description = "random seed of the keys (${DEFAULT-VALUE})")
+      defaultValue = "0",
+      description = "random seed of the keys; 0 draws other keys in each run (${DEFAULT-VALUE})")
   long seed;
 
   @Option(
