@@ -76,10 +76,14 @@ class ChangeSinksIT {
   }
 
   private Command changes(String... options) {
+    return changes(cluster, options);
+  }
+
+  private Command changes(EmbeddedCluster source, String... options) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     String[] all = Stream.concat(
-            Stream.of("changes", "--pd", cluster.pdAddresses()), Stream.of(options))
+            Stream.of("changes", "--pd", source.pdAddresses()), Stream.of(options))
         .toArray(String[]::new);
     return new Command(
         processes.submit(
@@ -117,28 +121,20 @@ class ChangeSinksIT {
     };
     Command first = changes(options);
     write(50);
-    mark("1");
+    mark(client, "1");
     List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-    try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-        Map.<String, Object>of(
-            "bootstrap.servers", kafka.address(), "isolation.level", "read_committed"),
-        new ByteArrayDeserializer(),
-        new ByteArrayDeserializer())) {
-      List<TopicPartition> partitions =
-          IntStream.range(0, 3).mapToObj(i -> new TopicPartition("orders", i)).toList();
-      consumer.assign(partitions);
-      consumer.seekToBeginning(partitions);
+    try (KafkaConsumer<byte[], byte[]> consumer = consume("orders")) {
       readUntil(consumer, records, "1", first);
       Command second = changes(options);
       write(50);
       assertThat(first.awaitEnd()).as(first.err.toString()).isEqualTo(4);
       assertThat(first.err.toString()).contains("another process with the same --name");
-      mark("2");
+      mark(client, "2");
       readUntil(consumer, records, "2", second);
       second.exitCode.cancel(true);
       write(50);
       Command third = changes(options);
-      mark("3");
+      mark(client, "3");
       readUntil(consumer, records, "3", third);
       Map<Bytes, KeyValue> expected = new TreeMap<>();
       client
@@ -157,10 +153,47 @@ class ChangeSinksIT {
     }
   }
 
+  @Test
+  void eachNamespaceHasItsOwnTopic() {
+    try (EmbeddedCluster shared = EmbeddedCluster.builder().stores(1).start()) {
+      shared.client().namespaces().create("shop").join();
+      try (QuorateClient shop = shared.client().namespace("shop")) {
+        Map<String, QuorateClient> topics =
+            Map.of("all.default-0", shared.client(), "all.shop-1", shop);
+        topics.forEach((topic, writer) -> mark(writer, topic));
+        Command feeds =
+            changes(shared, "--all-namespaces", "--to-kafka", kafka.address(), "--topic", "all");
+        for (String topic : topics.keySet()) {
+          List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+          try (KafkaConsumer<byte[], byte[]> consumer = consume(topic)) {
+            readUntil(consumer, records, topic, feeds);
+          }
+          assertThat(records)
+              .extracting(record -> text(record.key()) + "=" + text(record.value()))
+              .containsExactlyInAnyOrder("a-end=" + topic, "z-end=" + topic);
+        }
+        feeds.exitCode.cancel(true);
+      }
+    }
+  }
+
+  private static KafkaConsumer<byte[], byte[]> consume(String topic) {
+    KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+        Map.<String, Object>of(
+            "bootstrap.servers", kafka.address(), "isolation.level", "read_committed"),
+        new ByteArrayDeserializer(),
+        new ByteArrayDeserializer());
+    List<TopicPartition> partitions =
+        IntStream.range(0, 3).mapToObj(i -> new TopicPartition(topic, i)).toList();
+    consumer.assign(partitions);
+    consumer.seekToBeginning(partitions);
+    return consumer;
+  }
+
   /** Writes the last change of a round to each region. */
-  private static void mark(String round) {
-    client.put(Bytes.utf8("a-end"), Bytes.utf8(round)).join();
-    client.put(Bytes.utf8("z-end"), Bytes.utf8(round)).join();
+  private static void mark(QuorateClient writer, String round) {
+    writer.put(Bytes.utf8("a-end"), Bytes.utf8(round)).join();
+    writer.put(Bytes.utf8("z-end"), Bytes.utf8(round)).join();
   }
 
   private static void readUntil(
