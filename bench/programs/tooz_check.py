@@ -1,4 +1,4 @@
-"""Uses locks and groups of tooz, with each member at another endpoint. Argument: three endpoints, separated by commas."""
+"""Uses locks and groups of tooz, with each member at another endpoint. Argument: up to three endpoints, separated by commas."""
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -59,7 +59,7 @@ def check_expiry(a, b, silent):
 
 
 def main():
-    endpoints = sys.argv[1].split(",")
+    endpoints = (sys.argv[1].split(",") * 3)[:3]
     members = [connect(name, endpoint) for name, endpoint in zip((b"a", b"b", b"c"), endpoints)]
     try:
         check_exclusion(members)
