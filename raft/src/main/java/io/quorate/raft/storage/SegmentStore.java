@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  */
 final class SegmentStore implements AutoCloseable {
   static final String DIRECTORY = "raft-log";
+  /** Least number of segments that are kept. */
   static final int SEGMENTS = 4;
 
   /** Above this number of segments each write is delayed, so that the cleaner catches up. */
@@ -78,16 +79,12 @@ final class SegmentStore implements AutoCloseable {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
       DurableFile.createDirectories(directory);
-      // Half of the limit for the database's own write-ahead log.
-      long bytes =
-          SpaceLimits.logBytes(config.walBytes() / 2, DiskSpace.of(directory).capacity());
-      int segmentBytes = (int) Math.max(SEGMENT_MIN, Math.min(SEGMENT_MAX, bytes / SEGMENTS));
       long synced = SyncedSequenceFile.read(directory);
       SyncedSequenceFile syncMarker = SyncedSequenceFile.open(directory, synced);
       opened.push(syncMarker);
       SegmentedLog log = SegmentedLog.open(
           directory,
-          new SegmentedLog.Config(segmentBytes, SEGMENTS, config.syncLog()),
+          sizes(config, DiskSpace.of(directory).capacity()),
           group -> LogBounds.read(database, new GroupId(group))
               .map(LogBounds::start)
               .orElse(Long.MAX_VALUE),
@@ -107,6 +104,19 @@ final class SegmentStore implements AutoCloseable {
     } finally {
       Termination.closeAll(opened);
     }
+  }
+
+  /**
+   * An entry is needed until its data are flushed. So the segments are as large as the write buffers, if the disk permits. Otherwise the
+   * cleaner would move entries that the next flush makes unnecessary, which writes each of them twice more.
+   */
+  static SegmentedLog.Config sizes(RaftDatabaseConfig config, long diskBytes) {
+    long least = SpaceLimits.logBytes(config.walBytes() / 2, diskBytes);
+    int segmentBytes = (int) Math.max(SEGMENT_MIN, Math.min(SEGMENT_MAX, least / SEGMENTS));
+    long wanted =
+        SpaceLimits.logBytes(Math.min(config.walBytes(), config.writeBufferBytes()), diskBytes);
+    int segments = (int) Math.max(SEGMENTS, Math.min(SEGMENTS_MAX / 2, wanted / SEGMENT_MAX));
+    return new SegmentedLog.Config(segmentBytes, segments, config.syncLog());
   }
 
   /** Deletes entries that were replaced by later ones or truncated before the last process could delete them. */
