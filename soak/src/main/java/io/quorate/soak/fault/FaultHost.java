@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /** Injects faults into the processes of a cluster, and reverts them. Not thread-safe. */
 public final class FaultHost implements AutoCloseable {
@@ -97,8 +98,12 @@ public final class FaultHost implements AutoCloseable {
     return all.stream().distinct().toList();
   }
 
-  /** Returns a random store that leads a region, according to PD. */
+  /** Returns a random store that leads a region. A new PD leader knows none until the stores have reported. */
   private String leadingStore() {
+    return awaitLeader(this::findLeadingStore, "no region has a leader");
+  }
+
+  private Optional<String> findLeadingStore() {
     RegionListing listing = placement.lookup(KeyRange.ALL, 0).join();
     List<StoreDescriptor> leading = listing.stores().stream()
         .filter(store -> listing.regions().stream()
@@ -107,21 +112,28 @@ public final class FaultHost implements AutoCloseable {
             .anyMatch(leader -> leader.store().equals(store.id())))
         .toList();
     if (leading.isEmpty()) {
-      throw new IllegalStateException("no region has a leader");
+      return Optional.empty();
     }
-    return processes.storeAt(leading.get(random.nextInt(leading.size())).clientAddress());
+    return Optional.of(
+        processes.storeAt(leading.get(random.nextInt(leading.size())).clientAddress()));
   }
 
   /** Returns the member id of the PD leader. Waits up to 10 seconds for a leader. */
   public long pdLeader() {
+    return awaitLeader(
+        () -> Optional.of(placement.members().join().getLeaderId()).filter(id -> id != 0),
+        "there is no PD leader");
+  }
+
+  private static <T> T awaitLeader(Supplier<Optional<T>> find, String failure) {
     long deadline = System.nanoTime() + LEADER_MAX.toNanos();
     while (true) {
-      long leader = placement.members().join().getLeaderId();
-      if (leader != 0) {
-        return leader;
+      Optional<T> leader = find.get();
+      if (leader.isPresent()) {
+        return leader.get();
       }
       if (System.nanoTime() - deadline >= 0) {
-        throw new IllegalStateException("there is no PD leader");
+        throw new IllegalStateException(failure);
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
