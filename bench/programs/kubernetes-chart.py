@@ -3,6 +3,7 @@
 import base64
 import json
 import pathlib
+import secrets
 import signal
 import subprocess
 import sys
@@ -26,6 +27,7 @@ def prepare():
     api.call('POST', '/api/v1/namespaces', {'metadata': {'name': 'quorate', 'labels': labels}})
     files = {name: base64.b64encode(pathlib.Path(name).read_bytes()).decode() for name in ('ca.crt', 'tls.crt', 'tls.key')}
     api.call('POST', OBJECTS + '/secrets', {'metadata': {'name': 'tls'}, 'data': files})
+    api.call('POST', OBJECTS + '/secrets', {'metadata': {'name': 'key'}, 'stringData': {'key': secrets.token_hex(32)}})
     for i in range(7):
         api.call('POST', '/api/v1/persistentvolumes', {'metadata': {'name': f'disk-{i}'}, 'spec': {
             'capacity': {'storage': '100Gi'}, 'accessModes': ['ReadWriteOnce'], 'hostPath': {'path': f'{work}/disk-{i}'}}})
@@ -33,7 +35,7 @@ def prepare():
 
 def install(stores):
     values = (f'store.replicas={stores},store.resources.limits.memory=1Gi,store.resources.requests.memory=1Gi,'
-              'tlsSecret=tls,clientCertificates=required,zones=true,splitKeys={g,p}') + (',servers=true' if servers else '')
+              'tlsSecret=tls,clientCertificates=required,zones=true,splitKeys={g,p}') + (',servers=true,clusterKeySecret=key' if servers else '')
     done = subprocess.run(['helm', 'upgrade', '--install', 'db', chart, '-n', 'quorate', '--set', values], capture_output=True, text=True)
     assert done.returncode == 0 and 'PodSecurity' not in done.stderr, done.stderr
     until(300, f'{stores} stores are ready', lambda: len(pods()) == len(ready_pods()) == PD_PODS + stores)
