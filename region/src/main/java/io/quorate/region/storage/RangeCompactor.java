@@ -1,5 +1,6 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.DataRange;
@@ -7,6 +8,7 @@ import io.quorate.region.storage.column.RegionColumnRanges;
 import io.quorate.region.storage.column.RegionColumnRanges.FamilySlice;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +25,9 @@ public final class RangeCompactor {
 
   /** Searches in a row that may leave the files of removed replicas to RocksDB's own compactions. */
   private static final int DEFERRALS_MAX = 30;
+
+  /** With more removed versions than this for each removed head, the garbage is that of overwrites. */
+  private static final int VERSIONS_PER_DELETED_KEY = 32;
 
   private final SharedStore store;
   private final Set<CompactRangeOptions> running = ConcurrentHashMap.newKeySet();
@@ -45,8 +50,23 @@ public final class RangeCompactor {
    * reads and writes of the region continue.
    */
   public void compact(RegionDescriptor region) {
+    List<FamilySlice> optional =
+        RegionColumnRanges.optional(store.database(), region.range()).stream()
+            .filter(slice -> !slice.family().equals(StoreDatabase.HEADS)
+                || hasManyDeletedKeys(slice, region.range()))
+            .toList();
     RegionColumnRanges.of(region.id(), region.range()).forEach(this::compact);
-    RegionColumnRanges.optional(store.database(), region.range()).forEach(this::compact);
+    optional.forEach(this::compact);
+  }
+
+  /**
+   * Only deleted keys justify a rewrite of the heads, which hold the live data. Overwrites fill new files, so RocksDB drops the replaced
+   * heads by itself. Each of these files overlaps all regions, and a compaction of one range would rewrite a whole level.
+   */
+  private boolean hasManyDeletedKeys(FamilySlice heads, KeyRange range) {
+    StoreDatabase database = store.database();
+    return VERSIONS_PER_DELETED_KEY * DataRange.removals(database, heads)
+        >= database.removals(range);
   }
 
   /**

@@ -10,6 +10,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.raft.storage.DataLossException;
 import io.quorate.region.command.AdvanceGcSafePoint;
+import io.quorate.region.command.Command;
+import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
@@ -64,9 +66,13 @@ class LayoutTest {
   }
 
   private ApplySession evaluate(IntStream keys, int length) {
+    return evaluate(keys.mapToObj(number -> put(number, length)));
+  }
+
+  private ApplySession evaluate(Stream<Command> writes) {
     List<LoggedCommand> commands = new ArrayList<>();
-    keys.forEach(number -> commands.add(new LoggedCommand(
-        region.lastRevision() + commands.size() + 1, 1, IdempotencyKey.NONE, put(number, length))));
+    writes.forEach(write -> commands.add(new LoggedCommand(
+        region.lastRevision() + commands.size() + 1, 1, IdempotencyKey.NONE, write)));
     ApplySession session = region.begin();
     session.apply(
         region.appliedIndex() + 1, 1, LogCommands.of(region.descriptor().epoch(), commands));
@@ -142,20 +148,43 @@ class LayoutTest {
       writeBlobFile(from, from + 20);
     }
     evaluate(IntStream.range(0, 160).filter(number -> number % 10 != 0), 0).commit();
+    assertThat(collectAndCompact().removedBytes()).isEqualTo(144L * LONG);
+    assertThat(blobFileBytes() / LONG).isGreaterThanOrEqualTo(160);
+
+    new RangeCompactor(store.store()).limitBlobGarbage();
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> blobFileBytes() < 30 * LONG);
+    assertThat(region.newest(put(10, 0).key()).value()).isEqualTo(put(10, LONG).value());
+  }
+
+  @Test
+  void headsAreRewrittenAfterDeletionsButNotAfterOverwrites() {
+    for (int round = 0; round < 2; round++) {
+      evaluate(IntStream.range(0, 100), 1_000).commit();
+      store.database().flush();
+    }
+    long written = fileBytes(StoreDatabase.HEADS);
+    collectAndCompact();
+    assertThat(fileBytes(StoreDatabase.DATA)).isZero();
+    assertThat(fileBytes(StoreDatabase.HEADS)).isEqualTo(written);
+
+    evaluate(Stream.of(new DeleteRange(region.descriptor().range(), false))).commit();
+    collectAndCompact();
+    assertThat(fileBytes(StoreDatabase.HEADS)).isZero();
+  }
+
+  private long fileBytes(String family) {
+    return store.store().database().property(family, "rocksdb.live-sst-files-size");
+  }
+
+  private GcPass collectAndCompact() {
     region
         .changes()
         .advanceGcSafePoint(region.appliedIndex() + 1, 1, new AdvanceGcSafePoint(Long.MAX_VALUE));
     GcPass pass = region.clean().orElseThrow();
     while (!pass.step(100)) {}
-    assertThat(pass.removedBytes()).isEqualTo(144L * LONG);
-    RangeCompactor compactor = new RangeCompactor(store.store());
-    compactor.compact(region.descriptor());
-    assertThat(blobFileBytes() / LONG).isGreaterThanOrEqualTo(160);
-
-    compactor.limitBlobGarbage();
-
-    await().atMost(Duration.ofMinutes(1)).until(() -> blobFileBytes() < 30 * LONG);
-    assertThat(region.newest(put(10, 0).key()).value()).isEqualTo(put(10, LONG).value());
+    new RangeCompactor(store.store()).compact(region.descriptor());
+    return pass;
   }
 
   @Test

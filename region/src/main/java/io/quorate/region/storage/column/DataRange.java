@@ -53,13 +53,15 @@ public final class DataRange {
    * Counts the deletions that have not yet been compacted with the versions they delete: in the files of the range, and
    * in the memtables of all ranges.
    */
-  static long removals(RocksDB db, ColumnFamilyHandle data, KeyRange range) {
-    byte[] from = lower(range);
-    byte[] to = upper(range.end());
+  public static long removals(StoreDatabase database, RegionColumnRanges.FamilySlice slice) {
+    RocksDB db = database.db();
+    ColumnFamilyHandle handle = database.family(slice.family());
+    byte[] from = slice.lower().unsafeArray();
+    byte[] to = slice.upper().unsafeArray();
     try {
-      long removals = db.getLongProperty(data, "rocksdb.num-deletes-active-mem-table")
-          + db.getLongProperty(data, "rocksdb.num-deletes-imm-mem-tables");
-      byte[] family = data.getName();
+      long removals = db.getLongProperty(handle, "rocksdb.num-deletes-active-mem-table")
+          + db.getLongProperty(handle, "rocksdb.num-deletes-imm-mem-tables");
+      byte[] family = handle.getName();
       for (LiveFileMetaData file : db.getLiveFilesMetaData()) {
         if (Arrays.equals(file.columnFamilyName(), family)
             && Arrays.compareUnsigned(file.smallestKey(), to) < 0
@@ -69,7 +71,7 @@ public final class DataRange {
       }
       return removals;
     } catch (RocksDBException e) {
-      throw StoreDatabase.failed("counting deletions in " + range, e);
+      throw StoreDatabase.failed("counting deletions in " + slice, e);
     }
   }
 }

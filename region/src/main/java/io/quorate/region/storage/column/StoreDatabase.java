@@ -289,6 +289,6 @@ public final class StoreDatabase {
 
   /** Counts deletions that are not compacted yet, see {@link DataRange#removals}. */
   public long removals(KeyRange range) {
-    return DataRange.removals(db, data, range);
+    return DataRange.removals(this, RegionColumnRanges.byKey(range).get(0));
   }
 }
