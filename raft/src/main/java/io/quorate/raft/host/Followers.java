@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.core.ReplicatorType;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
@@ -102,7 +103,10 @@ final class Followers {
   private ReplicaProgress progress(ReplicatorGroup to, ReplicaId other) {
     ThreadId replicator = to.getReplicator(host.peers().toPeer(other));
     if (replicator == null) {
-      return new ReplicaProgress(other, -1, Long.MAX_VALUE);
+      // A deposed leader stops its replicators before the group learns of it. That says nothing
+      // about the followers.
+      boolean leads = group.node().getNodeState() == State.STATE_LEADER;
+      return new ReplicaProgress(other, -1, leads ? Long.MAX_VALUE : 0);
     }
     // Before its first successful response, a replicator's next index is only a guess.
     long matched =

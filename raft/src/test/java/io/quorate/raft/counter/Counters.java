@@ -30,9 +30,14 @@ final class Counters implements StateMachine<Long>, SnapshotHooks {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final AtomicInteger loads = new AtomicInteger();
   private volatile long lastIndex;
+  private volatile Runnable beforeApply = () -> {};
 
   static byte[] add(String name, long amount) {
     return Bytes.utf8(name + " " + amount).toByteArray();
+  }
+
+  void beforeApply(Runnable hook) {
+    beforeApply = hook;
   }
 
   long value(String name) {
@@ -71,6 +76,7 @@ final class Counters implements StateMachine<Long>, SnapshotHooks {
 
   @Override
   public List<Long> apply(List<LogEntry> entries) {
+    beforeApply.run();
     List<Long> responses = new ArrayList<>(entries.size());
     for (LogEntry entry : entries) {
       if (entry.index() <= lastIndex) {
