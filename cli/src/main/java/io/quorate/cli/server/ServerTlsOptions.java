@@ -159,10 +159,8 @@ final class ServerTlsOptions {
   }
 
   private TlsPolicy.Builder peerPolicy() {
-    return protocols
-        .policy()
-        .revocationLists(
-            Stream.ofNullable(peerCrlFile == null ? clientCrlFile : peerCrlFile).toList());
+    Path revoked = peerCrlFile == null ? clientCrlFile : peerCrlFile;
+    return protocols.policy().revocationLists(revoked == null ? List.of() : List.of(revoked));
   }
 
   /** Returns the TLS configuration of the connections to the peer ports and client ports of other processes. */

@@ -62,7 +62,7 @@ final class TupleProperties {
   }
 
   private static Tuple tuple(Random random, int depth) {
-    Object[] elements = new Object[random.nextInt(3)];
+    @Nullable Object[] elements = new Object[random.nextInt(3)];
     for (int i = 0; i < elements.length; i++) {
       elements[i] = switch (random.nextInt(depth < 2 ? 9 : 8)) {
         case 0 -> null;
