@@ -77,8 +77,8 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
           .toList();
       known.stream()
           .filter(this::isNew)
-          .forEach(region ->
-              reported.merge(id(region), region, (old, now) -> isComplete(old) ? old : now));
+          .forEach(
+              region -> reported.merge(id(region), region, (old, now) -> isFinal(old) ? old : now));
       Set<Long> open = new TreeSet<>(wanted);
       reported.values().stream()
           .filter(ConsistencyCheckLoop::isComplete)
@@ -126,7 +126,13 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
     return region.check().filter(check -> check.getIndex() > last).isPresent();
   }
 
-  /** Returns whether further waiting cannot change the outcome for the region. */
+  /** A replica that counts as down, for example right after its restart, may still report while other regions are checked. */
+  private static boolean isFinal(Located region) {
+    return isComplete(region)
+        && (region.down().isEmpty() || region.check().orElseThrow().getFailedCount() > 0);
+  }
+
+  /** Returns whether the region has no result left that is worth waiting for. */
   private static boolean isComplete(Located region) {
     return region
         .check()
