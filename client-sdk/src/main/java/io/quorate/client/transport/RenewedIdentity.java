@@ -3,6 +3,7 @@ package io.quorate.client.transport;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -70,15 +71,15 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
           case "RSA" -> "SHA256withRSA";
           default -> secret.getAlgorithm();
         });
-    signature.initSign(secret);
-    signature.update(sample);
-    byte[] signed = signature.sign();
-    signature.initVerify(open);
-    signature.update(sample);
     boolean matches;
     try {
+      signature.initSign(secret);
+      signature.update(sample);
+      byte[] signed = signature.sign();
+      signature.initVerify(open);
+      signature.update(sample);
       matches = signature.verify(signed);
-    } catch (SignatureException otherLength) {
+    } catch (SignatureException | InvalidKeyException otherSize) {
       matches = false;
     }
     if (!matches) {
