@@ -45,6 +45,7 @@ class NativeLibraryIT {
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-XX:+UseSerialGC", "-Xmx64m", "-Djava.io.tmpdir=" + temporary));
+    line.add("--enable-native-access=ALL-UNNAMED");
     line.addAll(options);
     line.addAll(List.of("-cp", System.getProperty("java.class.path"), Loader.class.getName()));
     line.add(database.toString());
