@@ -88,7 +88,7 @@
             <configuration>
               <skip>${skipTests}</skip>
               <executable>${java.home}/bin/java</executable>
-              <commandlineArgs>${quick.jvm.options} -Xlog:disable "--class-path=${process.jars}" "-XX:ArchiveClassesAtExit=${process.classes}" io.quorate.cli.Quorate bench rehearse --seconds 1</commandlineArgs>
+              <commandlineArgs>${quick.jvm.options} ${jvm.native.access} -Xlog:disable "--class-path=${process.jars}" "-XX:ArchiveClassesAtExit=${process.classes}" io.quorate.cli.Quorate bench rehearse --seconds 1</commandlineArgs>
               <!-- A timeout only leaves less class data. An unexpected exception, such as a missing class, fails the build. -->
               <successCodes>0,1,3,4,5,6</successCodes>
             </configuration>
@@ -98,7 +98,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables><quorate.process.options>${quick.jvm.options} -XX:+UseSerialGC --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options></systemPropertyVariables>
+          <systemPropertyVariables><quorate.process.options>${quick.jvm.options} -XX:+UseSerialGC --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options></systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
