@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests connections to a store and to a placement driver that lose all bytes without a reset. */
-class SilentConnectionTest {
+class SilentConnectionIT {
   private static final KeepAlive SHORT =
       new KeepAlive(Duration.ofSeconds(1), Duration.ofSeconds(1));
   private static final TransportConfig TRANSPORT = TransportConfig.defaults().withKeepAlive(SHORT);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a port after its binding and before its services are available. */
-class ListenerHostTest {
+class ListenerHostIT {
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   private final IoThreads threads = new IoThreads(1, "test-port");
   private ListenerHost listener;

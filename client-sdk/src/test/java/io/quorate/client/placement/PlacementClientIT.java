@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the placement client with a group of two fake PDs. The tests change their leader. */
-class PlacementClientTest {
+class PlacementClientIT {
   private SimCluster cluster;
   private SimPlacement first;
   private SimPlacement second;
