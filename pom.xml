@@ -11,6 +11,7 @@
   <description>etcd's data model on an ordered keyspace that is split into Raft groups.</description>
 
   <modules>
+    <module>runtime</module>
     <module>proto</module>
     <module>raft</module>
     <module>region</module>
@@ -18,6 +19,7 @@
     <module>client-sdk</module>
     <module>gateway</module>
     <module>store-node</module>
+    <module>server</module>
     <module>embedded</module>
     <module>soak</module>
     <module>bench</module>
@@ -91,6 +93,7 @@
     <flatten.dependencies>direct</flatten.dependencies>
     <deploy.skip>true</deploy.skip>
     <!-- "none" in modules of which f29f8852 kept only a part of fedf471's API: the comparison with f29f8852 covers that part. -->
+    <api.9bba3394.phase>verify</api.9bba3394.phase>
     <api.741beee4.phase>verify</api.741beee4.phase>
     <api.f29f8852.phase>verify</api.f29f8852.phase>
     <api.fedf471.phase>verify</api.fedf471.phase>
@@ -110,9 +113,11 @@
     <dependencies>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId><version>2.4</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
 
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-proto</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><version>${project.version}</version></dependency>
@@ -123,6 +128,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-client-sdk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-store-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-soak</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><version>${project.version}</version></dependency>
@@ -334,7 +340,15 @@
           </configuration>
           <executions>
             <execution>
-              <!-- Only the types marked @Api. The earlier releases had no marks, so their baselines hold all public types. -->
+              <id>9bba3394</id><phase>${api.9bba3394.phase}</phase><goals><goal>cmp</goal></goals>
+              <configuration>
+                <oldVersion>
+                  <dependency><groupId>io.quorate.api</groupId><artifactId>${project.artifactId}</artifactId><version>9bba3394</version></dependency>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <!-- From here on only the types marked @Api. The earlier releases had no marks, so their baselines hold all public types. -->
               <id>741beee4</id><phase>${api.741beee4.phase}</phase><goals><goal>cmp</goal></goals>
               <configuration>
                 <oldVersion>

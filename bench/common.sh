@@ -23,7 +23,7 @@ parse_options() {
     done
     case $_option in
       '') echo "$name: unknown option $1: see --help" >&2; exit 2 ;;
-      *!) printf -v "${_option%!}" 1; shift ;;
+      *!) _option=${_option%!}; printf -v "${_option#*=}" 1; shift ;;
       *)
         [ $# -ge 2 ] || { echo "$name: $1 needs a value" >&2; exit 2; }
         printf -v "${_option#*=}" %s "$2"

@@ -26,13 +26,14 @@
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-embedded</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-placement-driver</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-store-node</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-soak</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-console</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-datamove</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
+    <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>

@@ -11,6 +11,8 @@
   <name>Quorate embedded</name>
   <description>A whole cluster in one JVM, for development and for tests.</description>
   <properties>
+    <!-- No other module builds beside this one. -->
+    <cluster.test.forks>3</cluster.test.forks>
     <!-- The published jar contains quorate-raft and jraft: see the profile release. -->
     <raft.included>false</raft.included>
     <raft.excluded>none</raft.excluded>

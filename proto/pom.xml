@@ -19,6 +19,7 @@
   <dependencies>
     <!-- Declared here, too: the published POM leaves out what is inherited. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-runtime</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>
@@ -32,6 +33,11 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId>
         <configuration>
+          <!-- Programs that depend on this artifact also get the released classes that are now in the runtime. -->
+          <newVersions>
+            <configurationFile><path>${project.build.directory}/${project.build.finalName}.jar</path></configurationFile>
+            <configurationFile><path>${project.basedir}/../runtime/target/quorate-runtime-${project.version}.jar</path></configurationFile>
+          </newVersions>
           <parameter>
             <excludes>
               <!-- Generated for each message, whose own methods show every change. Each new field adds methods to these interfaces. -->

@@ -12,6 +12,7 @@
   <description>One region: commands and their rules, MVCC, the shared RocksDB, the state machine.</description>
 
   <properties>
+    <api.9bba3394.phase>none</api.9bba3394.phase>
     <api.741beee4.phase>none</api.741beee4.phase>
     <api.fedf471.phase>none</api.fedf471.phase>
   </properties>

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   The systems Quorate is compared with. Not a module of the root build: each peer needs a class path of its own
-  (RheaKV and stock jraft differ in jraft itself, bolt wants netty 4.1, Armeria netty 4.2).
+  (RheaKV brings an older jraft than Quorate's).
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -12,12 +12,11 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorate peers</name>
-  <description>Servers and load generators of the systems that Quorate is compared with.</description>
+  <description>Servers and clients of the systems that Quorate is compared with.</description>
 
   <modules>
     <module>load</module>
     <module>rhea</module>
-    <module>jraft</module>
     <module>grpc</module>
   </modules>
 
@@ -28,14 +27,11 @@
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.21</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <rheakv.version>1.3.15.bugfix</rheakv.version>
-    <jraft.version>1.4.1</jraft.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- As ours. -->
     <grpc.version>1.85.1</grpc.version>
     <ycsb.version>0.17.0</ycsb.version>
-    <armeria.version>1.36.0</armeria.version>
   </properties>
 
   <dependencyManagement>
@@ -43,7 +39,6 @@
       <dependency><groupId>io.quorate.peers</groupId><artifactId>peers-load</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId><version>${ycsb.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
-      <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
     </dependencies>

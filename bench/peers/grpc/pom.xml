@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peers-grpc</artifactId>
-  <name>Peers: whatever speaks gRPC</name>
+  <name>Peers: etcd's API</name>
 
   <dependencyManagement>
     <dependencies>
@@ -28,6 +28,5 @@
         <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></exclusion>
       </exclusions>
     </dependency>
-    <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc</artifactId><version>${armeria.version}</version></dependency>
   </dependencies>
 </project>

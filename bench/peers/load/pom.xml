@@ -8,12 +8,11 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peers-load</artifactId>
-  <name>Peers: the load all of them get</name>
+  <name>Peers: what their clients share</name>
 
   <dependencies>
     <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 </project>

@@ -1,7 +1,8 @@
 # Builds the image from the unpacked archive: docker build -t quorate -f container/Dockerfile .
 FROM debian:bookworm-slim
+# The updater of the Helm chart needs curl and jq.
 RUN apt-get update \
- && apt-get install -y --no-install-recommends openjdk-17-jre-headless \
+ && apt-get install -y --no-install-recommends openjdk-17-jre-headless curl jq \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 quorate \
  && useradd --uid 10001 --gid quorate --home-dir /var/lib/quorate --no-create-home quorate \

@@ -37,6 +37,10 @@ store:
   nodeSelector: {}
   tolerations: []
 
+# A small pod of the same image replaces outdated pods one at a time, when all others are ready and the cluster survives it. It may list the
+# pods of the namespace and delete those of this release. With false, Kubernetes updates the pods, also beside a failed one.
+safeUpdates: true
+
 # Keys at which the first regions of a new cluster are split.
 splitKeys: []
 
@@ -55,6 +59,10 @@ tlsSecret: ""
 
 # With tlsSecret, whether clients need a certificate of its authority: none, required, or user (required, and its common name is the user).
 clientCertificates: none
+
+# The ports of namespaces by their names, such as {shop: 2479}, as given to 'quorate namespace create --port'. Each gets a service
+# RELEASE-ns-NAME with port 2379. Changing them restarts no pod.
+namespacePorts: {}
 
 # Adds the annotations by which many Prometheus installations find pods.
 prometheusAnnotations: true

@@ -8,6 +8,30 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 app.kubernetes.io/component: {{ .component }}
 {{- end }}
 
+{{/* not empty if the updater replaces the pods. A smaller cluster survives no stop, so it would wait for ever */}}
+{{- define "quorate.safeUpdates" -}}
+{{- if and .Values.safeUpdates (ge (int .Values.store.replicas) 3) (or (not .Values.servers) (ge (int .Values.pd.replicas) 3)) }}true{{ end -}}
+{{- end }}
+
+{{/* not empty if the StatefulSet .set exists, and Kubernetes updates its pods. Only an upgrade asks the cluster */}}
+{{- define "quorate.rolls" -}}
+{{- if .root.Release.IsUpgrade -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace .set -}}
+{{- if eq (dig "spec" "updateStrategy" "type" "" $live) "RollingUpdate" }}true{{ end -}}
+{{- end -}}
+{{- end }}
+
+{{/* Server-side apply cannot change RollingUpdate to OnDelete. The partition holds such a set until the updater has changed it. */}}
+{{- define "quorate.updateStrategy" -}}
+{{- if not (include "quorate.safeUpdates" .root) -}}
+{type: RollingUpdate, rollingUpdate: {partition: 0}}
+{{- else if include "quorate.rolls" . -}}
+{type: RollingUpdate, rollingUpdate: {partition: 1000000}}
+{{- else -}}
+{type: OnDelete, rollingUpdate: null}
+{{- end -}}
+{{- end }}
+
 {{/* host:port of every placement driver, with its id before it if .ids */}}
 {{- define "quorate.pds" -}}
 {{- $name := include "quorate.name" .root -}}
@@ -70,6 +94,8 @@ app.kubernetes.io/component: {{ .component }}
 - --cert-file=/etc/quorate/tls/tls.crt
 - --key-file=/etc/quorate/tls/tls.key
 - --peer-trusted-ca-file=/etc/quorate/tls/ca.crt
+{{- /* All pods have the same certificate, and DNS may not know a new pod yet. */}}
+- --peer-skip-client-san-verification=true
 {{- end }}
 {{- if not (has .Values.clientCertificates (list "none" "required" "user")) }}
 {{- fail "clientCertificates must be none, required or user" }}
@@ -148,9 +174,9 @@ env:
   - {name: ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
   {{- end }}
 resources: {{- toYaml .values.resources | nindent 2 }}
-# A start may take long: a store applies the rest of its log first.
-startupProbe: {httpGet: {path: /health, port: metrics}, periodSeconds: 5, failureThreshold: 360}
-# Ready: all replicas have caught up since the start, and the peers reach this pod.
+# Not a page that depends on other pods: a process may wait for them for any time.
+startupProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 5, failureThreshold: 360}
+# Ready: it holds its share of the replicas, they have caught up since the start, and the peers reach this pod.
 readinessProbe: {httpGet: {path: /ready, port: metrics}, periodSeconds: 2, timeoutSeconds: 3}
 # Only a process that does not listen any more is killed: one that waits for disk space reports itself unhealthy and continues later.
 livenessProbe: {tcpSocket: {port: metrics}, periodSeconds: 10, failureThreshold: 6}

@@ -14,6 +14,7 @@ spec:
   replicas: {{ .Values.pd.replicas }}
   # Each needs the others to become ready.
   podManagementPolicy: Parallel
+  updateStrategy: {{ include "quorate.updateStrategy" (dict "root" . "set" (print $name "-pd")) }}
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "quorate.labels" $context | nindent 6 }}

@@ -9,8 +9,9 @@ metadata:
 spec:
   serviceName: {{ $name }}-store
   replicas: {{ .Values.store.replicas }}
-  # A new cluster starts its regions when all have joined. Upgrades replace one pod after the other.
+  # A new cluster starts its regions when all have joined. 
   podManagementPolicy: Parallel
+  updateStrategy: {{ include "quorate.updateStrategy" (dict "root" . "set" (print $name "-store")) }}
   minReadySeconds: 20
   selector:
     matchLabels: {{- include "quorate.labels" $context | nindent 6 }}

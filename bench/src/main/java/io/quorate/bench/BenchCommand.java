@@ -1,5 +1,7 @@
 package io.quorate.bench;
 
+import io.quorate.bench.controlplane.ControlPlaneCommand;
+import io.quorate.bench.duet.DuetCommand;
 import io.quorate.bench.elastic.BalanceCommand;
 import io.quorate.bench.elastic.DisturbCommand;
 import io.quorate.bench.elastic.GapsCommand;
@@ -12,6 +14,7 @@ import io.quorate.bench.load.TxnLoadCommand;
 import io.quorate.bench.micro.MicroCommand;
 import io.quorate.bench.multiraft.GroupCostCommand;
 import io.quorate.bench.namespace.NamespacesCommand;
+import io.quorate.bench.network.NetworkCommand;
 import io.quorate.bench.overload.LightClientCommand;
 import io.quorate.bench.overload.OverloadCommand;
 import io.quorate.bench.watch.CatchUpCommand;
@@ -30,6 +33,9 @@ import picocli.CommandLine.Command;
     subcommands = {
       YcsbCommand.class,
       LoadCommand.class,
+      ControlPlaneCommand.class,
+      DuetCommand.class,
+      NetworkCommand.class,
       TxnLoadCommand.class,
       FanOutCommand.class,
       CatchUpCommand.class,

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.cli.GroupedHelp.Group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,10 +35,10 @@ final class CommandReference {
   }
 
   static String page(CommandLine root) {
-    return new CommandReference(root).write(root);
+    return new CommandReference(root).write(root.getCommandSpec());
   }
 
-  private String write(CommandLine root) {
+  private String write(CommandSpec root) {
     page.append("""
         # Commands
 
@@ -45,26 +46,42 @@ final class CommandReference {
         [Exit codes](monitoring.md) are the same for all commands.
 
         """);
-    page.append(root.getSubcommands().values().stream()
-        .distinct()
-        .map(CommandLine::getCommandSpec)
-        .filter(command -> !command.usageMessage().hidden())
-        .map(command -> "[" + command.name() + "](#quorate-" + command.name() + ")")
-        .collect(Collectors.joining(", ")));
-    page.append("\n\n## Options of the client\n");
+    page.append("| purpose | commands |\n|---|---|\n");
+    List<Group> groups =
+        Stream.of(Group.values()).filter(group -> group != Group.TESTS).toList();
+    groups.forEach(group -> page.append("| " + group.title() + " | ")
+        .append(group.in(root).stream()
+            .map(command -> "[" + command.name() + "](#quorate-" + command.name() + ")")
+            .collect(Collectors.joining(", ")))
+        .append(" |\n"));
+    page.append("\n## Options of the client\n");
     table(shared);
-    below(root).forEach(this::describe);
+    groups.stream().flatMap(group -> withSubcommands(group, root)).forEach(this::describe);
+    page.append("\n## " + Group.TESTS.title())
+        .append("\n\nTheir `--help` lists the options.\n\n| command | purpose |\n|---|---|\n");
+    withSubcommands(Group.TESTS, root)
+        .filter(command -> command.subcommands().isEmpty())
+        .forEach(command ->
+            page.append("| `" + command.qualifiedName() + "` | " + description(command) + " |\n"));
     return page.toString();
+  }
+
+  private static Stream<CommandSpec> withSubcommands(Group group, CommandSpec root) {
+    return group.in(root).stream()
+        .flatMap(command -> Stream.concat(Stream.of(command), below(command.commandLine())));
+  }
+
+  private static String description(CommandSpec command) {
+    return OptionReference.cell(String.join(" ", command.usageMessage().description())
+        .replace("%n", " ")
+        .strip());
   }
 
   private void describe(CommandSpec command) {
     page.append(command.parent().parent() == null ? "\n## " : "\n### ")
         .append(command.qualifiedName())
         .append("\n\n");
-    page.append(OptionReference.cell(String.join(" ", command.usageMessage().description())
-            .replace("%n", " ")
-            .strip()))
-        .append('\n');
+    page.append(description(command)).append('\n');
     if (command.findOption(ConfigFile.OPTION) != null) {
       page.append("\nIts options are in the [list for servers](options.md).\n");
       return;

@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import io.quorate.bench.BenchCommand;
+import io.quorate.cli.admin.CanStopCommand;
 import io.quorate.cli.admin.CompactCommand;
 import io.quorate.cli.admin.InspectCommand;
 import io.quorate.cli.admin.LocksCommand;
@@ -121,7 +122,9 @@ final class Commands {
       }
     }
     if (wanted.test("server")) {
-      ScheduleOptions.addTo(root.getSubcommands().get("server"));
+      CommandLine server = Objects.requireNonNull(root.getSubcommands().get("server"));
+      ScheduleOptions.addTo(server);
+      server.addSubcommand(CanStopCommand.class);
     }
     if (wanted.test("pd")) {
       CommandLine pd = Objects.requireNonNull(root.getSubcommands().get("pd"));

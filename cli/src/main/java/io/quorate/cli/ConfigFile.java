@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import io.quorate.cli.etcd.EtcdSettings;
+import io.quorate.cli.server.ServerRunCommand;
 import io.quorate.cli.text.ConfigLine;
 import io.quorate.cli.text.RawText;
 import io.quorate.model.Bytes;
@@ -35,7 +37,7 @@ final class ConfigFile implements IDefaultValueProvider {
   private final Path file;
   private final List<ConfigLine> lines;
 
-  /** By the longest name of the option. */
+  /** By the longest name of the option. A server also takes the settings of etcd. */
   private final Map<String, Value> values = new HashMap<>();
 
   private record Value(int line, String text) {}
@@ -88,11 +90,18 @@ final class ConfigFile implements IDefaultValueProvider {
    */
   List<String> applyTo(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
+    boolean likeEtcd = command.getCommand() instanceof ServerRunCommand;
     List<String> problems = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
     for (ConfigLine line : lines) {
       try {
-        add(line, option(line.name(), spec), warnings);
+        if (likeEtcd
+            && spec.findOption("--" + line.name()) == null
+            && EtcdSettings.isKnown(line.name())) {
+          add(line, "--" + line.name(), line.value(/* list= */ true), /* list= */ false);
+        } else {
+          add(line, option(line.name(), spec), warnings);
+        }
       } catch (IllegalArgumentException e) {
         problems.add("line " + line.number() + ": " + e.getMessage());
       }
@@ -131,16 +140,20 @@ final class ConfigFile implements IDefaultValueProvider {
   private void add(ConfigLine line, OptionSpec option, List<String> warnings) {
     boolean list = option.isMultiValue() || option.paramLabel().endsWith(",…");
     String text = option.type() == Path.class ? path(line, warnings) : line.value(list);
-    Value earlier = values.get(option.longestName());
+    add(line, option.longestName(), text, list);
+  }
+
+  private void add(ConfigLine line, String name, String text, boolean list) {
+    Value earlier = values.get(name);
     if (earlier == null || (list && earlier.text().isEmpty())) {
-      values.put(option.longestName(), new Value(line.number(), text));
+      values.put(name, new Value(line.number(), text));
     } else if (!earlier.text().equals(text)) {
       if (!list) {
         throw new IllegalArgumentException("'" + line.name() + "' has another value in line "
             + earlier.line() + ": remove one of the lines");
       }
       if (!text.isEmpty()) {
-        values.put(option.longestName(), new Value(earlier.line(), earlier.text() + "," + text));
+        values.put(name, new Value(earlier.line(), earlier.text() + "," + text));
       }
     }
   }

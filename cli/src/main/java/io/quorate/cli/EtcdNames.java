@@ -4,6 +4,8 @@ import io.quorate.cli.etcd.EtcdSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Names Quorate's counterparts of etcd's server options and environment variables. Pure. */
@@ -23,7 +25,7 @@ final class EtcdNames {
       Map.entry("max-concurrent-streams", List.of("max-stream-requests")),
       Map.entry("experimental-watch-progress-notify-interval", List.of("watch-progress")));
 
-  /** Advice for options without a counterpart. */
+  /** Advice that differs from that for a server. */
   private static final Map<String, String> REMOVED = Map.ofEntries(
       Map.entry(
           "name",
@@ -32,17 +34,9 @@ final class EtcdNames {
           "initial-cluster-state",
           "remove it, a store with an empty data directory joins the cluster"),
       Map.entry("initial-cluster-token", "remove it, a cluster generates its id"),
-      Map.entry("wal-dir", "remove it, the Raft log is in the data directory"),
-      Map.entry("snapshot-count", "remove it, Raft logs are truncated automatically"),
-      Map.entry("max-snapshots", "remove it, Raft logs are truncated automatically"),
-      Map.entry("max-wals", "remove it, Raft logs are truncated automatically"),
       Map.entry("log-level", "set QUORATE_LOG"),
-      Map.entry("logger", "remove it, logs go to standard error"),
-      Map.entry("log-outputs", "remove it, logs go to standard error"),
-      Map.entry("auto-tls", "use --cert-file and --key-file"),
-      Map.entry("peer-auto-tls", "use --peer-cert-file and --peer-key-file"),
-      Map.entry(
-          "peer-client-cert-auth", "remove it, a peer port with TLS always requires a certificate"),
+      Map.entry("listen-client-http-urls", "use 'quorate server run'"),
+      Map.entry("enable-grpc-gateway", "use 'quorate server run'"),
       Map.entry(
           "client-transport-security",
           "use cert-file, key-file and trusted-ca-file without a section"),
@@ -70,7 +64,7 @@ final class EtcdNames {
   static Optional<String> advice(String name, CommandSpec command, String dashes) {
     List<String> options = RENAMED.get(name);
     if (options == null) {
-      return Optional.ofNullable(REMOVED.get(name));
+      return Optional.ofNullable(REMOVED.get(name)).or(() -> EtcdSettings.advice(name));
     }
     return Optional.of(options.stream()
         .filter(option -> command.findOption("--" + option) != null)
@@ -86,6 +80,25 @@ final class EtcdNames {
         .sorted()
         .map(variable -> variable + " is ignored: " + variableAdvice(variable, command))
         .toList();
+  }
+
+  /**
+   * Refuses the start of a process that reads no variables of etcd, if one of them would keep callers out.
+   *
+   * @param isSet whether the command line or its file has this option
+   * @throws IllegalArgumentException with the option to use instead
+   */
+  static void requireNoLostRestriction(
+      Map<String, String> environment, CommandSpec command, Predicate<String> isSet) {
+    new TreeMap<>(environment).forEach((variable, value) -> {
+      if (EtcdSettings.flagOf(variable)
+          .filter(name -> EtcdSettings.restrictsAccess(name, value) && !isSet.test("--" + name))
+          .isPresent()) {
+        throw new IllegalArgumentException(variable + " restricts access, but '"
+            + command.qualifiedName() + "' does not read it: unset it, or "
+            + variableAdvice(variable, command));
+      }
+    });
   }
 
   private static String variableAdvice(String variable, CommandSpec command) {

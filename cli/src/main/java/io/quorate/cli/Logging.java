@@ -10,12 +10,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Configures the logs on stderr: server processes log their work, client commands only errors. */
+/** Configures the logs on stderr: servers log their work, {@code dev} its warnings, and client commands only errors. */
 final class Logging {
   /** System property that logback.xml reads. */
   private static final String LEVEL = "quorate.log";
-
-  private static final Set<String> PROCESSES = Set.of("dev", "run");
 
   /** Commands that scripts call often. */
   private static final Set<String> SHORT_COMMANDS = Set.of(
@@ -56,8 +54,7 @@ final class Logging {
     if (wanted != null && !wanted.isBlank()) {
       System.setProperty(LEVEL, wanted);
     } else if (System.getProperty(LEVEL) == null) {
-      boolean process = arguments.stream().limit(2).anyMatch(PROCESSES::contains);
-      System.setProperty(LEVEL, process ? "INFO" : "ERROR");
+      System.setProperty(LEVEL, defaultLevel(arguments));
       if (!arguments.isEmpty()
           && SHORT_COMMANDS.contains(arguments.get(0))
           && System.getProperty("logback.configurationFile") == null) {
@@ -65,6 +62,13 @@ final class Logging {
         System.setProperty("slf4j.internal.verbosity", "WARN");
       }
     }
+  }
+
+  static String defaultLevel(List<String> arguments) {
+    if (arguments.indexOf("dev") == 0) {
+      return "WARN";
+    }
+    return arguments.indexOf("run") == 1 ? "INFO" : "ERROR";
   }
 
   private static boolean isDisconnection(@Nullable Throwable thrown) {

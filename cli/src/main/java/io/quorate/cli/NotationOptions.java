@@ -12,7 +12,7 @@ final class NotationOptions {
 
   private static final Pattern WITHOUT_KEYS = Pattern.compile(
       "quorate ((pd|store|namespace|operator|scheduler|safepoint|user|auth) .*|status|compact|backup|archive|migrate"
-          + "|recover pd|region (merge|move-peer|transfer-leader|why)|lease (grant|keep-alive|list|revoke)|role (add|delete|list))");
+          + "|server can-stop|recover pd|region (merge|move-peer|transfer-leader|why)|lease (grant|keep-alive|list|revoke)|role (add|delete|list))");
 
   private NotationOptions() {}
 
@@ -35,6 +35,6 @@ final class NotationOptions {
         command.remove(option).addOption(option.toBuilder().hidden(true).build());
       }
     }
-    return new Help(command, colors);
+    return new GroupedHelp(command, colors);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -40,6 +41,7 @@ final class OptionReference {
 
   private static final Set<String> NOT_IN_FILES = Set.of("--help", "--version", "--config");
   private static final Pattern ENVIRONMENT = Pattern.compile("\\$\\{env:\\w+:-(.*)}");
+  private static final String TABLE_HEAD = "\n| option | value | meaning |\n|---|---|---|\n";
   private static final int COMMENT_COLUMNS = 100;
 
   private OptionReference() {}
@@ -52,6 +54,7 @@ final class OptionReference {
         .getCommandSpec();
     return run.options().stream()
         .filter(option -> !option.hidden() && !NOT_IN_FILES.contains(option.longestName()))
+        .sorted(Comparator.comparing(GroupedHelp::isTuning))
         .toList();
   }
 
@@ -81,10 +84,13 @@ final class OptionReference {
         The build generates this page from the command line. [Configuration](configuration.md) explains how to set options.
         """);
     for (Server server : Server.values()) {
-      page.append("\n## quorate ")
-          .append(server.command)
-          .append(" run\n\n| option | value | meaning |\n|---|---|---|\n");
+      page.append("\n## quorate ").append(server.command).append(" run\n").append(TABLE_HEAD);
+      boolean tuning = false;
       for (OptionSpec option : options(root, server)) {
+        if (!tuning && GroupedHelp.isTuning(option)) {
+          tuning = true;
+          page.append("\n" + GroupedHelp.TUNING + ":\n" + TABLE_HEAD);
+        }
         page.append("| `")
             .append(name(option))
             .append("` | ")

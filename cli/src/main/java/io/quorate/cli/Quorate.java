@@ -113,10 +113,9 @@ public final class Quorate implements Runnable {
       Suggestions.requireKnownCommand(chosen, arguments);
       file = server ? ConfigFile.named(arguments) : Optional.empty();
       file.ifPresent(config -> config.applyTo(chosen).forEach(warn));
-      if (likeEtcd) {
-        options = new EtcdSettings(
-                chosen.getCommandSpec(), file.map(ConfigFile::values).orElse(Map.of()), warn)
-            .translate(arguments, environment);
+      if (server) {
+        options = withEtcdSettings(
+            chosen, arguments, environment, file.map(ConfigFile::values).orElse(Map.of()), warn);
       }
     } catch (IllegalArgumentException e) {
       return usage(err, String.valueOf(e.getMessage()));
@@ -134,6 +133,25 @@ public final class Quorate implements Runnable {
       EtcdNames.clientWarnings(environment).forEach(warn);
     }
     return exitCode;
+  }
+
+  /** Only a server applies etcd's settings. Other processes refuse to start without one that restricts access. */
+  private static List<String> withEtcdSettings(
+      CommandLine chosen,
+      List<String> arguments,
+      Map<String, String> environment,
+      Map<String, String> configured,
+      Consumer<String> warn) {
+    if (chosen.getCommand() instanceof ServerRunCommand) {
+      return new EtcdSettings(chosen.getCommandSpec(), configured, warn)
+          .translate(arguments, environment);
+    }
+    EtcdNames.requireNoLostRestriction(
+        environment,
+        chosen.getCommandSpec(),
+        option -> configured.containsKey(option)
+            || arguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(option)));
+    return arguments;
   }
 
   /** Returns the command line with all commands. */

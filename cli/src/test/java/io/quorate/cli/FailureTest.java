@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
+import io.quorate.client.RefusedException;
+import io.quorate.proto.RefusalCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,13 @@ class FailureTest {
       assertThat(failure.message()).isEqualTo("cause; resume");
       assertThat(failure.exitCode()).isEqualTo(code == 5 || code >= 7 ? code : ExitCode.PARTIAL);
     }
+  }
+
+  @Test
+  void aRefusalOfAServerLosesTheNameThatTheCommandPrints() {
+    RefusedException refused =
+        new RefusedException(RefusalCode.INVALID_ARGUMENT, "quorate: reason");
+    assertThat(Failure.of(refused).message()).isEqualTo("reason");
   }
 
   @Test

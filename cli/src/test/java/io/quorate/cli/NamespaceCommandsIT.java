@@ -71,7 +71,7 @@ class NamespaceCommandsIT {
             PutOptions.DEFAULT.withLease(shop.blocking().leases().grant(3600).id()));
     ok("put k old --namespace shop");
     ok("role add web --namespace shop");
-    ok("namespace set shop --quota 1GiB");
+    ok("namespace set shop --quota 1GiB --storage-quota 2GiB");
     cluster
         .client()
         .compactAndRemove(
@@ -83,7 +83,19 @@ class NamespaceCommandsIT {
 
     assertThat(run(cluster, false, "backup DIR/all")).contains("--all-namespaces");
     assertThat(run(cluster, false, "archive DIR/all")).contains("--namespace");
-    ok("backup DIR/all --all-namespaces");
+    ok("namespace create stuck");
+    try (QuorateClient stuck = cluster.client().namespace("stuck")) {
+      stuck
+          .placement()
+          .history()
+          .hold("restore", "tenant", 0, Duration.ofHours(1))
+          .join();
+    }
+    ok("namespace rename stuck busy");
+    assertThat(run(cluster, false, "backup DIR/all --all-namespaces"))
+        .contains("left out busy: 'tenant' is filling");
+    ok("namespace suspend busy");
+    assertThat(ok("namespace show busy")).contains("suspended");
     ok("namespace clone shop copy");
     assertThat(keys(cluster, "copy")).isEqualTo(saved);
     assertThat(ok("role list --namespace copy")).contains("web");
@@ -106,10 +118,12 @@ class NamespaceCommandsIT {
         .doesNotContain("copy", "restoring");
 
     try (EmbeddedCluster other = EmbeddedCluster.builder().stores(1).start()) {
-      run(other, true, "restore DIR/all --all-namespaces");
+      assertThat(run(other, false, "restore DIR/all --all-namespaces"))
+          .contains("left out busy: the backup lacks it");
       assertThat(keys(other, "shop")).isEqualTo(saved);
       assertThat(keys(other, "default")).hasSize(1).isEqualTo(keys(cluster, "default"));
-      assertThat(run(other, true, "namespace show shop")).contains("1073741824");
+      assertThat(run(other, true, "namespace show shop"))
+          .contains("1073741824", "2147483648", "1048576");
     }
   }
 

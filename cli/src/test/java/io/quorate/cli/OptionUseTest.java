@@ -65,6 +65,21 @@ class OptionUseTest {
     assertThat(err.toString()).contains("import does not read tuples");
   }
 
+  @Test
+  void theHelpShowsBenchmarksAndTuningLast() {
+    assertThat(help())
+        .containsSubsequence(
+            "\n  dev ", "\n  server ", "\n  get ", "\n  backup ", "\n  region ", "\n  bench ")
+        .contains(Commands.names().stream()
+            .filter(name -> !name.startsWith("soak-"))
+            .map(name -> "\n  " + name + " ")
+            .toList());
+    String server = help("server", "run");
+    assertThat(server.substring(server.indexOf(GroupedHelp.TUNING)))
+        .contains("--raft-heartbeat=", "--scatter-ttl=")
+        .doesNotContain("--cert-file=", "--location-labels=");
+  }
+
   private static String help(String... command) {
     StringWriter out = new StringWriter();
     String[] arguments =

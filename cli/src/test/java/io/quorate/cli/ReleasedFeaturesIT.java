@@ -19,25 +19,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens what {@code build/golden-features} made a release write: times to live, counters, appends, imports and a user, in
- * a data directory, a backup of format 3 and a snapshot of format 2.
+ * a data directory, a backup and a snapshot.
  */
 class ReleasedFeaturesIT {
-  private static final Path RELEASE = Path.of("src/test/resources/released/741beee4");
+  private static final Path RELEASES = Path.of("src/test/resources/released");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir
   Path directory;
 
-  @Test
-  void theDirectoryOfAKilledClusterOpensAndItsKeysExpire() throws IOException {
-    try (FileSystem zip = FileSystems.newFileSystem(RELEASE.resolve("cluster.zip"));
+  @ParameterizedTest
+  @ValueSource(strings = {"741beee4", "9bba3394"})
+  void theDirectoryOfAKilledClusterOpensAndItsKeysExpire(String commit) throws IOException {
+    Path release = RELEASES.resolve(commit);
+    try (FileSystem zip = FileSystems.newFileSystem(release.resolve("cluster.zip"));
         Stream<Path> entries = Files.walk(zip.getPath("/"))) {
       for (Path entry : entries.skip(1).toList()) {
         Files.copy(entry, directory.resolve(entry.toString().substring(1)));
@@ -48,16 +49,18 @@ class ReleasedFeaturesIT {
       await()
           .atMost(Duration.ofSeconds(90))
           .until(() -> kv.get(utf8("expiring")).isEmpty());
-      assertReleasedState(cluster);
+      assertReleasedState(release.resolve("keys.json"), cluster);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"backup", "snapshot"})
+  @ValueSource(
+      strings = {"741beee4/backup", "741beee4/snapshot", "9bba3394/backup", "9bba3394/snapshot"})
   void aCopyIsRestoredWhole(String name) throws IOException {
+    Path copy = RELEASES.resolve(name);
     try (EmbeddedCluster cluster = builder().start()) {
-      quorate(cluster, "restore", RELEASE.resolve(name).toString());
-      assertReleasedState(cluster);
+      quorate(cluster, "restore", copy.toString());
+      assertReleasedState(copy.resolveSibling("keys.json"), cluster);
     }
   }
 
@@ -65,8 +68,8 @@ class ReleasedFeaturesIT {
     return EmbeddedCluster.builder().stores(1).clusterKey(ClusterKey.random());
   }
 
-  private static void assertReleasedState(EmbeddedCluster cluster) throws IOException {
-    JsonNode expected = JSON.readTree(RELEASE.resolve("keys.json").toFile()).get("kvs");
+  private static void assertReleasedState(Path keys, EmbeddedCluster cluster) throws IOException {
+    JsonNode expected = JSON.readTree(keys.toFile()).get("kvs");
     assertThat(expected).hasSize(13);
     assertThat(JSON.readTree(quorate(cluster, "range", "--json", "--hex")).get("kvs"))
         .containsExactlyElementsOf(expected);

@@ -3,8 +3,8 @@ package io.quorate.cli;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.cli.etcd.EtcdSettings;
-import io.quorate.cli.node.ServerConfig;
 import io.quorate.cli.server.ServerRunCommand;
+import io.quorate.server.ServerConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -107,7 +107,8 @@ class TypedInputTest {
         .contains(
             "ETCD_CERT_FILE is ignored: use --cert-file",
             "ETCD_LISTEN_PEER_URLS is ignored: use --peer-listen",
-            "ETCD_CORS is ignored")
+            "ETCD_CORS is ignored",
+            "ETCD_CERT_FILE restricts access, but 'quorate store run' does not read it")
         .doesNotContain("ETCD_SERVICE_HOST");
     assertThat(run(environment, ExitCode.UNAVAILABLE, "get k --pd 127.0.0.1:1 --timeout 100ms"))
         .contains("ETCDCTL_ENDPOINTS is ignored: set QUORATE_PD")

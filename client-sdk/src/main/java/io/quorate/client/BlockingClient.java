@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
+import io.quorate.client.kv.BaseClient;
 import io.quorate.client.txn.BlockingTransaction;
 import io.quorate.client.txn.CallerThreadTransaction;
 import io.quorate.client.txn.Committed;
@@ -146,7 +147,10 @@ public final class BlockingClient {
   public BlockingWatch watch(KeyRange range, WatchOptions options) {
     BlockingWatch watch = new BlockingWatch(client, range, options);
     try {
-      var unused = CallResults.await(client.base().withinTimeout(watch.started()), false);
+      CompletableFuture<Long> started = BaseClient.of(client)
+          .map(base -> base.withinTimeout(watch.started()))
+          .orElseGet(watch::started);
+      var unused = CallResults.await(started, false);
       return watch;
     } catch (RuntimeException e) {
       watch.close();
@@ -161,7 +165,7 @@ public final class BlockingClient {
 
   /** Same as {@link #transact(Function, Duration)}, with the client's request timeout. */
   public <T> Committed<T> transact(Function<BlockingTransaction, T> body) {
-    return transact(body, client.base().config().requestTimeout());
+    return transact(body, RequestOptions.DEFAULT);
   }
 
   /**
@@ -172,12 +176,15 @@ public final class BlockingClient {
    * @param timeout of all attempts together
    */
   public <T> Committed<T> transact(Function<BlockingTransaction, T> body, Duration timeout) {
+    return transact(body, RequestOptions.DEFAULT.withTimeout(timeout));
+  }
+
+  private <T> Committed<T> transact(Function<BlockingTransaction, T> body, RequestOptions options) {
     return CallerThreadTransaction.run(
         body,
         CallResults::await,
-        (function, caller) -> client.execute(
-            new Operation.Transact<>(function),
-            RequestOptions.DEFAULT.withTimeout(timeout).withExecutor(caller)));
+        (function, caller) ->
+            client.execute(new Operation.Transact<>(function), options.withExecutor(caller)));
   }
 
   /** Returns the outcome of a transaction that failed with {@link OutcomeUnknownException}. */

@@ -1,11 +1,11 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.client.bulk.BatchJobs;
 import io.quorate.client.bulk.ImportBatches;
 import io.quorate.client.bulk.ImportEntries;
 import io.quorate.client.bulk.ImportSender;
 import io.quorate.client.placement.RegionSpread;
+import io.quorate.concurrent.ParallelJobs;
 import io.quorate.memory.Spool;
 import io.quorate.memory.SpoolFile;
 import io.quorate.model.Bytes;
@@ -20,7 +20,10 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -186,7 +189,14 @@ public final class BulkImport implements AutoCloseable {
 
   private long send(ImportBatches batches, Options options, Consumer<Progress> progress)
       throws InterruptedException {
-    ImportSender to = new ImportSender(client, client.regions(), existing);
+    ImportSender to = new ImportSender(
+        new ClientImportTarget(client),
+        client.regions(),
+        switch (existing) {
+          case REFUSE -> ImportSender.OnConflict.REFUSE;
+          case SKIP -> ImportSender.OnConflict.SKIP;
+          case REPLACE -> ImportSender.OnConflict.REPLACE;
+        });
     sender = to;
     if (existing == Existing.REFUSE && !options.resume()) {
       requireNoOtherValues(batches, to, options.parallel());
@@ -199,7 +209,7 @@ public final class BulkImport implements AutoCloseable {
         regions.stream().skip(1).map(region -> region.get(0).firstKey()).toList());
     long total = batches.keys();
     AtomicLong done = new AtomicLong();
-    BatchJobs.run(
+    forEach(
         inTurn(regions),
         options.parallel(),
         batch -> to.send(batches.read(batch)),
@@ -211,7 +221,7 @@ public final class BulkImport implements AutoCloseable {
       ImportBatches batches, ImportSender cluster, int parallel) throws InterruptedException {
     AtomicLong count = new AtomicLong();
     NavigableSet<Bytes> first = new TreeSet<>();
-    BatchJobs.run(
+    forEach(
         batches.all(),
         parallel,
         batch -> {
@@ -261,5 +271,27 @@ public final class BulkImport implements AutoCloseable {
     started = true;
     entries.close();
     batchFile.close();
+  }
+
+  /** Runs a job for each batch until one fails. Unless this thread is interrupted, no job is in progress on return. */
+  private static void forEach(
+      List<ImportBatches.Batch> all,
+      int parallel,
+      Consumer<ImportBatches.Batch> job,
+      Consumer<ImportBatches.Batch> done)
+      throws InterruptedException {
+    List<Callable<ImportBatches.Batch>> jobs = all.stream()
+        .map(batch -> Executors.callable(() -> job.accept(batch), batch))
+        .toList();
+    try (var running = new ParallelJobs<>("quorate-import", parallel, jobs)) {
+      try {
+        var unused = running.await(done, () -> {});
+      } catch (ExecutionException e) {
+        running.finishRunning();
+        throw e.getCause() instanceof RuntimeException failure
+            ? failure
+            : new CompletionException(e.getCause());
+      }
+    }
   }
 }

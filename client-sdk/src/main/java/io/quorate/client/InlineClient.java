@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.api.Internal;
+import io.quorate.client.route.Route;
+import io.quorate.client.route.UnreachableLeaders;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RequestLimits;
@@ -21,6 +23,21 @@ public final class InlineClient {
 
   public InlineClient(QuorateClient client) {
     this.client = client;
+  }
+
+  public UnreachableLeaders unreachableLeaders() {
+    return client.unreachableLeaders();
+  }
+
+  /** Returns whether the known routes have one region for all the keys. */
+  public boolean isInOneRegion(KeyRange keys) {
+    Route route = client.regions().directory().table().find(keys.start());
+    return route != null && route.region().range().contains(keys);
+  }
+
+  /** Loads the first routes, unless they are known. */
+  public void loadRoutes() {
+    var unused = client.regions().directory().load(Bytes.EMPTY);
   }
 
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {

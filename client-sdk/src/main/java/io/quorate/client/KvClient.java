@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.api.Api;
 import io.quorate.client.call.CallResults;
+import io.quorate.client.kv.BaseClient;
 import io.quorate.client.kv.PagePublisher;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.txn.Committed;
@@ -28,7 +29,8 @@ import java.util.function.Function;
 /**
  * Keys that can be read, written and watched: those of a cluster ({@link QuorateClient}), or those with a prefix ({@link
  * io.quorate.client.typed.PrefixClient}). Blocking and typed forms and the recipes work on any implementation. All reads and writes pass
- * {@link #execute(Operation, RequestOptions)}; to observe or change them, extend {@link ForwardingClient}. Thread-safe.
+ * {@link #execute(Operation, RequestOptions)}; to observe or change them, extend {@link ForwardingClient}. A test
+ * double implements only the two abstract methods. Thread-safe.
  *
  * <p>Futures complete on the client's callback threads, unless a request names an executor. They fail with a {@link
  * QuorateException}, whose subclass says whether a write may have been executed. Every request ends by its deadline. Reads are
@@ -47,11 +49,20 @@ public interface KvClient {
   WatchSubscription watch(
       KeyRange range, WatchOptions options, WatchListener listener, long demand);
 
-  /** Returns the client that owns the connections, threads and settings. It reaches all keys. */
-  QuorateClient base();
+  /**
+   * Returns the client that owns the connections, threads and settings. It reaches all keys.
+   *
+   * @throws UnsupportedOperationException by default, which suits a test double: only leases, compaction, imports and copies need it
+   */
+  default QuorateClient base() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " has no cluster behind it; test this call with @WithQuorate");
+  }
 
   /** Returns the prefix that the keys of this client have in {@link #base}; empty for that client itself. */
-  Bytes prefix();
+  default Bytes prefix() {
+    return Bytes.EMPTY;
+  }
 
   /** Executes an operation with the default options. */
   default <R> CompletableFuture<R> execute(Operation<R> operation) {
@@ -188,7 +199,7 @@ public interface KvClient {
 
   /** Publishes the keys of a range in key order at one revision. Holds one page in memory. */
   default Flow.Publisher<KeyValue> stream(KeyRange range, RangeOptions options) {
-    return new PagePublisher(() -> pages(range, options)::nextDirect, base().callbackExecutor());
+    return new PagePublisher(() -> pages(range, options)::nextDirect, BaseClient.callbacks(this));
   }
 
   /**

@@ -7,9 +7,11 @@ import io.quorate.client.placement.PlacementException;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
+import io.quorate.namespace.NamespaceChanges;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.ChangeNamespaceRequest;
+import io.quorate.proto.NamespaceRoot;
 import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.NamespaceStatus;
 import io.quorate.proto.PlacementError;
@@ -43,6 +45,16 @@ public final class Namespaces {
 
   /** Creates an empty namespace. The first one is refused while a key begins with nine bytes {@code ff}. */
   public CompletableFuture<Void> create(String name, NamespaceSettings settings) {
+    return create(of(name).setCreate(settings));
+  }
+
+  /** Creates an empty namespace that requires authentication from the start. The cluster must have a key. */
+  public CompletableFuture<Void> create(
+      String name, NamespaceSettings settings, NamespaceRoot root) {
+    return create(of(name).setCreate(settings).setRoot(root));
+  }
+
+  private CompletableFuture<Void> create(ChangeNamespaceRequest.Builder creation) {
     return client
         .range(
             KeyRange.prefix(NamespaceKeys.RESERVED),
@@ -54,13 +66,28 @@ public final class Namespaces {
                     + found.count() + " of them first: "
                     + found.kvs().stream().map(KeyValue::key).toList());
           }
-          return change(of(name).setCreate(settings));
+          return change(creation);
         });
   }
 
-  /** Changes the settings that are present. Of {@code default}, only the quota can be set. */
+  /** Changes the settings that are present. Of {@code default}, only the quotas for its data can be set. */
   public CompletableFuture<Void> set(String name, NamespaceSettings settings) {
     return change(of(name).setSet(settings));
+  }
+
+  /** Refuses the users of a namespace, and ends their streams within a second. Its data stays, and the operator still reaches it. */
+  public CompletableFuture<Void> suspend(String name) {
+    return set(name, NamespaceSettings.newBuilder().setSuspended(true).build());
+  }
+
+  /** Admits the users of a suspended namespace again. */
+  public CompletableFuture<Void> resume(String name) {
+    return set(name, NamespaceSettings.newBuilder().setSuspended(false).build());
+  }
+
+  /** Renames a namespace. Its port, tokens and streams continue. Logins and certificates need the new name. */
+  public CompletableFuture<Void> rename(String name, String to) {
+    return change(of(name).setRename(to));
   }
 
   /** Drops a namespace with its keys, leases and users. The stores free its space afterwards. */
@@ -124,7 +151,15 @@ public final class Namespaces {
   }
 
   private CompletableFuture<Void> change(ChangeNamespaceRequest.Builder change) {
-    return publish(placement.change(change));
+    return publish(client.placement().oracle().current().thenCompose(now -> {
+      // Below the level of namespaces, PD refuses the change itself, and a new cluster rises within
+      // seconds.
+      if (now.featureLevel() >= Protocol.NAMESPACES
+          && now.featureLevel() < NamespaceChanges.featureLevel(change)) {
+        throw refused(NamespaceChanges.needs(change, now.featureLevel()));
+      }
+      return placement.change(change);
+    }));
   }
 
   private static ChangeNamespaceRequest.Builder of(String name) {

@@ -17,7 +17,10 @@ import java.util.function.Function;
 
 /**
  * A request that a {@link KvClient} executes. The operations that can also be part of a transaction are in {@link TxnOp}.
- * Immutable. Later releases may add operations, so a wrapper must pass on those that it does not know.
+ * Immutable.
+ *
+ * <p>Although the type is sealed, later releases may add operations. A switch over it needs a default, and a wrapper must pass on the
+ * operations that it does not know.
  *
  * @param <R> type of the result
  */

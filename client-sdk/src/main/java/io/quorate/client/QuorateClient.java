@@ -4,7 +4,6 @@ import io.quorate.api.Api;
 import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.ClientMetrics;
 import io.quorate.client.call.RegionClient;
-import io.quorate.client.call.RegionLeaseCalls;
 import io.quorate.client.kv.Compaction;
 import io.quorate.client.kv.LockScan;
 import io.quorate.client.kv.OperationDispatcher;
@@ -13,13 +12,17 @@ import io.quorate.client.kv.Restoring;
 import io.quorate.client.lease.LeaseCalls;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.lease.LeasePeers;
+import io.quorate.client.lease.RegionLeaseCalls;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.placement.PlacementClientConfig;
+import io.quorate.client.route.UnreachableLeaders;
 import io.quorate.client.setup.ClientParts;
 import io.quorate.client.setup.LibraryVersions;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.LockResolver;
+import io.quorate.client.txn.RegionLockCalls;
+import io.quorate.client.txn.RegionTxnCalls;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionId;
 import io.quorate.client.txn.TransactionStatus;
@@ -55,6 +58,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
   private final ChannelFactory channels;
   private final PlacementClient placement;
   private final RegionClient regions;
+  private final RegionTxnCalls txnCalls;
   private final WatchClient watches;
   private final LeaseCalls leaseCalls;
   private final LeaseClient leases;
@@ -78,7 +82,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
     PlacementClientConfig placementConfig = ClientParts.placementConfig(config, clientId);
     this.callbacks = parent == null ? CallbackPool.of(config) : parent.callbacks;
     this.channels = parent == null
-        ? new ChannelFactory(config.transport(), "quorate-client-io")
+        ? new ChannelFactory(config.transport(), "quorate-client-io").withRelays()
         : new ChannelFactory(parent.channels, namespace, cleaner);
     this.placement = PlacementClient.connect(placementConfig, channels);
     if (parent == null) {
@@ -87,18 +91,25 @@ public final class QuorateClient implements KvClient, AutoCloseable {
           .ifPresent(proof -> channels.authenticate(ClientParts.tokens(proof, placement.auth())));
     }
     this.regions = new RegionClient(
-        config, placement, channels, callbacks, new ClientMetrics(config.metrics()), clientId);
+        config,
+        placement,
+        channels,
+        callbacks,
+        new ClientMetrics(config.metrics()),
+        clientId,
+        this::lockCalls);
+    this.txnCalls = new RegionTxnCalls(regions, placement.oracle(), config, callbacks);
     this.leaseCalls =
         new RegionLeaseCalls(regions, channels.loop(), callbacks, config.requestTimeout());
     this.leases = new LeaseClient(leaseCalls);
     this.transactions = new TransactionClient(
-        regions.transactions(),
-        regions.resolver(),
+        txnCalls,
+        txnCalls.locks().resolver(),
         config.transactions(),
         config.requestTimeout(),
         config.commitSteps());
-    this.operations =
-        new OperationDispatcher(regions, transactions, placement.oracle(), callbacks, config);
+    this.operations = new OperationDispatcher(
+        regions, txnCalls, transactions, placement.oracle(), callbacks, config);
     WatchClient.Surroundings ofWatches = new WatchClient.Surroundings(
         placement,
         channels,
@@ -294,7 +305,7 @@ public final class QuorateClient implements KvClient, AutoCloseable {
 
   /** Returns the resolver for locks that other clients left behind. */
   public LockResolver lockResolver() {
-    return regions.resolver();
+    return txnCalls.locks().resolver();
   }
 
   /**
@@ -340,8 +351,16 @@ public final class QuorateClient implements KvClient, AutoCloseable {
         .thenCompose(done -> future);
   }
 
+  UnreachableLeaders unreachableLeaders() {
+    return new UnreachableLeaders(placement, channels);
+  }
+
   RegionClient regions() {
     return regions;
+  }
+
+  private RegionLockCalls lockCalls() {
+    return txnCalls.locks();
   }
 
   OperationDispatcher operations() {

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.api.Api;
-import io.quorate.client.call.Messages;
+import io.quorate.client.wire.Messages;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;

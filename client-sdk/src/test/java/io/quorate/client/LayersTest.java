@@ -3,6 +3,7 @@ package io.quorate.client;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -31,7 +32,8 @@ class LayersTest {
         "io.quorate.client.setup",
         "io.quorate.client.lease",
         "io.quorate.client.txn",
-        "io.quorate.client.watch");
+        "io.quorate.client.watch",
+        "io.quorate.client.wire");
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
@@ -48,6 +50,31 @@ class LayersTest {
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =
       slices().assignedFrom(PACKAGES).should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule bulkDoesNotDependOnItsUsers =
+      doesNotDependOnItsUsers("io.quorate.client.bulk");
+
+  @ArchTest
+  static final ArchRule callDoesNotDependOnItsUsers =
+      doesNotDependOnItsUsers("io.quorate.client.call");
+
+  /** Holds inside the slice of the entry points, where the rule against cycles sees nothing. */
+  private static ArchRule doesNotDependOnItsUsers(String name) {
+    return noClasses()
+        .that()
+        .resideInAPackage(name)
+        .should()
+        .dependOnClassesThat(DescribedPredicate.describe(
+            "use " + name + " from outside",
+            (JavaClass other) -> !other.getPackageName().equals(name)
+                && outermost(other).getDirectDependenciesFromSelf().stream()
+                    .anyMatch(used -> used.getTargetClass().getPackageName().equals(name))));
+  }
+
+  private static JavaClass outermost(JavaClass nested) {
+    return nested.getEnclosingClass().map(LayersTest::outermost).orElse(nested);
+  }
 
   @ArchTest
   static final ArchRule retryIsPure = noClasses()

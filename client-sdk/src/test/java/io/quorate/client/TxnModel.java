@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.client.call.Messages;
 import io.quorate.client.sim.SimKeyspace;
+import io.quorate.client.wire.Messages;
 
 /** Runs transactions on the naive keyspace and returns the client's result types. */
 public final class TxnModel {

@@ -360,6 +360,31 @@ class ConsolePageIT {
   }
 
   @Test
+  @Order(8)
+  void namespacesAreNamedAndTheirKeysCanBeShown() {
+    client().namespaces().create("shop").join();
+    try (QuorateClient shop = client().namespace("shop");
+        Page page = open("regions?search=shop")) {
+      shop.blocking().put(Bytes.utf8("of-the-shop"), Bytes.EMPTY);
+      assertThat(page.locator(".lines .row .range")).hasText("shop: −∞ … +∞");
+      page.locator(".lines .row").click();
+      page.getByText("Show keys").click();
+      assertThat(page.locator("[role=treeitem]")).hasText(Pattern.compile("of-the-shop"));
+      page.getByLabel("Namespace", new Page.GetByLabelOptions().setExact(true))
+          .selectOption("default");
+      assertThat(page.locator("main")).containsText("app/");
+
+      page.navigate(console.url() + "#/namespaces");
+      assertThat(page.locator(".lines .row").first())
+          .containsText(Pattern.compile("default.*[1-9][\\d.]* K?i?B"));
+      page.navigate(console.url() + "#/overview");
+      page.getByLabel("Time", new Page.GetByLabelOptions().setExact(true)).selectOption("Last day");
+      assertThat(page.locator("figure").first().locator(".times span")).hasCount(3);
+      assertThat(page.locator("figure").first().locator(".values")).containsText("keys/s");
+    }
+  }
+
+  @Test
   @Order(9)
   void usersReadAndWriteOnlyPermittedKeys() {
     addUser("root", "root");

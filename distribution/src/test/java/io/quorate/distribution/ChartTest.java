@@ -62,6 +62,15 @@ class ChartTest {
   }
 
   @Test
+  void eachNamespaceHasAServiceForItsPort() throws Exception {
+    JsonNode service =
+        render(CHART.template().set("namespacePorts.my_shop", 2479)).get("Service db-ns-my-shop");
+    assertThat(service.at("/spec/ports/0/targetPort").asInt()).isEqualTo(2479);
+    assertThat(service.at("/spec/selector"))
+        .isEqualTo(render(CHART.template()).get("Service db").at("/spec/selector"));
+  }
+
+  @Test
   void chartHasNoFindings() {
     LintResult result = CHART.lint().strict().call();
     assertThat(result.isFailed()).as(result.getMessages().toString()).isFalse();
@@ -79,7 +88,12 @@ class ChartTest {
             "Service db-pd",
             "Service db-store",
             "StatefulSet db-pd",
-            "StatefulSet db-store");
+            "StatefulSet db-store",
+            "ConfigMap db-updater",
+            "Deployment db-updater",
+            "Role db-updater",
+            "RoleBinding db-updater",
+            "ServiceAccount db-updater");
     JsonNode store = objects.get("StatefulSet db-store");
     assertThat(arguments(store))
         .contains("--advertise=db-store-0.db-store.prod.svc.cluster.local:2379")
@@ -152,8 +166,14 @@ class ChartTest {
             "PodDisruptionBudget db-store",
             "Service db",
             "Service db-store",
-            "StatefulSet db-store");
+            "StatefulSet db-store",
+            "ConfigMap db-updater",
+            "Deployment db-updater",
+            "Role db-updater",
+            "RoleBinding db-updater",
+            "ServiceAccount db-updater");
     JsonNode servers = three.get("StatefulSet db-store");
+    assertThat(servers.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
     String first = "https://db-store-0.db-store.prod.svc.cluster.local:2380";
     assertThat(arguments(servers))
         .startsWith("server", "run", "--name=db-store-0")

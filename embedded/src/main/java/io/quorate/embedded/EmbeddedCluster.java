@@ -10,6 +10,7 @@ import io.quorate.client.Credentials;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.file.Directories;
+import io.quorate.health.HealthQuestion;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
@@ -178,7 +179,7 @@ public final class EmbeddedCluster implements AutoCloseable {
       return this;
     }
 
-    /** Starts the cluster and waits until all its regions serve requests. If that fails, every process is stopped. */
+    /** Starts the cluster and waits until all its regions serve requests and its stores report good health. If a region does not serve, every process is stopped. */
     public EmbeddedCluster start() {
       EmbeddedCluster cluster = new EmbeddedCluster(this);
       try {
@@ -215,7 +216,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     for (int store = 1; store <= plan.stores; store++) {
       startStore(store);
     }
-    awaitReady(plan.readyTimeout);
+    readiness().awaitStarted(plan.readyTimeout, () -> {}, this::storeProblem);
+  }
+
+  private synchronized String storeProblem() {
+    return stores.values().stream()
+        .map(store ->
+            store.health().check(HealthQuestion.READY).join().problem(HealthQuestion.READY))
+        .filter(problem -> !problem.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 
   /** Starts a stopped placement driver. */
@@ -285,7 +295,11 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Waits until every region serves a linearizable read. */
   public void awaitReady(Duration timeout) {
-    new ReadinessLoop(pdAddresses(), plan.key.map(Credentials::system)).await(timeout);
+    readiness().await(timeout);
+  }
+
+  private ReadinessLoop readiness() {
+    return new ReadinessLoop(pdAddresses(), plan.key.map(Credentials::system));
   }
 
   /** Returns the addresses of all placement drivers, separated by commas, for client configurations. */

@@ -17,14 +17,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Waits until every region of a cluster serves a linearizable read. Blocks the caller's thread.
+ * Waits until a cluster serves requests. Blocks the caller's thread.
  *
  * @hidden
  */
 @Internal
 public final class ReadinessLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadinessLoop.class);
+  private static final Duration HEALTH_MAX = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
 
@@ -41,7 +46,7 @@ public final class ReadinessLoop {
   }
 
   /**
-   * Returns as soon as the cluster is ready.
+   * Returns as soon as every region serves a linearizable read.
    *
    * @throws NotServingException after the timeout, with the reason
    */
@@ -55,24 +60,71 @@ public final class ReadinessLoop {
    * @param check called before each attempt; may throw an exception to end the wait
    */
   public void await(Duration timeout, Runnable check) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    ClientConfig plain = ClientConfig.of(pdAddresses).withTimeouts(ATTEMPT, ATTEMPT.dividedBy(2));
-    ClientConfig config = credentials.map(plain::withCredentials).orElse(plain);
-    try (QuorateClient client = QuorateClient.open(config)) {
-      while (true) {
-        check.run();
-        String missing = missing(client);
-        if (missing.isEmpty()) {
-          return;
-        }
-        if (System.nanoTime() - deadline >= 0) {
-          throw new NotServingException(
-              "the cluster is not ready after " + timeout.toSeconds() + " s: " + missing);
-        }
-        new CompletableFuture<Void>()
-            .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-            .join();
+    try (QuorateClient client = open()) {
+      awaitReads(client, timeout, check);
+    }
+  }
+
+  /**
+   * Same as {@link #await(Duration)}, and then waits until the stores and PD report good health, which takes a heartbeat. A cluster that serves
+   * but stays unhealthy only causes a warning: it must run to be repaired.
+   *
+   * @param check called before each attempt to read; may throw an exception to end the wait
+   * @param storeProblem returns why a store is not ready; empty if all are
+   */
+  public void awaitStarted(Duration timeout, Runnable check, Supplier<String> storeProblem) {
+    try (QuorateClient client = open()) {
+      awaitReads(client, timeout, check);
+      String problem = poll(HEALTH_MAX, () -> {
+        String own = storeProblem.get();
+        return own.isEmpty() ? startingStore(client) : own;
+      });
+      if (!problem.isEmpty()) {
+        LOG.warn("the cluster serves requests, but is not healthy: cause={}", problem);
       }
+    }
+  }
+
+  private QuorateClient open() {
+    ClientConfig plain = ClientConfig.of(pdAddresses).withTimeouts(ATTEMPT, ATTEMPT.dividedBy(2));
+    return QuorateClient.open(credentials.map(plain::withCredentials).orElse(plain));
+  }
+
+  private static void awaitReads(QuorateClient client, Duration timeout, Runnable check) {
+    String missing = poll(timeout, () -> {
+      check.run();
+      return missing(client);
+    });
+    if (!missing.isEmpty()) {
+      throw new NotServingException(
+          "the cluster is not ready after " + timeout.toSeconds() + " s: " + missing);
+    }
+  }
+
+  /** Returns an empty text as soon as there is no problem, or the last problem after the timeout. */
+  private static String poll(Duration timeout, Supplier<String> problem) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (true) {
+      String last = problem.get();
+      if (last.isEmpty() || System.nanoTime() - deadline >= 0) {
+        return last;
+      }
+      new CompletableFuture<Void>()
+          .completeOnTimeout(null, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+  }
+
+  /** Names a store that has not told PD yet that it has caught up; empty if there is none. */
+  private static String startingStore(QuorateClient client) {
+    try {
+      return client.placement().listStores().join().stream()
+          .filter(store -> store.getStats().getStarting())
+          .map(store -> "store " + store.getStore().getStoreId() + " has not caught up")
+          .findFirst()
+          .orElse("");
+    } catch (CompletionException e) {
+      return whyNot(e.getCause() == null ? e : e.getCause());
     }
   }
 

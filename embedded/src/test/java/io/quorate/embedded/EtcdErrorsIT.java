@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -19,7 +20,11 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.client.Namespaces;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.Selection;
+import io.quorate.proto.NamespaceRoot;
+import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.ResponseBatch;
 import io.quorate.proto.StoreServiceGrpc;
 import io.quorate.proto.etcd.AuthDisableRequest;
@@ -690,6 +695,7 @@ class EtcdErrorsIT {
       auth(root).authDisable(AuthDisableRequest.getDefaultInstance());
     }
     unknownNamespace();
+    suspendedNamespace();
     for (AuthError error : AuthError.values()) {
       assertThat(provoked).as("%s is in no table", error).contains(error.text());
     }
@@ -703,6 +709,28 @@ class EtcdErrorsIT {
         .exchange(received)
         .onCompleted();
     provoked.add(String.valueOf(Status.fromThrowable(received.failure()).getDescription()));
+  }
+
+  private static void suspendedNamespace() {
+    await()
+        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .until(() -> cluster.client().placement().oracle().current().join().featureLevel()
+            >= Protocol.NAMESPACE_ISOLATION);
+    Namespaces namespaces = cluster.client().namespaces();
+    namespaces
+        .create(
+            "unpaid",
+            NamespaceSettings.getDefaultInstance(),
+            NamespaceRoot.newBuilder().setPassword("secret").build())
+        .join();
+    Channel tenant = as("unpaid/root", "secret");
+    namespaces.suspend("unpaid").join();
+    new Table()
+        .row(
+            Status.Code.UNAVAILABLE,
+            AuthError.NAMESPACE_SUSPENDED.text(),
+            () -> KVGrpc.newBlockingStub(tenant).put(put("k").build()))
+        .evaluate();
   }
 
   private static void namesAndRoles(AuthGrpc.AuthBlockingStub root) {

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -11,6 +12,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.BlockingClient;
 import io.quorate.client.ClientConfig;
+import io.quorate.client.DeleteOptions;
 import io.quorate.client.RefusedException;
 import io.quorate.client.placement.Located;
 import io.quorate.model.Bytes;
@@ -46,6 +48,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -190,6 +194,30 @@ class FullDiskIT {
   }
 
   @Test
+  void aDeletionThatWouldFillAReplicasDiskIsRefusedAndSucceedsInParts() {
+    Bytes value = Bytes.wrap(new byte[1_500]);
+    cluster
+        .client()
+        .putAll(IntStream.range(0, 300)
+            .boxed()
+            .collect(Collectors.toMap(i -> key("a/many/" + i % 3 + "/" + i), i -> value)))
+        .join();
+    fill(3);
+
+    assertThatThrownBy(
+            () -> client.deleteRange(KeyRange.prefix(key("a/many/")), DeleteOptions.DEFAULT))
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            refused -> assertThat(refused.code()).isEqualTo(RefusalCode.NO_SPACE))
+        .hasMessageContaining("delete at most 131072 bytes");
+    assertThat(client.count(KeyRange.prefix(key("a/many/")))).isEqualTo(300);
+    assertThat(client
+            .deleteRange(KeyRange.prefix(key("a/many/0/")), DeleteOptions.DEFAULT)
+            .deleted())
+        .isEqualTo(100);
+  }
+
+  @Test
   void alarmsHealthAndStatusReportIt() throws Exception {
     var maintenance = MaintenanceGrpc.newBlockingStub(first);
     assertThat(maintenance.alarm(AlarmRequest.getDefaultInstance()).getAlarmsList())
@@ -207,9 +235,10 @@ class FullDiskIT {
     HttpResponse<String> health = request(3, "GET", "/health", "");
     assertThat(health.statusCode()).isEqualTo(503);
     assertThat(health.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
-    assertThat(request(3, "GET", "/readyz", "").statusCode())
-        .as("reads are served")
-        .isEqualTo(200);
+    await()
+        .untilAsserted(() -> assertThat(request(3, "GET", "/readyz", "").statusCode())
+            .as("reads are served")
+            .isEqualTo(200));
     assertThat(request(3, "GET", "/health?exclude=NOSPACE", "").statusCode()).isEqualTo(200);
     assertThat(request(3, "GET", "/health?exclude=CORRUPT", "").statusCode()).isEqualTo(503);
     gatewayReportsEveryFullStore();

@@ -2,8 +2,10 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.TextFormat.ParseException;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.AppendResult;
@@ -36,6 +38,7 @@ import io.quorate.client.typed.Change;
 import io.quorate.client.typed.ChangeListener;
 import io.quorate.client.typed.Codecs;
 import io.quorate.client.typed.Entry;
+import io.quorate.client.typed.JacksonCodec;
 import io.quorate.client.typed.Page;
 import io.quorate.client.typed.PrefixClient;
 import io.quorate.client.typed.Scan;
@@ -44,6 +47,7 @@ import io.quorate.client.typed.TypedView;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.client.watch.WatchOptions;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.SequentialKeys;
@@ -57,6 +61,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -430,6 +435,68 @@ class KvClientContractIT {
         .isInstanceOfSatisfying(
             RefusedException.class,
             refused -> assertThat(refused.code()).isEqualTo(RefusalCode.PERMISSION_DENIED));
+  }
+
+  @ParameterizedTest
+  @MethodSource("subjects")
+  void typedViewsCompareValuesAndDeleteForNull(Subject s) {
+    record Order(String item, Map<String, Integer> sizes) {}
+    BlockingClient kv = s.empty();
+    TypedView<String, Order> view = TypedView.of(
+        s.client(), s.key("t/"), Codecs.STRING, JacksonCodec.of(new ObjectMapper(), Order.class));
+    Order order = new Order("cap", new TreeMap<>(Map.of("l", 1, "m", 2)));
+    Order next = new Order("hat", Map.of());
+    for (String key : List.of("1", "2")) {
+      kv.put(
+          view.key(key),
+          Bytes.utf8("{ \"sizes\": {\"m\": 2, \"l\": 1}, \"item\": \"cap\" }"),
+          HOUR);
+    }
+
+    assertThat(view.compareAndSet("1", next, order)).isFalse();
+    assertThat(view.compareAndSet("missing", order, next)).isFalse();
+    assertThat(view.compareAndSet("1", order, next)).isTrue();
+    List<CompletableFuture<Boolean>> rivals = Stream.generate(
+            () -> view.async().compareAndSet("2", order, next))
+        .limit(3)
+        .toList();
+    assertThat(rivals.stream().map(CompletableFuture::join))
+        .containsExactlyInAnyOrder(true, false, false);
+    assertThat(view.all().map(Entry::value)).containsExactly(next, next);
+    assertThat(kv.timeToLive(view.key("1"))).isPresent();
+
+    assertThat(view.update("1", old -> null)).isNull();
+    assertThat(view.async().update("2", old -> null).join()).isNull();
+    assertThat(view.update("missing", old -> null)).isNull();
+    assertThat(kv.count(s.all())).isZero();
+  }
+
+  @Test
+  void aRateLimiterEndsACountThatWasPutWithoutATimeToLive() {
+    Subject s = SUBJECTS.get(SUBJECTS.size() - 1);
+    s.empty().put(s.key("rate/1"), Bytes.utf8("0"));
+    RateLimiter limiter = new RateLimiter(s.client(), s.key("rate"), 1, Duration.ofMillis(200));
+
+    assertThat(limiter.tryAcquire(ONE).join()).isTrue();
+    assertThat(limiter.tryAcquire(ONE).join()).isFalse();
+    await().atMost(TIMEOUT).until(() -> limiter.tryAcquire(ONE).join());
+  }
+
+  @Test
+  void aMissingPermissionIsARefusalInEveryCall() {
+    QuorateClient web = SUBJECTS.get(SUBJECTS.size() - 1).client().base();
+    long revision = web.blocking().snapshot().revision();
+    for (Runnable call : List.<Runnable>of(
+        () -> web.blocking().compact(revision),
+        () -> web.compact(revision).join(),
+        () -> web.compactAndRemove(revision, TIMEOUT).join(),
+        () -> web.locks(KeyRange.ALL, 1).join(),
+        () -> web.watch(Bytes.utf8("app0"), update -> {}).done().join())) {
+      assertThat(Futures.cause(catchThrowable(call::run)))
+          .isInstanceOfSatisfying(
+              RefusedException.class,
+              refused -> assertThat(refused.code()).isEqualTo(RefusalCode.PERMISSION_DENIED));
+    }
   }
 
   @Test

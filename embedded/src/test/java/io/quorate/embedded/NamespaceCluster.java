@@ -30,6 +30,7 @@ import org.awaitility.core.ConditionFactory;
 final class NamespaceCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(90);
 
+  final ClusterKey key = ClusterKey.random();
   final EmbeddedCluster processes;
   final QuorateClient operator;
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -38,7 +39,7 @@ final class NamespaceCluster implements AutoCloseable {
     processes = EmbeddedCluster.builder()
         .stores(stores)
         .splitKeys("m")
-        .clusterKey(ClusterKey.random())
+        .clusterKey(key)
         .configureStores(
             config -> config.withHeartbeats(Duration.ofMillis(200), Duration.ofSeconds(1)))
         .start();

@@ -41,7 +41,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -305,7 +308,9 @@ class NamespaceIT {
     StatusResponse status =
         MaintenanceGrpc.newBlockingStub(etcd).status(StatusRequest.getDefaultInstance());
     assertThat(status.getErrors(0)).contains("NOSPACE");
-    assertThat(status.getDbSizeQuota()).isEqualTo(100_000);
+    assertThat(status.getDbSizeQuota() - (status.getDbSize() - status.getDbSizeInUse()))
+        .as("the quota does not count old versions")
+        .isEqualTo(100_000);
     shop.blocking().put(A, A);
 
     full.delete(A);
@@ -330,13 +335,19 @@ class NamespaceIT {
     Channel etcd = NamespaceCluster.with(
         cluster.login("slow/root"), cluster.channel(cluster.processes.storeAddress(1)));
     long first = slow.blocking().put(A, A).revision();
+    PutRequest request = PutRequest.newBuilder().setKey(A.toByteString()).build();
 
-    for (Runnable put :
-        List.<Runnable>of(() -> put(etcd, A), () -> slow.blocking().put(A, A))) {
-      IntStream.range(0, 15).forEach(i -> put.run());
+    for (Supplier<Future<?>> put : List.<Supplier<Future<?>>>of(
+        () -> KVGrpc.newFutureStub(etcd).put(request), () -> slow.put(A, A))) {
+      long start = System.nanoTime();
+      for (Future<?> sent : Stream.generate(put).limit(32).toList()) {
+        sent.get();
+      }
+      // Eleven requests pass at once, and eleven more if the region changes its leader.
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(950));
     }
 
-    assertThat(slow.blocking().get(A).orElseThrow().version()).isEqualTo(31);
+    assertThat(slow.blocking().get(A).orElseThrow().version()).isEqualTo(65);
     eventually().until(() -> slow.placement().history().show().join().getCompacted() > first);
     assertThat(blog.placement().history().show().join().getCompacted()).isLessThan(first);
   }
@@ -376,10 +387,7 @@ class NamespaceIT {
       assertThat(IntStream.rangeClosed(1, 3)
               .boxed()
               .flatMap(store -> Engines.of(cluster.processes, store).regions().stream()))
-          .filteredOn(region -> NamespaceKeys.of(region.descriptor().range()) == id)
-          .hasSize(3)
-          .allMatch(
-              region -> region.measure(10).versions() == 0 && region.leases().count() == 0);
+          .noneMatch(region -> NamespaceKeys.of(region.descriptor().range()) == id);
     });
     assertThat(keys(blog)).containsExactly(A);
   }

@@ -19,6 +19,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.RequestMemory.State;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.CompactionRequest;
@@ -110,7 +112,9 @@ class RequestLimitsIT {
   void allMemoryIsGivenBack() {
     Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
       Collection<Gauge> used = meters.find("quorate.request.memory.used").gauges();
-      assertThat(used).hasSize(6).allSatisfy(part -> assertThat(part.value()).isZero());
+      assertThat(used)
+          .hasSize(Part.values().length + State.values().length)
+          .allSatisfy(part -> assertThat(part.value()).isZero());
     });
   }
 

@@ -31,6 +31,11 @@ class SdkGuideIT {
   private static final Pattern IMPORT = Pattern.compile("import .*;\\n+");
   private static final Pattern PRINTS = Pattern.compile("// prints (.*)");
 
+  private static final String LOGIN = """
+      var login = (Credentials.User) connection.credentials().orElse(Credentials.user("web", "secret"));
+      String user = login.name(), password = login.password();
+      """;
+
   private static final String CLASS = """
       import com.fasterxml.jackson.databind.ObjectMapper;
       import io.quorate.client.*;
@@ -94,6 +99,9 @@ class SdkGuideIT {
           .replace("System.out", "out")
           .replace("QuorateClient.connect(placement)", "QuorateClient.open(connection)")
           .replace("ClientConfig.builder(placement)", "connection.toBuilder()");
+      if (body.contains("(user, password)")) {
+        body = LOGIN + body;
+      }
       if (body.contains("(session") && !body.contains(" session =")) {
         body = "try (Session session = client.leases().session(60).join()) {\n" + body + "}";
       }

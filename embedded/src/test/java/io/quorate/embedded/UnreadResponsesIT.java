@@ -13,6 +13,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.RequestMemory.State;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.proto.etcd.KVGrpc;
@@ -80,7 +82,7 @@ class UnreadResponsesIT {
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(meters.find("quorate.request.memory.used").gauges())
-                .hasSize(6)
+                .hasSize(Part.values().length + State.values().length)
                 .allSatisfy(part -> assertThat(part.value()).isZero()));
   }
 

@@ -11,7 +11,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.quorate.admission.FairGate;
-import io.quorate.admission.Tenants;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.ClientConfig;
@@ -27,24 +26,33 @@ import io.quorate.gateway.call.LongLivedCallInterceptor;
 import io.quorate.gateway.call.MemoryGate;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.http.HttpConnection;
+import io.quorate.gateway.http.HttpPages;
 import io.quorate.gateway.kv.KvService;
 import io.quorate.gateway.lease.LeaseService;
 import io.quorate.gateway.lock.ElectionService;
 import io.quorate.gateway.lock.LockService;
 import io.quorate.gateway.lock.WaiterQueue;
 import io.quorate.gateway.maintenance.ClusterService;
+import io.quorate.gateway.maintenance.EndpointHealthGate;
+import io.quorate.gateway.maintenance.HealthCheck;
 import io.quorate.gateway.maintenance.HealthService;
 import io.quorate.gateway.maintenance.MaintenanceService;
 import io.quorate.gateway.namespace.NamespaceRouter;
 import io.quorate.gateway.namespace.NamespaceSelector;
 import io.quorate.gateway.namespace.RateInterceptor;
 import io.quorate.gateway.watch.WatchService;
+import io.quorate.health.HealthProbe;
+import io.quorate.health.ProcessHealth;
+import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
 import io.quorate.model.Bytes;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.Tenants;
+import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -64,7 +72,7 @@ import java.util.stream.Stream;
  */
 public final class EtcdGateway implements AutoCloseable {
   /** etcd's text for a full disk on its health page. */
-  public static final String NO_SPACE_ALARM = "ALARM NOSPACE";
+  public static final String NO_SPACE_ALARM = HealthCheck.NO_SPACE_ALARM;
 
   /** Higher than the number of keys that fit into one page by size. */
   private static final int PAGE_KEYS = 8192;
@@ -79,6 +87,8 @@ public final class EtcdGateway implements AutoCloseable {
   private final LongLivedCallInterceptor endless = new LongLivedCallInterceptor();
   private final FairGate gate = new FairGate();
 
+  private final Supplier<ProcessHealth> process;
+  private final HealthCheck health;
   private final EtcdPages pages;
   private final RequestMemory requestMemory;
 
@@ -86,7 +96,8 @@ public final class EtcdGateway implements AutoCloseable {
   private final ExecutorService disk =
       Executors.newSingleThreadExecutor(DaemonThreads.named("etcd-large-responses"));
 
-  private EtcdGateway(Surroundings context, QuorateClient client) {
+  private EtcdGateway(Surroundings context, Supplier<ProcessHealth> process, QuorateClient client) {
+    this.process = process;
     this.client = client;
     this.requestMemory = context.memory();
     this.context = context;
@@ -94,34 +105,48 @@ public final class EtcdGateway implements AutoCloseable {
     this.selector = new NamespaceSelector(client.placement());
     this.router = new NamespaceRouter(client, this::servicesOf);
     this.ofDefault = servicesOf(NamespaceKeys.DEFAULT, client);
-    this.pages = new EtcdPages(client, context.trouble(), context.alarm(), context.metrics());
-    this.shared = new Port(0, pages);
+    this.health = healthWith(context.alarm());
+    this.pages = new EtcdPages(health, context.metrics());
+    this.shared = new Port(0, NamespaceKeys.DEFAULT, pages);
+  }
+
+  /** @param alarm absent if only PD knows whether writes are refused */
+  private HealthCheck healthWith(Optional<Supplier<String>> alarm) {
+    return new HealthCheck(
+        client.placement(),
+        () -> process
+            .get()
+            .with(Condition.FAULT, context.trouble().get())
+            .with(Condition.KEYS_UNAVAILABLE, leader.unreachable())
+            .with(Condition.NO_SPACE, alarm.map(Supplier::get).orElse("")),
+        alarm.isPresent());
   }
 
   private List<ServerServiceDefinition> servicesOf(int namespace, QuorateClient client) {
     ResponseHeaders headers = new ResponseHeaders(client.placement(), context.member());
-    Access access = new Access(client, context.key().isPresent());
-    WaiterQueue line = new WaiterQueue(client);
+    Access access = new Access(
+        client, context.key().isPresent(), /* polled= */ namespace == NamespaceKeys.DEFAULT);
+
     RequestMemory memory = requestMemory.of(namespace);
-    int watches =
-        namespace == NamespaceKeys.DEFAULT ? Integer.MAX_VALUE : memory.watchesPerNamespace();
+    WaiterQueue line = new WaiterQueue(client, memory.pool(RequestMemory.State.ETCD_WATCHES));
+
     FairShareInterceptor turns = new FairShareInterceptor(
         gate, Tenants.BY_USER_OR_CLIENT.in(namespace), ForkJoinPool.commonPool());
     Stream<ServerServiceDefinition> data = Stream.of(
         new KvService(client, headers, memory, disk).definition(),
-        new WatchService(client, headers, access, context.progressEvery(), memory, disk, watches)
+        new LeaseService(client, headers, memory, disk).definition(),
+        new WatchService(client, headers, access, context.progressEvery(), memory, disk)
             .definition());
     Stream<ServerServiceDefinition> others = Stream.<BindableService>of(
-            new LeaseService(client, headers),
             new LockService(client, headers, line),
-            new ElectionService(client, headers, line),
-            new ClusterService(client, headers, context.tls() ? "https" : "http"),
+            new ElectionService(client, headers, line, memory),
+            new ClusterService(client, headers, context.tls() ? "https" : "http", namespace),
             new MaintenanceService(client, headers, memory),
             new AuthService(client, headers, access),
             new HealthService(context.trouble()))
         .map(BindableService::bindService);
-    List<ServerInterceptor> gates =
-        new ArrayList<>(List.of(new MemoryGate(memory), endless, leader));
+    List<ServerInterceptor> gates = new ArrayList<>(
+        List.of(new EndpointHealthGate(process), new MemoryGate(memory), endless, leader));
     if (!access.isOpen()) {
       gates.add(new AccessGate(access));
     }
@@ -142,17 +167,17 @@ public final class EtcdGateway implements AutoCloseable {
   /** The services of one listening port. Its JSON calls have a channel of their own, so no header can change their namespace. */
   public final class Port implements AutoCloseable {
     private final List<ServerServiceDefinition> services;
-    private final int number;
-    private final EtcdPages ownPages;
+    private final int namespace;
+    private final HttpPages ownPages;
     private final Server inside;
     private final ManagedChannel channel;
 
-    private Port(int number, EtcdPages ownPages) {
-      this.number = number;
+    private Port(int number, int namespace, HttpPages ownPages) {
+      this.namespace = namespace;
       this.ownPages = ownPages;
       this.services = ofDefault.stream()
-          .map(service ->
-              ServerInterceptors.interceptForward(service, selector.ofEtcd(number), router))
+          .map(service -> ServerInterceptors.interceptForward(
+              service, selector.ofEtcd(number, namespace), router))
           .toList();
       String name = InProcessServerBuilder.generateName();
       // The superclass of this builder differs between versions of gRPC.
@@ -178,9 +203,6 @@ public final class EtcdGateway implements AutoCloseable {
 
     /** Creates the handler of an HTTP/1.1 connection. */
     public HttpConnection http() {
-      int namespace = number == 0
-          ? NamespaceKeys.DEFAULT
-          : namespaces().onPort(number).map(NamespaceInfo::getId).orElse(NamespaceKeys.DEFAULT);
       return new HttpConnection(channel, ownPages, requestMemory.of(namespace));
     }
 
@@ -191,14 +213,43 @@ public final class EtcdGateway implements AutoCloseable {
     }
   }
 
-  /** Opens the services for the port of a namespace. It shows no metrics, which concern all namespaces. */
-  public Port openPort(int number) {
+  /**
+   * Opens the services for the port of a namespace.
+   *
+   * @param metrics returns those of this namespace alone, in the Prometheus text format
+   */
+  public Port openPort(int number, int namespace, Supplier<CompletableFuture<String>> metrics) {
     Supplier<String> alarm =
-        () -> namespaces().onPort(number).filter(NamespaceInfo::getNoSpace).isPresent()
+        () -> namespaces().find(namespace).filter(NamespaceInfo::getNoSpace).isPresent()
             ? NO_SPACE_ALARM
             : "";
     return new Port(
-        number, new EtcdPages(client, context.trouble(), Optional.of(alarm), Optional.empty()));
+        number,
+        namespace,
+        new MetricsPage(new EtcdPages(healthWith(Optional.of(alarm)), Optional.empty()), metrics));
+  }
+
+  /** Returns the size and load of a namespace, as the stores have last reported them. */
+  public CompletableFuture<NamespaceStatus> status(int namespace) {
+    return router
+        .client(namespace)
+        .placement()
+        .stores()
+        .thenApply(ListStoresResponse::getNamespace);
+  }
+
+  /** Sets the number of the client port. Calls there are refused while a namespace has the same number. */
+  public void listensOn(int port) {
+    selector.listensOn(port);
+  }
+
+  /**
+   * Returns the probe behind the health pages, for the other ports of the process.
+   *
+   * @hidden
+   */
+  public HealthProbe health() {
+    return health;
   }
 
   /** Returns the namespaces as of the last response of PD's oracle. */
@@ -215,11 +266,11 @@ public final class EtcdGateway implements AutoCloseable {
   /**
    * Environment of a gateway.
    *
-   * @param member member id in response headers: the id of the store
+   * @param member member id in response headers
    * @param tls whether clients reach the members by TLS
    * @param key cluster key; absent: callers are not authenticated
    * @param progressEvery interval of progress notifications on idle watches
-   * @param trouble describes in one line a failure with which the process continues; empty if there is none
+   * @param trouble describes in one line a failure with which the process does not serve; empty if there is none
    * @param metrics returns the metrics in the Prometheus text format; absent: no metrics
    * @param alarm returns {@link #NO_SPACE_ALARM} if regions of this process refuse writes, otherwise an empty text; absent in a process
    *     without regions, which reports every full store
@@ -256,12 +307,22 @@ public final class EtcdGateway implements AutoCloseable {
 
   /** Opens a gateway to the cluster of the configured placement drivers. */
   public static EtcdGateway open(ClientConfig config, Surroundings context) {
+    return open(config, context, () -> ProcessHealth.GOOD);
+  }
+
+  /**
+   * Same, in a process that knows more about its health.
+   *
+   * @hidden
+   */
+  public static EtcdGateway open(
+      ClientConfig config, Surroundings context, Supplier<ProcessHealth> process) {
     QuorateClient client = QuorateClient.open(config
         .withPageKeys(PAGE_KEYS)
         .withWatch(
             config.watch().withTotalBytes(context.memory().pool(Part.WATCHES).limit() / 2)));
     try {
-      return new EtcdGateway(context, client);
+      return new EtcdGateway(context, process, client);
     } catch (RuntimeException e) {
       client.close();
       throw e;

@@ -1,6 +1,7 @@
 package io.quorate.migration;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.TaskScheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Decides where the calls of a forwarding gateway go, and knows which of them are in progress at the old cluster.
@@ -40,7 +40,7 @@ final class CallGate {
      * @param lastRevision last revision of the old cluster
      * @param compacted compacted revision of the new cluster
      */
-    void handOver(long lastRevision, long compacted, ScheduledExecutorService timer);
+    void handOver(long lastRevision, long compacted, TaskScheduler timer);
 
     /** Returns whether the call can last as long as its client wants: a stream, or a wait for a lock. */
     boolean isEndless();

@@ -10,9 +10,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.etcd.WatchGrpc;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,7 +166,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
   }
 
   @Override
-  public void handOver(long lastRevision, long compacted, ScheduledExecutorService timer) {
+  public void handOver(long lastRevision, long compacted, TaskScheduler timer) {
     WatchHandover running;
     synchronized (this) {
       running = handover != null && handover.start(lastRevision, compacted) ? handover : null;
@@ -179,10 +178,9 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> implements CallGat
     }
   }
 
-  private void tick(WatchHandover running, ScheduledExecutorService timer) {
+  private void tick(WatchHandover running, TaskScheduler timer) {
     if (step(running)) {
-      var unused = timer.schedule(
-          () -> tick(running, timer), WatchHandover.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = timer.after(WatchHandover.INTERVAL, () -> tick(running, timer));
     } else {
       end();
     }

@@ -20,17 +20,16 @@ import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.proto.health.HealthGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +57,7 @@ public final class ForwardingHost implements AutoCloseable {
   private final ManagedChannel channel;
   private final CallGate gate = new CallGate(MAX_HELD);
   /** Runs all steps one after another. */
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("gateway-forwarding"));
+  private final TaskScheduler thread = new TaskScheduler("gateway-forwarding");
 
   private final RepeatedFailureLog failures =
       new RepeatedFailureLog("migration state is unknown, retrying", LOG::warn);
@@ -163,7 +161,7 @@ public final class ForwardingHost implements AutoCloseable {
       step.run();
     } catch (RuntimeException e) {
       failures.failed(e);
-      var unused = thread.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = thread.after(Duration.ofMillis(RETRY_MILLIS), again);
     }
   }
 
@@ -242,7 +240,7 @@ public final class ForwardingHost implements AutoCloseable {
     if (open != null) {
       open.close();
     }
-    thread.shutdownNow();
+    thread.interrupt(Duration.ZERO);
     try {
       gate.close().get(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {

@@ -31,7 +31,9 @@ public enum AuthError {
   INVALID_MANAGEMENT(Status.INVALID_ARGUMENT, "invalid auth management"),
   TOO_MANY_REQUESTS(Status.RESOURCE_EXHAUSTED, "too many requests"),
   /** Not an error of etcd. */
-  NAMESPACE_NOT_FOUND(Status.FAILED_PRECONDITION, "namespace not found");
+  NAMESPACE_NOT_FOUND(Status.FAILED_PRECONDITION, "namespace not found"),
+  /** Not an error of etcd. Its clients retry, and so continue when the namespace is resumed. */
+  NAMESPACE_SUSPENDED(Status.UNAVAILABLE, "namespace is suspended");
 
   @SuppressWarnings("ImmutableEnumChecker") // Status is immutable.
   private final Status status;
@@ -50,7 +52,7 @@ public enum AuthError {
 
   /** Returns the error in a message if it means that the caller has no or wrong credentials, so that retries are useless. */
   public static Optional<AuthError> ofLogin(@Nullable String message) {
-    return Stream.of(USER_EMPTY, AUTH_FAILED, NAMESPACE_NOT_FOUND)
+    return Stream.of(USER_EMPTY, AUTH_FAILED, NAMESPACE_NOT_FOUND, NAMESPACE_SUSPENDED)
         .filter(error -> message != null && message.contains(error.text()))
         .findFirst();
   }

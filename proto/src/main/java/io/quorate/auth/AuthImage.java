@@ -31,9 +31,32 @@ public record AuthImage(
   public static final AuthImage EMPTY =
       new AuthImage(0, false, new TreeMap<>(), new TreeMap<>(), 0);
 
+  private static final int ENTRY_BYTES = 8;
+  private static final int HASH_CHARS = 60;
+  private static final int USER_BYTES = ENTRY_BYTES + HASH_CHARS;
+
   public AuthImage {
     users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
     roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+  }
+
+  /** Returns about the size of the users, roles and permissions. Neither a new password nor a revision changes it. */
+  public long bytes() {
+    long bytes = 0;
+    for (User user : users.values()) {
+      bytes += USER_BYTES
+          + user.name().length()
+          + Math.max(0, user.passwordHash().length() - HASH_CHARS);
+      bytes +=
+          user.roles().stream().mapToLong(role -> ENTRY_BYTES + role.length()).sum();
+    }
+    for (Role role : roles.values()) {
+      bytes += ENTRY_BYTES + role.name().length();
+      bytes += role.permissions().stream()
+          .mapToLong(one -> ENTRY_BYTES + one.getSerializedSize())
+          .sum();
+    }
+    return bytes;
   }
 
   AuthImage with(User user) {

@@ -16,6 +16,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.quorate.api.Internal;
+import io.quorate.proto.PlacementServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -32,6 +33,10 @@ public final class Callers {
   public static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Header with the token of the cluster process that forwards a client's call. */
+  public static final Metadata.Key<String> RELAY_TOKEN =
+      Metadata.Key.of("quorate-relay-token", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Trailer with the server's running time. It is sent to callers whose token was rejected as expired. */
   public static final Metadata.Key<String> SERVER_TIME =
       Metadata.Key.of("quorate-server-time", Metadata.ASCII_STRING_MARSHALLER);
@@ -42,6 +47,10 @@ public final class Callers {
   private static final Duration SYSTEM_TOKEN_TTL = Duration.ofMinutes(5);
 
   private static final long MILLIS = 1000;
+
+  private static final String MEMBERS = PlacementServiceGrpc.getMembersMethod().getFullMethodName();
+  private static final Status NO_CLIENT = Status.UNAUTHENTICATED.withDescription(
+      "the certificate is valid only for cluster processes: use one of --trusted-ca-file, or start this process with the cluster's --cluster-key");
 
   private Callers() {}
 
@@ -126,18 +135,38 @@ public final class Callers {
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String token = headers.get(TOKEN);
         if (token == null) {
-          Context context = Context.current().withValue(PRINCIPAL, certified(call, certificates));
-          return Contexts.interceptCall(context, call, headers, next);
+          return start(key, certified(call, certificates), call, headers, next);
         }
         TokenAuthority.Verdict verdict = key.tokens().verify(token);
-        Context context = Context.current().withValue(PRINCIPAL, verdict.caller());
         ServerCall<Q, A> observedCall = verdict
             .statement()
             .<ServerCall<Q, A>>map(statement -> new TimedCall<>(call, statement))
             .orElse(call);
-        return Contexts.interceptCall(context, observedCall, headers, next);
+        return start(key, verdict.caller(), observedCall, headers, next);
       }
     };
+  }
+
+  /** A process asks for the members of PD before it has the key. The response does not depend on the caller. */
+  private static <Q, A> ServerCall.Listener<Q> start(
+      ClusterKey key,
+      Principal caller,
+      ServerCall<Q, A> call,
+      Metadata headers,
+      ServerCallHandler<Q, A> next) {
+    if (!caller.isSystem()
+        && !ConnectionAccess.of(call.getAttributes()).isClient()
+        && !call.getMethodDescriptor().getFullMethodName().equals(MEMBERS)
+        && !isRelayed(key, headers)) {
+      call.close(NO_CLIENT, new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    return Contexts.interceptCall(contextOf(caller), call, headers, next);
+  }
+
+  private static boolean isRelayed(ClusterKey key, Metadata headers) {
+    String token = headers.get(RELAY_TOKEN);
+    return token != null && key.tokens().verify(token).caller().isSystem();
   }
 
   /**

@@ -15,8 +15,11 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The secret that all processes of a cluster share. They authenticate to each other with it, and it signs users'
@@ -37,10 +40,24 @@ public final class ClusterKey {
   private static final String ALGORITHM = "HmacSHA256";
   private static final String HEADER = base64("{\"alg\":\"HS256\",\"typ\":\"JWT\"}");
 
+  /** The header of a token that is signed with the key of a namespace. The key id is the identity of the namespace. */
+  private static final String DERIVED_HEADER =
+      "{\"alg\":\"HS256\",\"typ\":\"JWT\",\"kid\":\"%016x\"}";
+
+  private static final Pattern KEY_ID = Pattern.compile("\"kid\":\"([0-9a-f]{16})\"");
+
   private final SecretKeySpec key;
   private final TokenAuthority tokens;
 
+  /** Null unless a single server has generated the key. */
+  final @Nullable ProvisionalKey provisional;
+
   private ClusterKey(byte[] secret) {
+    this(secret, null);
+  }
+
+  ClusterKey(byte[] secret, @Nullable ProvisionalKey provisional) {
+    this.provisional = provisional;
     this.key = new SecretKeySpec(secret, ALGORITHM);
     this.tokens = new TokenAuthority(this, Callers::now, System::nanoTime);
   }
@@ -98,17 +115,51 @@ public final class ClusterKey {
 
   /** Creates a token with these claims. */
   String seal(JsonObject claims) {
-    String body = HEADER + "." + base64(claims.toString());
-    return body + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(mac(body));
+    return seal(claims, 0);
   }
 
   /**
-   * Returns the principal of a token; empty if this key did not sign it or it has expired.
+   * Creates a token with the key of a namespace. No build that ignores namespaces can verify it.
+   *
+   * @param identity of the namespace; 0: this key itself signs
+   */
+  String seal(JsonObject claims, long identity) {
+    String body = header(identity) + "." + base64(claims.toString());
+    return body + "."
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(mac(keyOf(identity), body));
+  }
+
+  private static String header(long identity) {
+    return identity == 0 ? HEADER : base64(DERIVED_HEADER.formatted(identity));
+  }
+
+  private SecretKeySpec keyOf(long identity) {
+    return identity == 0 ? key : new SecretKeySpec(mac(key, "namespace " + identity), ALGORITHM);
+  }
+
+  /** Returns the identity of the namespace whose key a token names; 0 if it names none. Proves nothing. */
+  static long identityIn(String token) {
+    int end = token.indexOf('.');
+    if (end < 0 || token.length() > TOKEN_CHARS_MAX || token.startsWith(HEADER + ".")) {
+      return 0;
+    }
+    try {
+      byte[] header = Base64.getUrlDecoder().decode(token.substring(0, end));
+      Matcher id = KEY_ID.matcher(new String(header, StandardCharsets.US_ASCII));
+      return id.find() ? Long.parseUnsignedLong(id.group(1), 16) : 0;
+    } catch (IllegalArgumentException notBase64) {
+      return 0;
+    }
+  }
+
+  /**
+   * Returns the principal of a token; empty if this key did not sign it, it has expired, or it is that of a tenant.
    *
    * @param now seconds since 1970
    */
   public Optional<Principal> verify(String token, long now) {
     return open(token)
+        .filter(claims -> !claims.has("namespace"))
         .filter(claims -> claims.get("exp").getAsLong() + SKEW_SECONDS >= now)
         .flatMap(claims -> switch (claims.get("kind").getAsString()) {
           case "system" -> Optional.of(Principal.SYSTEM);
@@ -121,18 +172,26 @@ public final class ClusterKey {
 
   /** Returns the claims of a token; empty if this key did not sign it. The caller must check the expiry. */
   Optional<JsonObject> open(String token) {
+    return open(token, 0);
+  }
+
+  /** Same, for the key of the namespace with this identity. */
+  Optional<JsonObject> open(String token, long identity) {
+    String header = header(identity);
     int signature = token.lastIndexOf('.');
     // Accept only the header that this key writes: a token must not select the signature algorithm.
-    if (token.length() > TOKEN_CHARS_MAX || signature < 0 || !token.startsWith(HEADER + ".")) {
+    if (token.length() > TOKEN_CHARS_MAX
+        || signature <= header.length()
+        || !token.startsWith(header + ".")) {
       return Optional.empty();
     }
     try {
       byte[] given = Base64.getUrlDecoder().decode(token.substring(signature + 1));
       String body = token.substring(0, signature);
-      if (!MessageDigest.isEqual(given, mac(body))) {
+      if (!MessageDigest.isEqual(given, mac(keyOf(identity), body))) {
         return Optional.empty();
       }
-      byte[] json = Base64.getUrlDecoder().decode(body.substring(HEADER.length() + 1));
+      byte[] json = Base64.getUrlDecoder().decode(body.substring(header.length() + 1));
       return Optional.of(
           JsonParser.parseString(new String(json, StandardCharsets.UTF_8)).getAsJsonObject());
     } catch (IllegalArgumentException | IllegalStateException | JsonParseException e) {
@@ -140,7 +199,7 @@ public final class ClusterKey {
     }
   }
 
-  private byte[] mac(String text) {
+  private static byte[] mac(SecretKeySpec key, String text) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(key);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RangeSet;
 import io.quorate.proto.etcd.auth.Permission;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,14 @@ import java.util.stream.Stream;
 public final class PermissionChecker {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
 
+  /** Keys are never empty. */
+  private static final Bytes FIRST_KEY = Bytes.wrap(new byte[1]);
+
   private final AuthImage image;
   private final Map<String, Reach> reaches = new ConcurrentHashMap<>();
 
   /** The ranges that a user may read, write, and read or write. */
-  private record Reach(KeySpans read, KeySpans write, KeySpans any) {}
+  private record Reach(RangeSet read, RangeSet write, RangeSet any) {}
 
   public PermissionChecker(AuthImage image) {
     this.image = image;
@@ -75,8 +79,9 @@ public final class PermissionChecker {
     if (refusal.isPresent() || isRoot(principal) || range.isEmpty()) {
       return refusal;
     }
-    Reach reach = reaches.computeIfAbsent(principal.name(), this::reach);
-    return (writes ? reach.write() : reach.read()).covers(range)
+    Reach reach = reach(principal);
+    return (writes ? reach.write() : reach.read())
+            .covers(range.start().isEmpty() ? KeyRange.of(FIRST_KEY, range.end()) : range)
         ? Optional.empty()
         : Optional.of(AuthError.PERMISSION_DENIED);
   }
@@ -86,8 +91,8 @@ public final class PermissionChecker {
     if (isRoot(principal)) {
       return List.of();
     }
-    Reach reach = reaches.computeIfAbsent(principal.name(), this::reach);
-    return (writes ? reach.write() : reach.read()).complement();
+    Reach reach = reach(principal);
+    return (writes ? reach.write() : reach.read()).gapsFrom(FIRST_KEY);
   }
 
   /**
@@ -96,7 +101,28 @@ public final class PermissionChecker {
   public Optional<KeyRange> firstAccessible(Principal principal, KeyRange range) {
     return isRoot(principal)
         ? Optional.of(range)
-        : reaches.computeIfAbsent(principal.name(), this::reach).any().firstWithin(range);
+        : Optional.ofNullable(reach(principal).any().first(range)).map(range::intersect);
+  }
+
+  /** Returns whether the principal may write a key of the range. Only for principals that {@link #refusal} accepts. */
+  public boolean mayWriteWithin(Principal principal, KeyRange range) {
+    return isRoot(principal) || reach(principal).write().overlaps(range);
+  }
+
+  /** Returns whether the principal may still read everything that it could read by earlier rules. */
+  boolean keepsReadsOf(PermissionChecker earlier, Principal principal) {
+    if (earlier.refusal(principal).isPresent()) {
+      return true;
+    }
+    if (refusal(principal).isPresent() || (earlier.isRoot(principal) && !isRoot(principal))) {
+      return false;
+    }
+    return forbidden(principal, /* writes= */ false).stream()
+        .noneMatch(keys -> earlier.reach(principal).read().overlaps(keys));
+  }
+
+  private Reach reach(Principal principal) {
+    return reaches.computeIfAbsent(principal.name(), this::reach);
   }
 
   /** Returns why the principal may not send requests that require root; empty if it may. */
@@ -134,9 +160,9 @@ public final class PermissionChecker {
       }
     }
     return new Reach(
-        KeySpans.of(read),
-        KeySpans.of(write),
-        KeySpans.of(Stream.concat(read.stream(), write.stream()).toList()));
+        RangeSet.of(read),
+        RangeSet.of(write),
+        RangeSet.of(Stream.concat(read.stream(), write.stream()).toList()));
   }
 
   private static void add(Permission permission, List<KeyRange> read, List<KeyRange> write) {

@@ -9,14 +9,15 @@ import io.quorate.api.Internal;
  * @param name user name; empty for other kinds
  * @param since auth revision at which the user was authenticated; a password that is set later invalidates it
  * @param namespace id of the namespace that has the user
+ * @param identity of the namespace for which the user's token was issued; 0 if it has none, and without a token
  *
  * @hidden
  */
 @Internal
-public record Principal(Kind kind, String name, long since, int namespace) {
+public record Principal(Kind kind, String name, long since, int namespace, long identity) {
   /** Creates a caller of the namespace {@code default}. */
   public Principal(Kind kind, String name, long since) {
-    this(kind, name, since, 0);
+    this(kind, name, since, 0, 0);
   }
 
   /** The types of caller. */
@@ -54,6 +55,11 @@ public record Principal(Kind kind, String name, long since, int namespace) {
 
   /** Returns the caller with this name in a namespace. */
   public Principal in(int id) {
-    return new Principal(kind, name, since, id);
+    return in(id, 0);
+  }
+
+  /** Same, for the holder of a token. */
+  public Principal in(int id, long ofNamespace) {
+    return new Principal(kind, name, since, id, ofNamespace);
   }
 }

@@ -145,12 +145,13 @@ public final class TokenAuthority {
     if (user.namespace() != 0) {
       claims.addProperty("namespace", user.namespace());
     }
-    return key.seal(claims);
+    return key.seal(claims, user.identity());
   }
 
   /** Returns the principal of a token that this server received. */
   public Verdict verify(String token) {
-    Optional<JsonObject> opened = key.open(token);
+    long identity = ClusterKey.identityIn(token);
+    Optional<JsonObject> opened = key.open(token, identity);
     if (opened.isEmpty()) {
       return Verdict.of(Principal.UNPROVEN);
     }
@@ -169,7 +170,7 @@ public final class TokenAuthority {
             ? Principal.user(text(claims, "username"), number(claims, "revision"))
             : Principal.UNPROVEN;
         // An expired token keeps its namespace, so that its calls never reach `default`.
-        yield Verdict.of(user.in((int) number(claims, "namespace")));
+        yield Verdict.of(user.in((int) number(claims, "namespace"), identity));
       }
       default -> Verdict.of(Principal.UNPROVEN);
     };

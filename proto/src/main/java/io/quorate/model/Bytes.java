@@ -31,7 +31,7 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   public static Bytes of(ByteString bytes) {
-    return bytes.isEmpty() ? EMPTY : new Bytes(bytes.toByteArray());
+    return bytes.isEmpty() ? EMPTY : new Bytes(BackingArray.orCopy(bytes));
   }
 
   /** Returns the UTF-8 encoding of a text. */

@@ -65,6 +65,11 @@ public record HostPort(String host, int port) {
     return new HostPort(host, other);
   }
 
+  /** Returns whether the host is written as a loopback address. No name is resolved. */
+  public boolean isLoopback() {
+    return host.matches("localhost|127\\.[.0-9]+|::1");
+  }
+
   /**
    * Returns whether the host stands for all addresses of this machine. A process can listen there, but no client can
    * connect to it.

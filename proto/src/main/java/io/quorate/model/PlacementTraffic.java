@@ -19,6 +19,9 @@ public final class PlacementTraffic {
    */
   public static final int WINDOW_BYTES = (1 << 20) + 2381;
 
+  /** The same for a connection on which a server passes the requests of its clients to the peer port of another one. */
+  public static final int FORWARDING_WINDOW_BYTES = (8 << 20) + 2379;
+
   private static final Metadata.Key<String> TARGET =
       Metadata.Key.of("quorate-target", Metadata.ASCII_STRING_MARSHALLER);
 

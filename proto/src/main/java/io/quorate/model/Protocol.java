@@ -23,7 +23,7 @@ public final class Protocol {
    * Highest feature level that this build supports. The cluster's level rises to it once all placement drivers and stores support
    * it. {@code docs/upgrade.md} lists what each level adds.
    */
-  public static final int FEATURE_LEVEL_MAX = 10;
+  public static final int FEATURE_LEVEL_MAX = 11;
 
   /** Feature level from which regions accept changes that are copied from another cluster. */
   public static final int COPY_CHANGES = 3;
@@ -75,6 +75,17 @@ public final class Protocol {
 
   /** Feature level from which a store coordinates a transaction for a client. */
   public static final int DELEGATED_TXNS = 10;
+
+  /** Feature level from which namespaces have identities, new names, a root from the start and further limits. */
+  public static final int NAMESPACE_ISOLATION = 11;
+
+  /** Feature level from which the checksum of a region also covers its leases, changes and retry records. */
+  public static final int FULL_CHECKSUMS = 11;
+
+  /** Feature level from which PD records the servers, so that etcd's member API can change them. */
+  public static final int SERVER_MEMBERS = 11;
+  /** Feature level from which the read locks of a user without the write permission yield to writers. */
+  public static final int YIELDING_LOCKS = 11;
 
   /** Maximum time to live of a key in milliseconds: 100 years. */
   public static final long MAX_KEY_TTL_MILLIS = 100 * 365 * 86_400_000L;

@@ -1,6 +1,7 @@
 package io.quorate.model;
 
 import io.quorate.api.Internal;
+import io.quorate.memory.RequestMemory;
 import io.quorate.proto.ReportedLimits;
 
 /**
@@ -19,7 +20,8 @@ public record RequestLimits(int bytes, int txnOperations) {
       new RequestLimits(Protocol.MAX_REQUEST_BYTES, Protocol.MAX_TXN_OPERATIONS);
 
   /** No store accepts more. Everything that carries stored data has room for these limits, whatever is configured. */
-  public static final RequestLimits HIGHEST = new RequestLimits(16 << 20, 20_000);
+  public static final RequestLimits HIGHEST =
+      new RequestLimits(RequestMemory.MAX_REQUEST_BYTES, 20_000);
 
   /** Returns the least limits that admit a request of this size. */
   public static RequestLimits forBytes(int bytes) {

@@ -58,10 +58,19 @@ public final class KeyMapping {
   /** Returns a stored key as clients see it. Both ends of the namespace become empty. */
   public Bytes visible(Bytes key) {
     if (namespace == NamespaceKeys.DEFAULT) {
-      // Before the first namespace, it also has the keys after this one.
-      return key.equals(range.end()) ? Bytes.EMPTY : key;
+      // Before the first namespace, it also has the keys after the boundary. After a drop, it may
+      // end at a later one.
+      return NamespaceKeys.isBoundary(key) ? Bytes.EMPTY : key;
     }
     return range.contains(key) ? key.slice(range.start().length(), key.length()) : Bytes.EMPTY;
+  }
+
+  /** Returns the message of an error, whose regions name stored keys, with the keys as clients see them. */
+  public String visible(String message) {
+    String own = namespace == NamespaceKeys.DEFAULT
+        ? message
+        : message.replace(range.start().toString(), "");
+    return own.replace(range.end().toString(), "");
   }
 
   public KeyRange visible(KeyRange keys) {

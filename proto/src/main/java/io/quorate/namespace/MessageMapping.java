@@ -78,6 +78,12 @@ public record MessageMapping(KeyMapping keys) {
           .setRegionError(visible(response.getRegionError()))
           .build();
     }
+    if (response.hasRefusal()) {
+      response = response.toBuilder()
+          .setRefusal(response.getRefusal().toBuilder()
+              .setMessage(keys.visible(response.getRefusal().getMessage())))
+          .build();
+    }
     boolean unchanged = !mapped
         || switch (response.getBodyCase()) {
           case GET, PUT, RANGE, DELETE_RANGE, TXN -> keys.namespace() == NamespaceKeys.DEFAULT;
@@ -88,6 +94,12 @@ public record MessageMapping(KeyMapping keys) {
 
   public WatchResponse visible(WatchResponse response) {
     boolean events = response.getEventsCount() > 0 && keys.namespace() != NamespaceKeys.DEFAULT;
+    if (response.hasRefused()) {
+      return response.toBuilder()
+          .setRefused(response.getRefused().toBuilder()
+              .setMessage(keys.visible(response.getRefused().getMessage())))
+          .build();
+    }
     if (!events && !response.hasMoved()) {
       return response;
     }
@@ -110,7 +122,7 @@ public record MessageMapping(KeyMapping keys) {
   }
 
   private RegionError visible(RegionError error) {
-    RegionError.Builder visible = error.toBuilder();
+    RegionError.Builder visible = error.toBuilder().setMessage(keys.visible(error.getMessage()));
     if (error.hasEpochMismatch()) {
       RegionError.EpochMismatch.Builder own = visible.getEpochMismatchBuilder().clearCurrent();
       error

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
  * Places namespaces in the stored keyspace. Pure.
  *
  * <p>The keys of a namespace have a prefix: nine bytes {@code ff}, {@code ns}, and its id in four bytes. The keys of
- * {@code default} have none. Regions are split at these prefixes and never merged over them, so the range of a region says
- * whose it is. Until the first such split, {@code default} has all keys.
+ * {@code default} have none. Regions are split at these prefixes, so the start of a region says
+ * whose it is. Only the emptied regions of a dropped namespace are merged over one. Until the first such split, {@code default} has all keys.
  *
  * @hidden
  */

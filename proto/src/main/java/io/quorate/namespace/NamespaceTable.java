@@ -23,6 +23,8 @@ public final class NamespaceTable {
   public static final NamespaceTable EMPTY =
       new NamespaceTable(0, 0, new TreeMap<>(Map.of(NamespaceKeys.DEFAULT, DEFAULT)));
 
+  private static final long DEFAULT_AUTH_QUOTA_BYTES = 1 << 20;
+
   private final long version;
   private final int lastId;
   private final NavigableMap<Integer, NamespaceInfo> byId;
@@ -44,6 +46,12 @@ public final class NamespaceTable {
   public static long quota(NamespaceInfo info) {
     long set = info.getSettings().getQuotaBytes();
     return set > 0 ? set : info.getBackendQuotaBytes();
+  }
+
+  /** Returns the size up to which the users, roles and permissions of a namespace other than {@code default} may grow. */
+  public static long authQuota(NamespaceInfo info) {
+    long set = info.getSettings().getAuthQuotaBytes();
+    return set > 0 ? set : DEFAULT_AUTH_QUOTA_BYTES;
   }
 
   public long version() {
@@ -86,6 +94,10 @@ public final class NamespaceTable {
   /** Returns whether the namespace has existed and never will again. An outdated table never says so wrongly. */
   public boolean isDropped(int id) {
     return id > 0 && id <= lastId && !byId.containsKey(id);
+  }
+
+  public boolean isSuspended(int id) {
+    return find(id).filter(info -> info.getSettings().getSuspended()).isPresent();
   }
 
   public NamespaceTable with(NamespaceUpdate update) {

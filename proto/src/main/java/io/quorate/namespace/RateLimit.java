@@ -2,9 +2,10 @@ package io.quorate.namespace;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
+import io.quorate.concurrent.TokenBucket;
 
 /**
- * The token bucket of one namespace in one process, with a burst of one second. A request costs one token, and one for each 4
+ * The rate limit of one namespace in one process, with a burst of one second. A request costs one token, and one for each 4
  * KiB of it and of its response. Callers pass the time. Thread-safe.
  *
  * <p>Small requests wait only for other small ones: Kubernetes renews its leadership by ordinary transactions.
@@ -14,14 +15,11 @@ public final class RateLimit {
   /** Size from which a request is large. */
   public static final int TOKEN_BYTES = 4096;
 
-  private static final long SECOND = 1_000_000_000;
-
-  /** Time at which all tokens that were taken are paid for. */
   @GuardedBy("this")
-  private long paidAt;
+  private TokenBucket all = new TokenBucket(0, 0);
 
   @GuardedBy("this")
-  private long smallPaidAt;
+  private TokenBucket small = new TokenBucket(0, 0);
 
   @GuardedBy("this")
   private long rate;
@@ -35,10 +33,10 @@ public final class RateLimit {
       long perSecond, boolean large, long bytes, long maxWait, long now) {
     if (perSecond != rate) {
       rate = perSecond;
-      paidAt = now - SECOND;
-      smallPaidAt = paidAt;
+      all = new TokenBucket((double) perSecond, (double) perSecond);
+      small = new TokenBucket((double) perSecond, (double) perSecond);
     }
-    long wait = Math.max(0, (large ? paidAt : smallPaidAt) - now);
+    long wait = (large ? all : small).delay(now);
     if (wait <= maxWait) {
       charge(large, TOKEN_BYTES + bytes, now);
     }
@@ -47,10 +45,10 @@ public final class RateLimit {
 
   /** Takes the tokens for the response to a reserved request. */
   public synchronized void charge(boolean large, long bytes, long now) {
-    long nanos = bytes / TOKEN_BYTES * SECOND / rate;
-    paidAt = now + Math.max(paidAt - now, -SECOND) + nanos;
+    int cost = Math.toIntExact(bytes / TOKEN_BYTES);
+    all.take(cost, now);
     if (!large) {
-      smallPaidAt = now + Math.max(smallPaidAt - now, -SECOND) + nanos;
+      small.take(cost, now);
     }
   }
 }

@@ -54,6 +54,12 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
     return new Selection(namespace, caller, Optional.empty());
   }
 
+  private static Selection asTenant(NamespaceInfo namespace, Principal caller) {
+    return namespace.getSettings().getSuspended()
+        ? refused(AuthError.NAMESPACE_SUSPENDED)
+        : accepted(namespace.getId(), caller);
+  }
+
   private static Selection refused(AuthError why) {
     return new Selection(INVALID, Principal.UNPROVEN, Optional.of(why));
   }
@@ -111,21 +117,23 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
       return refused(AuthError.PERMISSION_DENIED);
     }
     boolean withoutToken = caller.isCertified() || caller.kind() == Principal.Kind.ANONYMOUS;
-    return accepted(id, withoutToken ? Principal.ANONYMOUS : Principal.UNPROVEN);
+    return asTenant(served.get(), withoutToken ? Principal.ANONYMOUS : Principal.UNPROVEN);
   }
 
   private static Selection byName(Principal caller, NamespaceTable table, AuthImage ofDefault) {
     if (caller.namespace() != NamespaceKeys.DEFAULT) {
-      // After a restore, the next login finds the namespace that has the name now.
-      return table.find(caller.namespace()).isPresent()
-          ? accepted(caller.namespace(), caller)
-          : refused(AuthError.INVALID_TOKEN);
+      // After a restore, the id may be that of another tenant. The next login finds the namespace
+      // by its name.
+      return table
+          .find(caller.namespace())
+          .filter(info -> info.getIdentity() == caller.identity())
+          .map(info -> asTenant(info, caller))
+          .orElseGet(() -> refused(AuthError.INVALID_TOKEN));
     }
     if (caller.isCertified() && isQualified(caller.name(), table, ofDefault)) {
       return table
           .ofUser(caller.name())
-          .map(info ->
-              accepted(info.getId(), Principal.certified(userOf(caller.name())).in(info.getId())))
+          .map(info -> asTenant(info, Principal.certified(userOf(caller.name())).in(info.getId())))
           .orElseGet(() -> refused(AuthError.NAMESPACE_NOT_FOUND));
     }
     return accepted(NamespaceKeys.DEFAULT, caller);
@@ -136,10 +144,10 @@ public record Selection(int namespace, Principal caller, Optional<AuthError> ref
     return caller.namespace() != namespace;
   }
 
-  /** Returns the end of a line of the audit log; empty in {@code default}. */
+  /** Returns the end of a line of the audit log; empty in {@code default}. A gateway calls for a tenant, not for the operator. */
   public String logFields() {
     return namespace == NamespaceKeys.DEFAULT
         ? ""
-        : " namespace_id=" + namespace + " by_operator=" + isByOperator();
+        : " namespace_id=" + namespace + " by_operator=" + (isByOperator() && !caller.isSystem());
   }
 }

@@ -110,4 +110,19 @@ class TokenAuthorityTest {
         .as("stores need no statement")
         .isEqualTo(Principal.SYSTEM);
   }
+
+  @Test
+  void theTokenOfATenantIsSignedWithTheKeyOfItsNamespace() {
+    Principal tenant = Principal.user("root", 3).in(7, -5);
+    String token = process(0).user(tenant, Duration.ofMinutes(5));
+
+    assertThat(caller(process(0), token)).isEqualTo(tenant);
+    assertThat(key.open(token)).as("a build without namespaces").isEmpty();
+    String other = process(0).user(tenant.in(7, 9), Duration.ofMinutes(5));
+    String withOtherKeyId =
+        other.substring(0, other.indexOf('.')) + token.substring(token.indexOf('.'));
+    assertThat(caller(process(0), withOtherKeyId)).isEqualTo(Principal.UNPROVEN);
+    assertThat(key.verify(process(0).user(tenant.in(7), Duration.ofMinutes(5)), NOW))
+        .isEmpty();
+  }
 }

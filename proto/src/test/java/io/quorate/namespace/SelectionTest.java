@@ -73,4 +73,17 @@ class SelectionTest {
     assertThat(onPort(Principal.user("root", 9)))
         .isEqualTo(Selection.accepted(1, Principal.UNPROVEN));
   }
+
+  @Test
+  void aTokenOfAnEarlierNamespaceWithTheSameIdIsInvalid() {
+    assertThat(shared(Principal.user("root", 9).in(1, 77), 0).refusal())
+        .contains(AuthError.INVALID_TOKEN);
+  }
+
+  @Test
+  void theAuditLogDoesNotTakeAGatewayForTheOperator() {
+    assertThat(Selection.accepted(7, Principal.SYSTEM).logFields()).endsWith("by_operator=false");
+    assertThat(Selection.accepted(7, Principal.certified("root")).logFields())
+        .endsWith("by_operator=true");
+  }
 }

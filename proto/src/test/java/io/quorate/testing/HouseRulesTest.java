@@ -20,8 +20,10 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks rules for the sources of all modules: main files stay under 500 lines, and methods under 60. */
+/** Checks rules for the sources of all modules: files and methods stay small, and each job has one mechanism. */
 class HouseRulesTest {
   private static final int FILE_LINES_MAX = 500;
   private static final int METHOD_LINES_MAX = 60;
@@ -40,6 +42,29 @@ class HouseRulesTest {
     }
     offences.addAll(longMethods(root, sources));
     assertThat(offences).isEmpty();
+  }
+
+  /** Each pattern marks a further implementation of a mechanism. Only the given classes may match it. */
+  @ParameterizedTest
+  @CsvSource(delimiter = ';', textBlock = """
+      new\\w*Scheduled(Executor|ThreadPool)|ScheduledThreadPoolExecutor|java.util.Timer; TaskScheduler
+      \\.schedule(WithFixedDelay|AtFixedRate)\\(; TaskScheduler
+      (?i)(double|long)\\s+\\w*(tokens|paidAt|freeAt|filledAt|debt)\\w*\\b(?!\\(); TokenBucket
+      (Tree|Navigable)Map<Bytes, KeyRange>; RangeSet
+      List<List<T>> \\w+ = new|Consumer<List<T>> \\w+\\x3b; Batcher
+      (class|record) \\w*Found(ing|er); FoundingGuard
+      (class|record) \\w*Soak(Runner|Driver); SoakRunner
+      (class|record) \\w*(ClosedLoop|LoadGenerator); ClosedLoop
+      """)
+  void eachJobHasOneMechanism(String pattern, String mechanism) throws IOException {
+    Pattern another = Pattern.compile(pattern);
+    List<String> matching = new ArrayList<>();
+    for (Path source : Sources.in("src/main/java")) {
+      if (another.matcher(Files.readString(source)).find()) {
+        matching.add(source.getFileName().toString().replace(".java", ""));
+      }
+    }
+    assertThat(matching).as("use %s", mechanism).containsExactly(mechanism);
   }
 
   /** JDK 23 and later warn of a Javadoc comment without a declaration. This finds it on every JDK. */

@@ -1,6 +1,7 @@
 package io.quorate.raft;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -62,6 +63,16 @@ public interface ReplicatedLog<R> {
    */
   default CompletableFuture<ReadPoint> readIndex() {
     return readBarrier();
+  }
+
+  /**
+   * Same as {@link #readIndex()} for reads that each bring one of these witnesses. It proves the leadership for the time at which the
+   * witness was read, and not for the time of this call.
+   *
+   * @hidden
+   */
+  default CompletableFuture<ReadPoint> readIndex(Set<Witness> witnesses) {
+    return readIndex();
   }
 
   /**

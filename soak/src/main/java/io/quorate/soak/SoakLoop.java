@@ -1,13 +1,10 @@
 package io.quorate.soak;
 
 import io.quorate.client.ClientConfig;
-import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeResult;
 import io.quorate.soak.check.History;
 import io.quorate.soak.check.Invariant;
 import io.quorate.soak.check.Op;
 import io.quorate.soak.fault.Fault;
-import io.quorate.soak.fault.FaultHost;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.Change;
 import io.quorate.soak.load.ChangeLoop;
@@ -15,20 +12,19 @@ import io.quorate.soak.load.DirectReadLoop;
 import io.quorate.soak.load.DirectRevisionLoop;
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.load.LoadLoop;
-import io.quorate.soak.load.MapLoop;
 import io.quorate.soak.load.RegionChangeGenerator;
 import io.quorate.soak.load.TxnKeys;
 import io.quorate.soak.load.TxnLoop;
+import io.quorate.soak.round.Findings;
+import io.quorate.soak.round.Round;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the previous round. Blocks the caller's thread. The load uses its own threads.
  */
 public final class SoakLoop {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-
-  /** Duration of a stalled disk, and the time within which every region must accept puts again meanwhile. */
+  /** Duration of a stalled disk or a bad link, and the time within which every region must accept puts again meanwhile. */
   private static final Duration STALL = Duration.ofSeconds(15);
 
   private static final Duration STALL_SILENCE_MAX = Duration.ofSeconds(10);
@@ -143,67 +137,67 @@ public final class SoakLoop {
 
   /** Runs one round with these faults, one after the other. The seed determines the affected processes. */
   public RoundReport round(long seed, List<Fault> faults) {
-    List<RoundReport.Strike> strikes = new ArrayList<>();
-    List<long[]> windows = new ArrayList<>();
-    List<String> violations = new ArrayList<>();
-    Map<String, Long> changed = new TreeMap<>();
+    List<Period> periods = new ArrayList<>();
+    Findings findings = new Findings();
+    List<String> violations = findings.violations();
     long startedAt = System.nanoTime();
     Seen seen;
     Random random = new Random(seed);
     String pds = processes.pdAddresses();
     long txnSeed = random.nextLong() & Long.MAX_VALUE;
-    try (FaultHost host = new FaultHost(processes, seed);
-        MapLoop map = new MapLoop(pds, pace.recoveryMax());
-        DirectReadLoop directReads = new DirectReadLoop(
-            pds, keys, map, pace.pause(), changes.wanted() > 0, random.nextLong());
+    RegionChangeGenerator draw = new RegionChangeGenerator(keys, transactions.keys(), txnSeed);
+    try (TxnLoop txns = transact(txnSeed);
+        Round round =
+            new Round(processes, seed, changes.quota(), draw, pace.recoveryMax(), findings);
+        DirectReadLoop reads = new DirectReadLoop(
+            pds, keys, round.map(), pace.pause(), changes.wanted() > 0, random.nextLong());
         DirectRevisionLoop oracle =
             new DirectRevisionLoop(pds, pace.pause(), nextValue.getAndAdd(REQUESTS_MAX));
         LoadLoop load =
-            new LoadLoop(pds, keys, nextValue, pace.threads(), pace.pause(), random.nextLong());
-        TxnLoop txns = transact(txnSeed);
-        ChangeLoop moves = new ChangeLoop(
-            pds,
-            changes.quota(),
-            map,
-            new RegionChangeGenerator(keys, transactions.keys(), txnSeed),
-            random.nextLong())) {
-      park(pace.calm());
+            new LoadLoop(pds, keys, nextValue, pace.threads(), pace.pause(), random.nextLong())) {
+      Clients clients = new Clients(load, reads, oracle);
+      Waits.pause(pace.calm());
       for (Fault fault : faults) {
-        strike(
-            new RoundParts(host, load, directReads, oracle), fault, strikes, windows, violations);
-        park(pace.calm());
+        long struckAt = System.nanoTime();
+        round.strike(
+            fault,
+            mustBeBypassed(fault) ? STALL : pace.down(),
+            struck -> periods.add(recover(clients, fault, struck, struckAt, findings)));
+        Waits.pause(pace.calm());
       }
-      if (!await(moves::isDone, changes.timeout())) {
-        violations.add(
-            "ChangesGetDone: not all done within " + changes.timeout() + ": " + moves.counts());
-      }
+      ChangeLoop moves = round.changes();
+      findings.expect(
+          moves::isDone, changes.timeout(), () -> "ChangesGetDone: only " + moves.counts());
       moves.stop();
       if (txns != null) {
-        txns.stop(changed, violations);
+        txns.stop(findings.counts(), violations);
       }
       List<Op> ops = load.stop();
-      changed.putAll(moves.counts());
-      record(map, changed, violations);
-      seen =
-          new Seen(ops, directReads.stop(), oracle.stop(), directReads.held(), load.failedReads());
+      seen = new Seen(
+          ops, reads.stop(violations), oracle.stop(violations), reads.held(), load.failedReads());
       violations.addAll(load.unexpected());
     }
     Duration took = Duration.ofNanos(System.nanoTime() - startedAt);
     if (changes.wanted() > 0) {
       SumsLoop.Sums sums = new SumsLoop(processes, changes.timeout()).run();
-      changed.put("regions_compared", sums.regions());
+      findings.counts().put("regions_compared", sums.regions());
       violations.addAll(sums.wrong());
     }
     violations.addAll(evaluate(seen));
-    List<RoundReport.Strike> evaluated = silences(strikes, windows, seen.ops());
-    violations.addAll(stallsThatStoppedWrites(evaluated));
-    return report(seed, took, seen, changed, evaluated, violations);
+    List<RoundReport.Strike> strikes =
+        periods.stream().map(period -> period.strike(seen.ops(), keys)).toList();
+    violations.addAll(stallsThatStoppedWrites(strikes));
+    return report(seed, took, seen, findings.counts(), strikes, violations);
+  }
+
+  private static boolean mustBeBypassed(Fault fault) {
+    return fault.stallsDisk() || fault.ofLink().isPresent();
   }
 
   private static List<String> stallsThatStoppedWrites(List<RoundReport.Strike> strikes) {
     return strikes.stream()
         .filter(strike ->
-            strike.fault().stallsDisk() && strike.silence().compareTo(STALL_SILENCE_MAX) > 0)
+            mustBeBypassed(strike.fault()) && strike.silence().compareTo(STALL_SILENCE_MAX) > 0)
         .map(strike -> strike.fault() + " of " + strike.struck() + ": a region accepted no put for "
             + strike.silence())
         .toList();
@@ -226,16 +220,17 @@ public final class SoakLoop {
   private record Seen(
       List<Op> ops, List<Op> direct, List<Op> requests, long heldReads, long failedReads) {}
 
-  private List<RoundReport.Strike> silences(
-      List<RoundReport.Strike> strikes, List<long[]> windows, List<Op> ops) {
-    List<RoundReport.Strike> evaluated = new ArrayList<>();
-    for (int at = 0; at < strikes.size(); at++) {
-      RoundReport.Strike strike = strikes.get(at);
-      Duration silence = Silence.longest(ops, keys, windows.get(at)[0], windows.get(at)[1]);
-      evaluated.add(new RoundReport.Strike(
-          strike.fault(), strike.struck(), silence, strike.start(), strike.recovery()));
+  /** Times of a fault, in monotonic nanoseconds: injected, reverted, leaders known, and puts accepted everywhere. */
+  private record Period(
+      Fault fault, List<String> struck, long struckAt, long healedAt, long startedAt, long wellAt) {
+    RoundReport.Strike strike(List<Op> ops, LoadKeys keys) {
+      return new RoundReport.Strike(
+          fault,
+          struck,
+          Silence.longest(ops, keys, struckAt, wellAt),
+          Duration.ofNanos(startedAt - healedAt),
+          Duration.ofNanos(wellAt - startedAt));
     }
-    return evaluated;
   }
 
   private static RoundReport report(
@@ -263,17 +258,8 @@ public final class SoakLoop {
         violations);
   }
 
-  private static void record(MapLoop map, Map<String, Long> to, List<String> violations) {
-    to.put("maps", map.maps());
-    to.put("map_holes", map.holes());
-    to.put("map_longest_hole_ms", map.longestHole().toMillis());
-    to.put("regions", (long) map.regions().size());
-    violations.addAll(map.violations());
-  }
-
-  /** Components that run during a round. */
-  private record RoundParts(
-      FaultHost host, LoadLoop load, DirectReadLoop reads, DirectRevisionLoop revisionLoop) {
+  /** Clients that run during a round. */
+  private record Clients(LoadLoop load, DirectReadLoop reads, DirectRevisionLoop revisionLoop) {
     boolean inTouch(Processes processes, List<String> names, long since) {
       return names.stream()
           .allMatch(name -> (!processes.pds().contains(name)
@@ -283,36 +269,21 @@ public final class SoakLoop {
     }
   }
 
-  private void strike(
-      RoundParts parts,
-      Fault fault,
-      List<RoundReport.Strike> strikes,
-      List<long[]> windows,
-      List<String> violations) {
-    long struckAt = System.nanoTime();
-    List<String> struck = parts.host.strike(fault);
-    park(fault.stallsDisk() ? STALL : pace.down());
-    parts.host.heal(fault, struck);
+  private Period recover(
+      Clients clients, Fault fault, List<String> struck, long struckAt, Findings findings) {
     long healedAt = System.nanoTime();
-    parts.reads.setHurried(true);
-    if (!await(() -> parts.inTouch(processes, struck, healedAt), pace.recoveryMax())) {
-      violations.add(fault + " of " + struck + ": not all of them found a leader again within "
-          + pace.recoveryMax());
-    }
-    parts.reads.setHurried(false);
+    clients.reads.setHurried(true);
+    findings.expect(
+        () -> clients.inTouch(processes, struck, healedAt),
+        pace.recoveryMax(),
+        () -> fault + " of " + struck + ": not all of them found a leader again");
+    clients.reads.setHurried(false);
     long startedAt = System.nanoTime();
-    if (!await(() -> parts.load.everyRegionServedSince(healedAt), pace.recoveryMax())) {
-      violations.add(fault + " of " + struck + ": not every region accepts puts again within "
-          + pace.recoveryMax());
-    }
-    long wellAt = System.nanoTime();
-    windows.add(new long[] {struckAt, wellAt});
-    strikes.add(new RoundReport.Strike(
-        fault,
-        struck,
-        Duration.ZERO,
-        Duration.ofNanos(startedAt - healedAt),
-        Duration.ofNanos(wellAt - startedAt)));
+    findings.expect(
+        () -> clients.load.everyRegionServedSince(healedAt),
+        pace.recoveryMax(),
+        () -> fault + " of " + struck + ": not every region accepts puts again");
+    return new Period(fault, struck, struckAt, healedAt, startedAt, System.nanoTime());
   }
 
   private List<String> evaluate(Seen seen) {
@@ -332,33 +303,13 @@ public final class SoakLoop {
   private List<Op> check() {
     ClientConfig config = ClientConfig.of(processes.pdAddresses())
         .withTimeouts(pace.recoveryMax(), Duration.ofMillis(1500));
-    try (QuorateClient client = QuorateClient.open(config)) {
-      long startedAt = System.nanoTime();
-      RangeResult range = client.blocking().range(keys.whole());
-      return LoadLoop.reads(keys, range, startedAt, System.nanoTime());
-    }
+    return LoadLoop.readAll(config, keys);
   }
 
   private static long count(List<Op> ops, Op.Kind kind, Op.Outcome outcome) {
     return ops.stream()
         .filter(op -> op.kind() == kind && op.outcome() == outcome)
         .count();
-  }
-
-  private static void park(Duration time) {
-    await(() -> false, time);
-  }
-
-  private static boolean await(BooleanSupplier done, Duration atMost) {
-    long deadline = System.nanoTime() + atMost.toNanos();
-    while (!done.getAsBoolean()) {
-      long left = deadline - System.nanoTime();
-      if (left <= 0) {
-        return false;
-      }
-      LockSupport.parkNanos(Math.min(left, POLL_INTERVAL.toNanos()));
-    }
-    return true;
   }
 
   /** Selects the faults of a round with the seed. */

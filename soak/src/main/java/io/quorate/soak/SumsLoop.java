@@ -15,6 +15,7 @@ import io.quorate.model.RegionId;
 import io.quorate.proto.RegionCheck;
 import io.quorate.soak.check.Tiling;
 import io.quorate.soak.fault.Processes;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ record SumsLoop(Processes processes, Duration timeout) {
         lacking = await(() -> {
           // Request the check again each time: a new leader does not know the earlier request.
           placement.admin().check(unreported(all(placement), before), 0).join();
-          pause(CHECK_TIME);
+          Waits.pause(CHECK_TIME);
           List<Located> now = all(placement);
           compared[0] = now.size();
           List<RegionId> unreported = unreported(now, before);
@@ -97,13 +98,6 @@ record SumsLoop(Processes processes, Duration timeout) {
         return lacking;
       }
       LockSupport.parkNanos(POLL_NANOS);
-    }
-  }
-
-  private static void pause(Duration time) {
-    long deadline = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0; left = deadline - System.nanoTime()) {
-      LockSupport.parkNanos(left);
     }
   }
 

@@ -12,6 +12,7 @@ import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.gateway.EtcdGateway;
 import io.quorate.gateway.http.LateHttp;
+import io.quorate.health.HealthProbe;
 import io.quorate.memory.RequestMemory;
 import io.quorate.migration.ForwardingHost;
 import io.quorate.model.HostPort;
@@ -220,6 +221,10 @@ public final class GatewayNode implements AutoCloseable {
     CRC32C sum = new CRC32C();
     sum.update(address.getBytes(StandardCharsets.UTF_8));
     return (1L << 40) | sum.getValue();
+  }
+
+  public HealthProbe health() {
+    return gateway.health();
   }
 
   /** Returns the host:port for clients. */

@@ -115,8 +115,13 @@ final class JoinClient {
     });
   }
 
-  private interface Query<T> {
+  interface Query<T> {
     CompletableFuture<T> request();
+  }
+
+  /** Sends a further request of the start, with the same retries. */
+  <T> T repeat(Query<T> query) {
+    return repeat(System.nanoTime() + config.pdTimeout().toNanos(), query);
   }
 
   private <T> T repeat(long deadline, Query<T> query) {

@@ -74,7 +74,8 @@ final class PartConfigs {
 
   static ChannelFactory peerChannels(StoreConfig config, IoThreads threads) {
     ChannelFactory channels = ChannelFactory.ofPeer(
-        transport(config, config.security().outbound()).withShared(threads), "store-cluster");
+            transport(config, config.security().outbound()).withShared(threads), "store-cluster")
+        .withRelays();
     config.key().ifPresent(key -> channels.authenticate(new SystemTokens(key)));
     return channels;
   }

@@ -4,19 +4,25 @@ import io.grpc.ManagedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.client.placement.MembersClient;
+import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.gateway.http.SharedPort;
+import io.quorate.health.ProcessHealth;
+import io.quorate.model.StoreId;
 import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.store.listen.ListenAddress;
 import io.quorate.store.listen.ListenerHost;
 import io.quorate.store.listen.PlacementMethods;
+import io.quorate.store.placement.LocalMember;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /**
  * The two ports of a server. They are bound before its placement driver and its store start, and serve both. Used by the thread that
@@ -54,10 +60,10 @@ public final class ServerPorts {
             clients,
             SharedPort.ofClients(placementLoop, http),
             StorePorts.ofClients("--listen-client-urls", config, metrics)),
-        loops -> ListenerHost.bindShared(
+        (loops, clientLoops) -> ListenerHost.bindShared(
             loops,
             peers,
-            SharedPort.ofPeers(placementLoop),
+            SharedPort.ofPeers(placementLoop, clientLoops),
             StorePorts.ofPeers("--listen-peer-urls", config, metrics)));
     placementChannels = PartConfigs.peerChannels(config, placementLoop);
     opened.push(placementChannels);
@@ -79,21 +85,36 @@ public final class ServerPorts {
   }
 
   /**
-   * Starts the store. Its own client finds PD by the methods of the client port.
+   * Starts the store. Its own client finds PD within the process, and reaches other servers at their peer ports.
    *
-   * @param clientTls of the connections to the client ports of other processes
+   * @param clientTls of the connections to the client ports of separate stores and older servers
    * @param failure completes with the reason if the store must stop waiting for PD
+   * @param health returns the health of the server's PD member
+   * @param register records the server with its store, and returns its member id
    */
   public StoreNode startStore(
-      StoreEngineConfig limits, Optional<TlsConfig> clientTls, CompletableFuture<String> failure) {
-    Endpoint self = Endpoint.parse(
-        config.addresses().announcedClient(ports.clients().port()).toString());
+      StoreEngineConfig limits,
+      Optional<TlsConfig> clientTls,
+      CompletableFuture<String> failure,
+      Supplier<ProcessHealth> health,
+      BiFunction<PlacementClient, StoreId, CompletableFuture<Long>> register,
+      LocalMember member) {
+    Endpoint self =
+        Endpoint.parse(config.addresses().announcedPeer(ports.peers().port()).toString());
     return StoreNode.start(
         config,
         metrics,
         limits,
         new StoreProcess(
-            opened -> ports, List.of(self), clientTls, clientTls.isPresent(), failure));
+            opened -> ports,
+            /* server= */ true,
+            List.of(self),
+            clientTls,
+            clientTls.isPresent(),
+            failure,
+            health,
+            register,
+            member));
   }
 
   /** Returns a client for PD's members on the store's connections. */

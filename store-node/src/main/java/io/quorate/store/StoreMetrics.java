@@ -9,21 +9,23 @@ import io.quorate.concurrent.BatchCounter;
 import io.quorate.gateway.EtcdGateway;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
-import io.quorate.memory.RequestMemory.Part;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.lease.SharedLeaseContext;
-import io.quorate.store.placement.HeartbeatLoop;
-import io.quorate.store.placement.StoreSpace;
 import io.quorate.store.serve.FairShareMetrics;
 import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.WatchService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Registers the metrics that belong to no single component of the store. Owner: {@link StoreNode}. Thread-safe. */
 final class StoreMetrics {
-  private static final Duration PLACEMENT_LOST = Duration.ofSeconds(10);
+
+  /** The time series of single namespaces other than {@code default}. */
+  private static final Pattern OF_A_TENANT = Pattern.compile(
+      "^(quorate_namespace_\\w+\\{(?!.*\\bname=\"default\")|quorate_admission_tenant_\\w+\\{.*=\"namespace ).*\\n",
+      Pattern.MULTILINE);
 
   private StoreMetrics() {}
 
@@ -98,34 +100,6 @@ final class StoreMetrics {
         .register(registry);
   }
 
-  /** Registers those of etcd's gauges that have the same meaning here. */
-  static void bindEtcdNames(
-      MeterRegistry registry, StoreEngine engine, HeartbeatLoop heartbeats, StoreSpace space) {
-    Gauge.builder("etcd.server.has.leader", () -> hasLeaders(engine, heartbeats) ? 1 : 0)
-        .description("1 if PD's leader responds and every region of this store knows its leader")
-        .register(registry);
-    Gauge.builder("etcd.mvcc.db.total.size.in", () -> heartbeats.diskUse().files())
-        .baseUnit("bytes")
-        .description("size of this store's files")
-        .register(registry);
-    Gauge.builder(
-            "etcd.mvcc.db.total.size.in.use.in", () -> heartbeats.diskUse().live())
-        .baseUnit("bytes")
-        .description("size of this store's files without what waits for deletion")
-        .register(registry);
-    Gauge.builder(
-            "etcd.server.quota.backend",
-            () -> heartbeats.diskUse().files() + space.space().available() - space.reserve())
-        .baseUnit("bytes")
-        .description("size of this store's files at which it would refuse writes")
-        .register(registry);
-  }
-
-  private static boolean hasLeaders(StoreEngine engine, HeartbeatLoop heartbeats) {
-    return heartbeats.placementSilence().compareTo(PLACEMENT_LOST) < 0
-        && engine.regions().stream().allMatch(region -> region.leader().isPresent());
-  }
-
   static void bind(MeterRegistry registry, EtcdGateway gateway) {
     FairShareMetrics.bind(registry, gateway.gate(), "etcd");
     Gauge.builder("quorate.gateway.streams", gateway, EtcdGateway::openStreams)
@@ -134,20 +108,19 @@ final class StoreMetrics {
   }
 
   static void bind(MeterRegistry registry, RequestMemory memory) {
-    for (Part part : Part.values()) {
-      MemoryPool pool = memory.pool(part);
+    for (MemoryPool pool : memory.pools()) {
       Gauge.builder("quorate.request.memory.used", pool, MemoryPool::used)
           .baseUnit("bytes")
-          .tags("part", part.label())
+          .tags("part", pool.name())
           .description("memory in use by requests")
           .register(registry);
       Gauge.builder("quorate.request.memory.limit", pool, MemoryPool::limit)
           .baseUnit("bytes")
-          .tags("part", part.label())
+          .tags("part", pool.name())
           .description("memory limit for requests")
           .register(registry);
       FunctionCounter.builder("quorate.request.memory.refusals", pool, MemoryPool::refusals)
-          .tags("part", part.label())
+          .tags("part", pool.name())
           .description("rejected memory reservations")
           .register(registry);
     }
@@ -190,10 +163,14 @@ final class StoreMetrics {
         .register(registry);
   }
 
-  /** Returns the source of the page {@code /metrics}, if the registry has one. */
+  /** Returns the source of the page {@code /metrics} of the client port, if the registry has one. All tenants reach that port. */
   static Optional<Supplier<String>> scrape(MeterRegistry metrics) {
     return metrics instanceof PrometheusMeterRegistry registry
-        ? Optional.of(registry::scrape)
+        ? Optional.of(() -> withoutTenants(registry.scrape()))
         : Optional.empty();
+  }
+
+  static String withoutTenants(String page) {
+    return OF_A_TENANT.matcher(page).replaceAll("");
   }
 }

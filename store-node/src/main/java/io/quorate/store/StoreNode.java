@@ -3,7 +3,6 @@ package io.quorate.store;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.admission.Tenants;
 import io.quorate.api.Api;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.placement.AuthView;
@@ -12,10 +11,14 @@ import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.concurrent.Termination;
 import io.quorate.gateway.EtcdGateway;
+import io.quorate.health.HealthProbe;
+import io.quorate.health.ProcessHealth;
+import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.Spool;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.Tenants;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DataLossException;
 import io.quorate.raft.storage.DiskSpaceLoop;
@@ -25,9 +28,10 @@ import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.store.background.SplitLoop;
+import io.quorate.store.health.HealthMeters;
 import io.quorate.store.health.IsolationLoop;
-import io.quorate.store.health.LeadershipHandoverLoop;
 import io.quorate.store.health.PeerStatusService;
+import io.quorate.store.health.Readiness;
 import io.quorate.store.health.StoreHealth;
 import io.quorate.store.listen.GrpcMetrics;
 import io.quorate.store.placement.AddressBook;
@@ -47,7 +51,6 @@ import io.quorate.store.serve.InProcessStoreServer;
 import io.quorate.store.serve.StoreService;
 import io.quorate.store.serve.TenantReport;
 import io.quorate.store.serve.WatchService;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -63,9 +66,6 @@ import org.slf4j.LoggerFactory;
 public final class StoreNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreNode.class);
 
-  /** Time to tell etcd's clients that their streams must continue at another store. */
-  private static final Duration STREAM_END_GRACE = Duration.ofMillis(200);
-
   private final StoreConfig config;
   private final TenantReport tenants = new TenantReport();
 
@@ -77,6 +77,7 @@ public final class StoreNode implements AutoCloseable {
   private final StorePorts ports;
   private final PlacementClient placement;
   private final StoreIdentity identity;
+  private final long memberId;
   private final RequestMemory memory;
   private final StoreEngine engine;
   private final EngineDispatch dispatch;
@@ -88,6 +89,8 @@ public final class StoreNode implements AutoCloseable {
   private final HeartbeatLoop heartbeatLoop;
   private final StoreHealth health;
   private final StoreSpace space;
+  private final Readiness readiness;
+  private volatile HealthProbe probe = HealthProbe.of(() -> ProcessHealth.GOOD);
 
   @GuardedBy("this")
   private boolean closed;
@@ -148,7 +151,9 @@ public final class StoreNode implements AutoCloseable {
     opened.push(channels);
     placement = PlacementClient.connect(PartConfigs.placement(config, known), channels);
     opened.push(placement);
-    identity = new JoinClient(placement, config, process.failure()).join(known, descriptor(known));
+    JoinClient joining = new JoinClient(placement, config, process.failure());
+    identity = joining.join(known, descriptor(known));
+    memberId = joining.repeat(() -> process.memberId().apply(placement, identity.store()));
 
     AddressBook addresses = new AddressBook();
     RegionReporter reporter = new RegionReporter();
@@ -161,29 +166,41 @@ public final class StoreNode implements AutoCloseable {
     opened.push(space);
     space.bind(metrics);
     health = new StoreHealth(engine.database(), engine::failures);
-    dispatch = EngineDispatch.of(engine, config.requestLog(), metrics);
-    guard = new AccessGuard(
-        dispatch,
-        config.key().map(key -> new AuthView(placement, System::nanoTime)),
-        DataAudit.of(config.requestLog()));
+    readiness = new Readiness(engine.raft(), health, space, process.health());
+
+    dispatch = EngineDispatch.of(engine, config.requestLog(), memory, metrics);
+    guard = accessGuard();
     namespaces = new StoreNamespaces(dispatch, guard, placement, space.gate(), memory, this::self);
     EnvelopeCheck envelopes = new EnvelopeCheck(identity);
-    exchange = new StoreService(
-        envelopes,
-        namespaces.guards()::guard,
-        config.limits(),
-        memory,
-        processors::isBusy,
-        Tenants.BY_USER_OR_CLIENT);
-    watches = new WatchService(envelopes, namespaces.guards()::watches);
+    exchange = storeService(envelopes);
+    watches = new WatchService(envelopes, namespaces.guards()::watches, memory);
     own = new InProcessStoreServer(
         config.key(), namespaces.selecting(exchange, watches), ports.clients().placement());
     opened.push(own);
     StoreMetrics.bind(metrics, engine, exchange, watches);
     heartbeatLoop = startServing(addresses, reporter, metrics, opened);
     opened.push(watchIsolation(addresses, channels, metrics));
+    opened.push(StoreRelays.serve(config, process.clientTls(), ports, addresses, placement)
+        .bind(metrics, channels));
     parts.addAll(opened);
     logReady();
+  }
+
+  private StoreService storeService(EnvelopeCheck envelopes) {
+    return new StoreService(
+        envelopes,
+        namespaces.guards()::guard,
+        config.limits(),
+        memory,
+        processors::isBusy,
+        Tenants.BY_USER_OR_CLIENT);
+  }
+
+  private AccessGuard accessGuard() {
+    return new AccessGuard(
+        dispatch,
+        config.key().map(key -> new AuthView(placement, System::nanoTime)),
+        DataAudit.of(config.requestLog()));
   }
 
   private IsolationLoop watchIsolation(
@@ -225,7 +242,7 @@ public final class StoreNode implements AutoCloseable {
       MeterRegistry metrics) {
     EngineParts engineParts = new EngineParts(
         database -> raftHost(database, channels, addresses, metrics),
-        highestRevision -> new PlacementOracle(placement, highestRevision),
+        highestRevision -> new PlacementOracle(placement, highestRevision, process.member()),
         listener,
         metrics,
         space.gate());
@@ -271,12 +288,14 @@ public final class StoreNode implements AutoCloseable {
         new CommitLatency(metrics)
             .andThen(dispatch::addTo)
             .andThen(tenants::addTo)
+            .andThen(readiness::addTo)
             .andThen(namespaces::addTo),
         processors,
         response -> {
-          space.setFullStores(response.getFullStoresList());
+          space.onHeartbeat(response);
           engine.history().target(response.getFloor());
           namespaces.onHeartbeat(response);
+          readiness.onHeartbeat(response);
           orders[0].take(response.getOrdersList());
         },
         this::stopIfClusterKeyIsMissing);
@@ -295,10 +314,11 @@ public final class StoreNode implements AutoCloseable {
     reporter.reportTo(heartbeats);
     engine.start();
     tenants.include("sdk", exchange.gate());
-    namespaces.selecting(exchange, watches).forEach(ports.clients()::serve);
+    serveSdk();
+
     serveEtcd(metrics, opened);
     heartbeats.start(placement);
-    StoreMetrics.bindEtcdNames(metrics, engine, heartbeats, space);
+    HealthMeters.bind(metrics, engine, heartbeats, space, readiness);
     space.follow(engine, heartbeats::wake);
     splits.start();
     namespaces.start();
@@ -317,19 +337,29 @@ public final class StoreNode implements AutoCloseable {
     }
   }
 
+  private void serveSdk() {
+    namespaces.selecting(exchange, watches).forEach(ports.clients()::serve);
+    if (process.server()) {
+      namespaces.selecting(exchange, watches).forEach(ports.peers()::serve);
+    }
+  }
+
   private void serveEtcd(MeterRegistry metrics, Deque<AutoCloseable> opened) {
 
     EtcdGateway gateway = EtcdGateway.open(
         self(),
         new EtcdGateway.Surroundings(
-            identity.store().value(),
+            memberId,
             process.advertisesTls(),
             config.key(),
             config.watchProgress(),
-            this::failedParts,
+            this::diskStall,
             StoreMetrics.scrape(metrics),
-            Optional.of(space::alarm),
-            memory));
+            Optional.of(readiness::alarm),
+            memory),
+        readiness::health);
+    probe = gateway.health();
+
     opened.push(gateway);
     tenants.include("etcd", gateway.gate());
     StoreMetrics.bind(metrics, gateway);
@@ -349,9 +379,12 @@ public final class StoreNode implements AutoCloseable {
         config,
         process.pd(),
         identity,
-        PartConfigs.transport(config, process.clientTls())
-            .withShared(ports.clientLoops())
-            .withOwn(own.port(clientAddress())));
+        process.ownTransport(
+            config,
+            ports.clientLoops(),
+            own.port(
+                process.server() ? peerAddress() : clientAddress(),
+                process.member().with(engine.raft()))));
   }
 
   PlacementClient placement() {
@@ -375,7 +408,16 @@ public final class StoreNode implements AutoCloseable {
 
   /** Describes in one line what the store still waits for after its start; empty if it is ready. */
   public String pendingStartup() {
-    return engine.raft().pendingStartup();
+    return readiness.health().reason(Condition.STARTING);
+  }
+
+  /**
+   * Returns the probe behind the health pages.
+   *
+   * @hidden
+   */
+  public HealthProbe health() {
+    return probe;
   }
 
   /**
@@ -398,13 +440,7 @@ public final class StoreNode implements AutoCloseable {
 
   /** Describes in one line a failure with which the store continues; empty if there is none. */
   public String trouble() {
-    String failed = failedParts();
-    return failed.isEmpty() ? space.alarm() : failed;
-  }
-
-  private String failedParts() {
-    String stall = diskStall();
-    return stall.isEmpty() ? health.detail() : stall;
+    return readiness.trouble();
   }
 
   /** Describes in one line that the disk is stalled, so that the store serves no region; empty if it is not. */
@@ -428,13 +464,7 @@ public final class StoreNode implements AutoCloseable {
     }
     closed = true;
     long startedAt = System.nanoTime();
-    if (engine.database().hasFailed()) {
-      // The store can neither answer nor transfer a leadership: its log takes no entry.
-      disconnectPeers();
-      ports.clients().close(STREAM_END_GRACE);
-    } else {
-      endGracefully();
-    }
+    shutdown().run();
     Termination.closeAll(parts);
     LOG.info(
         "store stopped: store={} elapsed_ms={}",
@@ -442,19 +472,9 @@ public final class StoreNode implements AutoCloseable {
         (System.nanoTime() - startedAt) / 1_000_000);
   }
 
-  private void endGracefully() {
-    heartbeatLoop.stopping();
-    new LeadershipHandoverLoop(engine, identity.store())
-        .run(config.shutdownTimeout().dividedBy(2));
-    exchange.closeWhenIdle();
-    watches.close();
-    ports.clients().close(config.shutdownTimeout().dividedBy(4));
-  }
-
-  /** Ends the connections to other stores at once. Other replicas then elect new leaders without waiting for an election timeout. */
-  private void disconnectPeers() {
-    engine.raft().disconnect();
-    ports.peers().close();
+  private StoreShutdown shutdown() {
+    return new StoreShutdown(
+        config, identity.store(), ports, engine, heartbeatLoop, exchange, watches);
   }
 
   /**
@@ -463,8 +483,7 @@ public final class StoreNode implements AutoCloseable {
   public synchronized void kill() {
     if (!closed) {
       closed = true;
-      disconnectPeers();
-      ports.clients().close();
+      shutdown().disconnect();
       Termination.closeAll(parts);
     }
   }

@@ -10,7 +10,6 @@ import io.quorate.store.listen.ListenerHost;
 import io.quorate.store.listen.NetworkBytes;
 import java.util.Deque;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * The two ports of a store, with their event loops. Closed by their creator, after the store.
@@ -34,7 +33,7 @@ record StorePorts(
             config.security().clients(),
             http,
             ofClients("--listen", config, metrics)),
-        loops -> ListenerHost.bind(
+        (loops, clientLoops) -> ListenerHost.bind(
             loops,
             config.addresses().peer(),
             ListenerTls.credentials(config.security().peers()),
@@ -44,7 +43,7 @@ record StorePorts(
   static StorePorts bind(
       Deque<AutoCloseable> opened,
       BiFunction<IoThreads, LateHttp, ListenerHost> bindClients,
-      Function<IoThreads, ListenerHost> bindPeers) {
+      BiFunction<IoThreads, IoThreads, ListenerHost> bindPeers) {
     LateHttp http = new LateHttp();
     IoThreads clientLoops = IoThreads.ofPorts("store-clients");
     opened.push(clientLoops);
@@ -52,7 +51,7 @@ record StorePorts(
     opened.push(clients);
     IoThreads peerLoops = new IoThreads(TransportConfig.defaults().ioThreads(), "store-cluster");
     opened.push(peerLoops);
-    ListenerHost peers = bindPeers.apply(peerLoops);
+    ListenerHost peers = bindPeers.apply(peerLoops, clientLoops);
     opened.push(peers);
     return new StorePorts(clientLoops, peerLoops, http, clients, peers);
   }

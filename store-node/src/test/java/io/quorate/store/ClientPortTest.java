@@ -33,6 +33,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Ticker;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.client.transport.IoThreads;
 import io.quorate.gateway.http.HttpConnection;
 import io.quorate.gateway.http.HttpPages;
 import io.quorate.gateway.http.LateHttp;
@@ -119,10 +120,10 @@ class ClientPortTest {
         .start();
     inside = InProcessChannelBuilder.forName(name).build();
     port = ListenerHost.bindClients(
-        builder -> builder
+        (builder, keepAlive) -> builder
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)
-            .channelType(NioServerSocketChannel.class),
+            .channelFactory(() -> IoThreads.withKeepAlive(new NioServerSocketChannel(), keepAlive)),
         HostPort.parse("127.0.0.1:0"),
         Optional.empty(),
         http,
@@ -154,7 +155,12 @@ class ClientPortTest {
   /** Moves the clock, and waits until all timers that are due have run. */
   private void skip(Duration time) {
     skippedNanos.addAndGet(time.toNanos());
-    var unused = loop.schedule(() -> {}, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    // A timer from another thread could overtake those that are due.
+    CompletableFuture<Boolean> last = new CompletableFuture<>();
+    loop.execute(() -> {
+      var unused = loop.schedule(() -> last.complete(true), 0, TimeUnit.SECONDS);
+    });
+    assertThat(last.join()).isTrue();
   }
 
   private Socket connect() throws IOException {
@@ -213,8 +219,9 @@ class ClientPortTest {
       assertThat(socket.getInputStream().read())
           .as("first byte of the server's settings")
           .isNotNegative();
-      for (int i = 0; i < 3; i++) {
-        skip(Duration.ofMinutes(1));
+      // Silence is counted in ticks. The default keepalive closes a connection after 10 s.
+      for (int i = 0; i < 22; i++) {
+        skip(Duration.ofMillis(500));
       }
       assertThat(socket.getInputStream().readAllBytes()).isNotEmpty();
     }

@@ -10,17 +10,16 @@ import io.quorate.client.placement.PlacementClientConfig;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,8 +52,7 @@ public final class PlacementLoadCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException, ExecutionException {
     List<Endpoint> endpoints = drivers.stream().map(Endpoint::parse).toList();
     List<SimulatedStore> stores = new CopyOnWriteArrayList<>();
-    ScheduledExecutorService heartbeats =
-        Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("simulated-stores"));
+    TaskScheduler heartbeats = new TaskScheduler("simulated-stores");
     try (ChannelFactory channels = new ChannelFactory(TransportConfig.defaults(), "simulated")) {
       try (PlacementClient first =
           PlacementClient.connect(PlacementClientConfig.defaults(endpoints, 1), channels)) {
@@ -62,17 +60,19 @@ public final class PlacementLoadCommand implements Callable<Integer> {
           throw new IllegalArgumentException("the cluster has stores: start a new one without any");
         }
       }
-      var unused = heartbeats.scheduleAtFixedRate(
-          () -> stores.forEach(SimulatedStore::sendHeartbeat), 0, 1, TimeUnit.SECONDS);
+      heartbeats
+          .task("simulated heartbeats", () -> stores.forEach(SimulatedStore::sendHeartbeat))
+          .every(() -> Duration.ofNanos(Math.floorMod(-System.nanoTime(), 1_000_000_000L)));
       for (int number = 1; number <= count; number++) {
         stores.add(new SimulatedStore(endpoints, channels, number));
       }
       // Retried until PD has created the regions.
       List<Located> regions = stores.get(0).placement().listRegions().join();
-      heartbeats.submit(() -> stores.forEach(store -> store.lead(regions))).get();
+      CompletableFuture.runAsync(() -> stores.forEach(store -> store.lead(regions)), heartbeats)
+          .get();
       return measure(stores, regions);
     } finally {
-      heartbeats.shutdownNow();
+      heartbeats.interrupt(Duration.ZERO);
     }
   }
 

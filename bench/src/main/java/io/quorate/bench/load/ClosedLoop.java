@@ -7,9 +7,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class ClosedLoop {
   private static final Logger LOG = LoggerFactory.getLogger(ClosedLoop.class);
   private static final long DRAIN_SECONDS = 60;
+
+  /** A paced load makes up for a delay up to this long. After a longer one it would run at full speed for a while. */
+  private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** Delay of a client after a failure, so that it does not flood a server that refuses requests. */
   private static final Executor AFTER_FAILURE =
@@ -48,9 +53,17 @@ public final class ClosedLoop {
   private final Recorder recorder = new Recorder(3);
   private final AtomicLong errors = new AtomicLong();
   private final AtomicBoolean failureLogged = new AtomicBoolean();
+  private final SplittableRandom seeds;
   private volatile boolean stopped;
 
   public ClosedLoop(Request request, Mode mode, int clients) {
+    // With a fixed seed, each run would repeat the keys that the previous one has cached.
+    this(request, mode, clients, new SplittableRandom());
+  }
+
+  /** @param seeds is split for each client */
+  public ClosedLoop(Request request, Mode mode, int clients, SplittableRandom seeds) {
+    this.seeds = seeds;
     this.request = request;
     this.mode = mode;
     this.clients = clients;
@@ -63,31 +76,69 @@ public final class ClosedLoop {
       throws InterruptedException {
     start();
     Thread.sleep(warmUp.toMillis());
+    LoadResult result = measure(system, operation, measured, serverPids);
+    stop();
+    return result;
+  }
+
+  /** Measures the running clients for a time. */
+  public LoadResult measure(
+      String system, String operation, Duration measured, List<Long> serverPids)
+      throws InterruptedException {
     recorder.reset();
-    errors.set(0);
+    long errorsBefore = errors.get();
     ProcessCost before = ProcessCost.of(serverPids);
+    ProcessCost ownBefore = ProcessCost.ofThisProcess();
     long start = System.nanoTime();
     Thread.sleep(measured.toMillis());
     Histogram latency = recorder.getIntervalHistogram();
     double seconds = (System.nanoTime() - start) / 1e9;
     ProcessCost used = ProcessCost.of(serverPids).since(before);
-    long failed = errors.get();
-    stop();
+    ProcessCost own = ProcessCost.ofThisProcess().since(ownBefore);
+    long failed = errors.get() - errorsBefore;
     return new LoadResult(
-        system, operation, clients, latency.getTotalCount(), failed, seconds, latency, used);
+        system, operation, clients, latency.getTotalCount(), failed, seconds, latency, used, own);
   }
 
   /** Starts all clients, for callers that measure intervals themselves. Call it only once. */
   public void start() {
     for (int i = 0; i < clients; i++) {
-      // With a fixed seed, each run would repeat the keys that the previous one has cached.
-      SplittableRandom random = new SplittableRandom();
+      SplittableRandom random = seeds.split();
       if (mode == Mode.THREADS) {
         Thread thread = DaemonThreads.unstarted(() -> runWaiting(random), "load-" + i);
         thread.start();
       } else {
         runAsync(random);
       }
+    }
+  }
+
+  /** Like {@link #start}, but one thread sends the requests at even intervals, whenever a client is free. */
+  public void startAt(int perSecond) {
+    DaemonThreads.unstarted(() -> runPaced(perSecond), "load-pace").start();
+  }
+
+  private void runPaced(int perSecond) {
+    Semaphore free = new Semaphore(clients);
+    SplittableRandom random = seeds.split();
+    long interval = TimeUnit.SECONDS.toNanos(1) / perSecond;
+    for (long due = System.nanoTime(); !stopped; ) {
+      long early = due - System.nanoTime();
+      if (early > 0) {
+        LockSupport.parkNanos(early);
+        continue;
+      }
+      free.acquireUninterruptibly();
+      long start = System.nanoTime();
+      due = start + Math.max(due - start, -CATCH_UP_NANOS) + interval;
+      var unused = start(random).whenComplete((value, failure) -> {
+        finish(start, failure);
+        free.release();
+      });
+    }
+    for (int client = 0; client < clients; client++) {
+      free.acquireUninterruptibly();
+      running.countDown();
     }
   }
 

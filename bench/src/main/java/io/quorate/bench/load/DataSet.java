@@ -1,13 +1,14 @@
 package io.quorate.bench.load;
 
-import io.quorate.model.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import java.util.function.ToIntFunction;
 import picocli.CommandLine.Option;
 import site.ycsb.generator.ScrambledZipfianGenerator;
 
-/** The keys and values of a run, the same as in bench/peers. Filled in by picocli. Thread-safe afterwards. */
-final class DataSet {
+/** The keys and values of a run. Filled in by picocli. Thread-safe afterwards. */
+public final class DataSet {
   /** Longer than the part of a key that prefix filters see. */
   private static final String LONG_PREFIX =
       "/registry/pods/production-eu-west/checkout-service-7d9f8b6c54-";
@@ -34,17 +35,24 @@ final class DataSet {
     return keys;
   }
 
-  Bytes key(int number) {
-    return longKeys
-        ? Bytes.utf8(LONG_PREFIX).concat(LoadCommand.key(number))
-        : LoadCommand.key(number);
+  byte[] key(int number) {
+    return ((longKeys ? LONG_PREFIX : "") + LoadCommand.keyText(number))
+        .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns a value that cannot be compressed. */
-  Bytes value(SplittableRandom random) {
+  /** Returns a value that cannot be compressed. It starts with the number of its key, if it is long enough. */
+  byte[] value(int number, SplittableRandom random) {
     byte[] bytes = new byte[valueBytes];
     random.nextBytes(bytes);
-    return Bytes.wrap(bytes);
+    return valueBytes < Integer.BYTES
+        ? bytes
+        : ByteBuffer.wrap(bytes).putInt(number).array();
+  }
+
+  /** Returns whether the value was written for the key with this number. */
+  boolean isValueOf(int number, byte[] value) {
+    return value.length == valueBytes
+        && (valueBytes < Integer.BYTES || ByteBuffer.wrap(value).getInt() == number);
   }
 
   /** Returns a function that draws numbers of keys: uniformly, or with YCSB's zipfian distribution. */

@@ -1,11 +1,8 @@
 package io.quorate.bench.load;
 
-import io.quorate.client.QuorateClient;
-import io.quorate.model.Bytes;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntFunction;
 
 /**
  * Puts every key once, with a limited number of concurrent puts. Owned by one command. Its thread sends the puts, and
@@ -14,12 +11,7 @@ import java.util.function.IntFunction;
  * @param series records the responses
  * @param inFlight maximum number of concurrent puts
  */
-record KeyFillLoop(
-    QuorateClient client,
-    IntFunction<Bytes> key,
-    IntFunction<Bytes> value,
-    Series series,
-    int inFlight) {
+record KeyFillLoop(KeyRequests requests, Series series, int inFlight) {
   private static final int FAILURES_SHOWN = 5;
 
   /** Puts the given number of keys. Returns the number of failures. */
@@ -33,19 +25,17 @@ record KeyFillLoop(
       }
       nextTick = tick(nextTick);
       long startedAt = System.nanoTime();
-      var unused = client
-          .put(key.apply(number), value.apply(number))
-          .whenComplete((done, failure) -> {
-            if (failure == null) {
-              series.done(System.nanoTime() - startedAt);
-            } else {
-              series.failed();
-              if (failures.getAndIncrement() < FAILURES_SHOWN) {
-                System.err.println("a put failed: " + failure);
-              }
-            }
-            free.release();
-          });
+      var unused = requests.create(number).whenComplete((done, failure) -> {
+        if (failure == null) {
+          series.done(System.nanoTime() - startedAt);
+        } else {
+          series.failed();
+          if (failures.getAndIncrement() < FAILURES_SHOWN) {
+            System.err.println("a put failed: " + failure);
+          }
+        }
+        free.release();
+      });
     }
     while (!free.tryAcquire(inFlight, 1, TimeUnit.SECONDS)) {
       nextTick = tick(nextTick);

@@ -2,35 +2,41 @@ package io.quorate.bench.load;
 
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
+import io.quorate.bench.ycsb.AsyncStore;
+import io.quorate.bench.ycsb.YcsbBinding;
 import io.quorate.client.BulkImport;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeOptions;
 import io.quorate.model.Bytes;
-import io.quorate.model.KeyRange;
+import java.io.PrintStream;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.ToIntFunction;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate bench load}: closed-loop puts or gets of 256-byte values through the Java SDK. */
+/** {@code quorate bench load}: closed-loop requests through the Java SDK, or through another system's client. */
 @Command(
     name = "load",
     description =
-        "Closed-loop puts or linearizable gets through the Java SDK, measured like the peers in bench/peers.",
+        "Closed-loop puts or linearizable gets through the Java SDK, or through another system's client.",
     mixinStandardHelpOptions = true)
 public final class LoadCommand implements Callable<Integer> {
-  private static final int RANGE_KEYS = 100;
+  private static final int PROBES = 16;
+  private static final long PROBE_SECONDS = 5;
+  private static final long PROBE_PAUSE_MILLIS = 100;
 
   /** Kind of the requests. */
   enum Operation {
@@ -38,7 +44,8 @@ public final class LoadCommand implements Callable<Integer> {
     IMPORT,
     PUT,
     GET,
-    RANGE
+    RANGE,
+    WATCH
   }
 
   @Mixin
@@ -49,10 +56,11 @@ public final class LoadCommand implements Callable<Integer> {
 
   @Option(
       names = "--op",
+      split = ",",
       defaultValue = "put",
       description =
-          "load (put every key once), import (the same by BulkImport), put, get, range of 100 keys (default ${DEFAULT-VALUE}).")
-  String operation = "";
+          "One or more of load (put every key once), import (the same by BulkImport), put, get, range of 100 keys, and with --db watch (put until its event arrives) (default ${DEFAULT-VALUE}).")
+  List<String> operations = List.of();
 
   @Option(
       names = "--clients",
@@ -103,122 +111,179 @@ public final class LoadCommand implements Callable<Integer> {
   @Nullable
   Path series;
 
+  @Option(
+      names = "--seed",
+      description = "Random seed of the keys (default 0: other keys in each run).")
+  long seed;
+
+  @Option(
+      names = "--max-errors",
+      description =
+          "Exit with 1 if more requests of a run fail, or if a get misses its value (default 0).")
+  long maxErrors;
+
+  @Option(
+      names = "--ready-seconds",
+      description =
+          "First puts some keys, and repeats failed puts for up to this time (default 0: no such puts).")
+  long readySeconds;
+
+  @Option(
+      names = "--db",
+      description = "Class of a YCSB binding in bench/peers, to measure another system.")
+  @Nullable
+  String binding;
+
+  @Option(names = "--db-path", description = "Class path of --db, which includes YCSB.")
+  String bindingPath = "";
+
+  @Option(names = "--property", description = "YCSB property for --db, name=value; repeatable.")
+  Map<String, String> properties = Map.of();
+
+  @Option(
+      names = "--name",
+      defaultValue = "quorate",
+      description = "Name of the system in the results (default ${DEFAULT-VALUE}).")
+  String system = "";
+
+  private final PrintStream out = System.out;
+  private boolean failed;
+
   @Override
   public Integer call() throws Exception {
-    Operation chosen = Operation.valueOf(operation.toUpperCase(Locale.ROOT));
-    ClosedLoop.Mode waits = ClosedLoop.Mode.valueOf(mode.toUpperCase(Locale.ROOT));
-    boolean failed = false;
-    try (QuorateClient client = target.open()) {
-      if (chosen == Operation.LOAD) {
-        return fill(client);
+    List<Operation> chosen = operations.stream()
+        .map(name -> Operation.valueOf(name.toUpperCase(Locale.ROOT)))
+        .toList();
+    if (chosen.contains(binding == null ? Operation.WATCH : Operation.IMPORT)) {
+      throw new IllegalArgumentException(
+          "--op watch needs --db, and --op import does not go with it");
+    }
+    // The libraries of other systems print to standard output, which is reserved for the results.
+    System.setOut(System.err);
+    try (AsyncStore store = binding == null
+        ? new AsyncStore.Sdk(target.open())
+        : AsyncStore.of(new YcsbBinding(binding, bindingPath, List.of(), properties))) {
+      KeyRequests requests = new KeyRequests(store, data, zipfian);
+      if (readySeconds > 0) {
+        awaitReady(requests);
       }
-      if (chosen == Operation.IMPORT) {
-        return importAll(client);
+      for (Operation operation : chosen) {
+        switch (operation) {
+          case LOAD -> fill(requests);
+          case IMPORT -> importAll(((AsyncStore.Sdk) store).client());
+          case PUT -> measure(operation, requests::put, requests);
+          case GET -> measure(operation, requests::get, requests);
+          case RANGE -> measure(operation, requests::range, requests);
+          case WATCH -> measure(operation, requests::putAndAwaitEvent, requests);
+        }
       }
-      if (jit > 0) {
-        var unused = new ClosedLoop(request(client, chosen), waits, Collections.max(clients))
-            .run("quorate", "jit", Duration.ofSeconds(jit), Duration.ZERO, List.of());
-      }
-      for (int count : clients) {
-        LoadResult result = new ClosedLoop(request(client, chosen), waits, count)
-            .run(
-                "quorate",
-                chosen.name().toLowerCase(Locale.ROOT) + (zipfian ? "-zipfian" : ""),
-                measurement.warmUp(),
-                measurement.time(),
-                measurement.pids());
-        print(result);
-        failed |= result.errors() > 0;
-      }
+    } finally {
+      System.setOut(out);
     }
     return failed ? 1 : 0;
   }
 
-  private ClosedLoop.Request request(QuorateClient client, Operation chosen) {
-    ToIntFunction<SplittableRandom> draw = data.distribution(zipfian);
-    return switch (chosen) {
-      case GET ->
-        random -> {
-          Bytes key = data.key(draw.applyAsInt(random));
-          return client.get(key).thenAccept(found -> {
-            if (found.isEmpty()) {
-              throw new IllegalStateException(key + " does not exist: run --op load first");
-            }
-          });
-        };
-      case RANGE -> random -> ranged(client, data.key(draw.applyAsInt(random)));
-      default -> random -> client.put(data.key(draw.applyAsInt(random)), data.value(random));
-    };
+  /** Puts keys from the whole key space until each put succeeds. All ranges have a leader then. */
+  private void awaitReady(KeyRequests requests) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(readySeconds);
+    for (int probe = 0; probe < PROBES; ) {
+      try {
+        requests.create(probe * (data.keys() / PROBES)).get(PROBE_SECONDS, TimeUnit.SECONDS);
+        probe++;
+      } catch (ExecutionException | TimeoutException | RuntimeException e) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IllegalStateException(system + " is not ready after " + readySeconds + " s", e);
+        }
+        Thread.sleep(PROBE_PAUSE_MILLIS);
+      }
+    }
   }
 
-  private CompletableFuture<?> ranged(QuorateClient client, Bytes from) {
-    KeyRange range = KeyRange.of(from, Bytes.EMPTY);
-    return client.range(range, RangeOptions.DEFAULT.withLimit(RANGE_KEYS).withoutCount());
+  private void measure(Operation operation, ClosedLoop.Request request, KeyRequests requests)
+      throws InterruptedException {
+    String name = operation.name().toLowerCase(Locale.ROOT) + (zipfian ? "-zipfian" : "");
+    if (jit > 0) {
+      var unused = loop(request, Collections.max(clients))
+          .run(system, name, Duration.ofSeconds(jit), Duration.ZERO, List.of());
+    }
+    for (int count : clients) {
+      LoadResult result = loop(request, count)
+          .run(system, name, measurement.warmUp(), measurement.time(), measurement.pids());
+      print(result, requests.takeMisses());
+    }
   }
 
-  private Bytes value(int number) {
-    return data.value(new SplittableRandom(~number));
+  private ClosedLoop loop(ClosedLoop.Request request, int count) {
+    return new ClosedLoop(
+        request,
+        ClosedLoop.Mode.valueOf(mode.toUpperCase(Locale.ROOT)),
+        count,
+        seed == 0 ? new SplittableRandom() : new SplittableRandom(seed));
   }
 
   /** The time includes the sorting. */
-  private int importAll(QuorateClient client) throws Exception {
-    ProcessCost before = ProcessCost.of(measurement.pids());
-    long start = System.nanoTime();
+  private void importAll(QuorateClient client) throws Exception {
+    Start start = new Start();
     try (BulkImport load = BulkImport.open(client, Path.of(System.getProperty("java.io.tmpdir")))) {
       for (int number = 0; number < data.keys(); number++) {
-        load.add(data.key(number), value(number));
+        load.add(
+            Bytes.wrap(data.key(number)),
+            Bytes.wrap(data.value(number, new SplittableRandom(~number))));
       }
       long keys = load.run(new BulkImport.Options(/* resume= */ false, parallel), progress -> {});
-      print(new LoadResult(
-          "quorate",
-          "import",
-          parallel,
-          keys,
-          0,
-          (System.nanoTime() - start) / 1e9,
-          new Histogram(1),
-          ProcessCost.of(measurement.pids()).since(before)));
+      print(start.result("import", parallel, keys, 0, new Histogram(1)), 0);
     }
-    return 0;
   }
 
-  private void print(LoadResult result) {
-    System.out.println(measurement.json() ? result.toJson() : result);
-  }
-
-  private int fill(QuorateClient client) throws Exception {
-    Path file = series == null ? Files.createTempFile("quorate-load", ".jsonl") : series;
-    try (Series recorded = new Series(file)) {
-      ProcessCost before = ProcessCost.of(measurement.pids());
-      long start = System.nanoTime();
-      long failed =
-          new KeyFillLoop(client, data::key, this::value, recorded, inFlight).run(data.keys());
-      double seconds = (System.nanoTime() - start) / 1e9;
-      if (measurement.json() && !measurement.pids().isEmpty()) {
+  private void fill(KeyRequests requests) throws Exception {
+    try (Series recorded =
+        new Series(series == null ? Writer.nullWriter() : Files.newBufferedWriter(series))) {
+      Start start = new Start();
+      long errors = new KeyFillLoop(requests, recorded, inFlight).run(data.keys());
+      failed |= errors > maxErrors;
+      if (measurement.json() && (binding != null || !measurement.pids().isEmpty())) {
         System.err.println(recorded.summary());
-        print(new LoadResult(
-            "quorate",
-            "load",
-            inFlight,
-            data.keys() - failed,
-            failed,
-            seconds,
-            recorded.latency(),
-            ProcessCost.of(measurement.pids()).since(before)));
+        print(start.result("load", inFlight, data.keys() - errors, errors, recorded.latency()), 0);
       } else {
-        System.out.println(recorded.summary());
+        out.println(recorded.summary());
       }
+    }
+  }
 
-      return failed == 0 ? 0 : 1;
-    } finally {
-      if (series == null) {
-        Files.deleteIfExists(file);
-      }
+  private void print(LoadResult result, long misses) {
+    failed |= result.errors() > maxErrors || misses > 0;
+    out.println(
+        measurement.json()
+            ? result.fields().put("mode", mode.toLowerCase(Locale.ROOT)).put("misses", misses)
+            : result);
+  }
+
+  /** Time and counters at the start of a run that ends when all keys are written. */
+  private final class Start {
+    private final ProcessCost servers = ProcessCost.of(measurement.pids());
+    private final ProcessCost client = ProcessCost.ofThisProcess();
+    private final long nanos = System.nanoTime();
+
+    LoadResult result(String name, int inFlight, long keys, long errors, Histogram latency) {
+      return new LoadResult(
+          system,
+          name,
+          inFlight,
+          keys,
+          errors,
+          (System.nanoTime() - nanos) / 1e9,
+          latency,
+          ProcessCost.of(measurement.pids()).since(servers),
+          ProcessCost.ofThisProcess().since(client));
     }
   }
 
   /** Returns a key with a hash of its number, so that YCSB's split keys also divide these keys evenly. */
   public static Bytes key(int number) {
-    return Bytes.utf8("user" + site.ycsb.Utils.hash(number));
+    return Bytes.utf8(keyText(number));
+  }
+
+  static String keyText(int number) {
+    return "user" + site.ycsb.Utils.hash(number);
   }
 }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /**
- * Result of one run. Has the same format as the output of bench/peers, for comparison.
+ * Result of one run.
  *
  * @param system name of the measured system
  * @param operation kind of the requests
@@ -16,6 +16,7 @@ import org.HdrHistogram.Histogram;
  * @param seconds duration of the measurement
  * @param latency latency of each request in nanoseconds
  * @param servers resources that the server processes used
+ * @param client resources that this process used
  */
 public record LoadResult(
     String system,
@@ -25,7 +26,8 @@ public record LoadResult(
     long errors,
     double seconds,
     Histogram latency,
-    ProcessCost servers) {
+    ProcessCost servers,
+    ProcessCost client) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public double perSecond() {
@@ -33,6 +35,11 @@ public record LoadResult(
   }
 
   public String toJson() {
+    return fields().toString();
+  }
+
+  /** Returns the fields of the JSON line, to which a command may add. */
+  public ObjectNode fields() {
     ObjectNode line = JSON.createObjectNode();
     line.put("system", system).put("op", operation).put("clients", clients);
     line.put("ops", operations).put("errors", errors).put("seconds", rounded(seconds, 10));
@@ -43,7 +50,9 @@ public record LoadResult(
     line.put("serverCpuMsPerOp", rounded(cpuMillisPerOperation(), 10_000));
     line.put("writtenBytesPerOp", servers.writtenBytes() / Math.max(1, operations));
     line.put("rssMb", servers.residentBytes() >> 20);
-    return line.toString();
+    line.put(
+        "clientCpuMsPerOp", rounded((double) client.cpuMillis() / Math.max(1, operations), 10_000));
+    return line;
   }
 
   @Override

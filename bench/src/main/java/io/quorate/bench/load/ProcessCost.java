@@ -22,6 +22,10 @@ public record ProcessCost(long cpuMillis, long residentBytes, long writtenBytes)
   private static final int PAGE_BYTES = 4096;
   private static final String WRITTEN = "write_bytes: ";
 
+  public static ProcessCost ofThisProcess() {
+    return of(List.of(ProcessHandle.current().pid()));
+  }
+
   /** Reads the counters of the processes. A process that has ended counts as zero. */
   public static ProcessCost of(List<Long> pids) {
     long cpu = 0;

@@ -34,13 +34,15 @@ public final class RegionWritersCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     try (QuorateClient client = target.open()) {
-      List<Bytes> keys = IntStream.range(0, data.keys()).mapToObj(data::key).toList();
+      List<Bytes> keys =
+          IntStream.range(0, data.keys()).mapToObj(data::key).map(Bytes::wrap).toList();
       for (Located region : client.placement().listRegions().join()) {
         List<Bytes> own =
             keys.stream().filter(region.region().range()::contains).toList();
         if (!own.isEmpty()) {
           new ClosedLoop(
-                  random -> client.put(own.get(random.nextInt(own.size())), data.value(random)),
+                  random -> client.put(
+                      own.get(random.nextInt(own.size())), Bytes.wrap(data.value(0, random))),
                   ClosedLoop.Mode.ASYNC,
                   clients)
               .start();

@@ -2,10 +2,8 @@ package io.quorate.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,8 +30,8 @@ final class Series implements AutoCloseable {
   private long failuresBefore;
   private long operations;
 
-  Series(Path file) throws IOException {
-    out = new PrintWriter(Files.newBufferedWriter(file));
+  Series(Writer lines) {
+    out = new PrintWriter(lines);
   }
 
   void done(long nanos) {

@@ -4,15 +4,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
@@ -89,22 +88,19 @@ public final class OverwriteCommand implements Callable<Integer> {
     StoreFiles files = new StoreFiles(dirs);
     // Print on a separate thread: measuring the disk usage on the sending thread would look like a
     // pause.
-    ScheduledExecutorService printer = Executors.newSingleThreadScheduledExecutor();
+    TaskScheduler printer = new TaskScheduler("disk-use");
     try (QuorateClient client = target.open();
         PastReads past = new PastReads(client, starts(), done::get)) {
-      var unused = printer.scheduleAtFixedRate(
-          () -> print(files.use(), past), every, every, TimeUnit.SECONDS);
+      printer
+          .task("measurement of the disk use", () -> print(files.use(), past))
+          .every(Duration.ofSeconds(every));
       put(client);
-      printer.shutdown();
-      if (!printer.awaitTermination(every, TimeUnit.SECONDS)) {
-        throw new IllegalStateException(
-            "the disk usage measurement did not finish within " + every + " s");
-      }
+      printer.close();
       print(files.use(), past);
       past.violations().forEach(System.err::println);
       return failed.get() == 0 && past.violations().isEmpty() ? 0 : 1;
     } finally {
-      printer.shutdownNow();
+      printer.interrupt(Duration.ZERO);
     }
   }
 

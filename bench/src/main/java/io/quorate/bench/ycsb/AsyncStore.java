@@ -14,14 +14,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The system under an {@link AsyncWorkload}. Thread-safe, never blocks. */
-interface AsyncStore extends AutoCloseable {
+/** The system under an asynchronous load. Thread-safe, never blocks. */
+public interface AsyncStore extends AutoCloseable {
   CompletableFuture<?> put(byte[] key, byte[] value);
 
   /** Completes with null if the key does not exist. */
   CompletableFuture<?> get(byte[] key);
 
   CompletableFuture<?> scan(byte[] from, int limit);
+
+  /** Puts a key. Completes when a watch of all keys returns the event. */
+  default CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
+    throw new UnsupportedOperationException("use 'quorate bench watch' for the SDK's watches");
+  }
 
   @Override
   void close();

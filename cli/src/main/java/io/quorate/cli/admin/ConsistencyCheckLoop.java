@@ -77,8 +77,7 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
           .toList();
       known.stream()
           .filter(this::isNew)
-          .forEach(
-              region -> reported.merge(id(region), region, (old, now) -> isFinal(old) ? old : now));
+          .forEach(region -> reported.merge(id(region), region, ConsistencyCheckLoop::decisive));
       Set<Long> open = new TreeSet<>(wanted);
       reported.values().stream()
           .filter(ConsistencyCheckLoop::isComplete)
@@ -126,10 +125,14 @@ public record ConsistencyCheckLoop(PlacementClient placement, Map<Long, RegionCh
     return region.check().filter(check -> check.getIndex() > last).isPresent();
   }
 
-  /** A replica that counts as down, for example right after its restart, may still report while other regions are checked. */
-  private static boolean isFinal(Located region) {
-    return isComplete(region)
-        && (region.down().isEmpty() || region.check().orElseThrow().getFailedCount() > 0);
+  /**
+   * Returns which of two reports of a region decides. A replica that counts as down, for example right after its restart, may still
+   * report while other regions are checked.
+   */
+  static Located decisive(Located earlier, Located later) {
+    boolean isFinal = isComplete(earlier)
+        && (earlier.down().isEmpty() || earlier.check().orElseThrow().getFailedCount() > 0);
+    return isFinal ? earlier : later;
   }
 
   /** Returns whether the region has no result left that is worth waiting for. */

@@ -5,9 +5,12 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.PlacementChange;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
+import io.quorate.cli.option.Passwords;
 import io.quorate.cli.text.Quantities;
 import io.quorate.console.json.NamespaceJson;
 import io.quorate.datamove.auth.AuthTarget;
+import io.quorate.namespace.Selection;
+import io.quorate.proto.NamespaceRoot;
 import io.quorate.proto.NamespaceSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,8 +36,16 @@ import picocli.CommandLine.Spec;
     subcommands = CloneCommand.class)
 public final class NamespaceCommand implements Runnable {
   private static final List<String> COLUMNS = List.of(
-      "name", "state", "port", "bytes", "quota_bytes", "keys", "regions", "requests_per_second");
-  private static final String ROW = "%-24s %-10s %-6s %-13s %-13s %-10s %-8s %s%n";
+      "name",
+      "state",
+      "port",
+      "bytes",
+      "history_bytes",
+      "quota_bytes",
+      "keys",
+      "regions",
+      "requests_per_second");
+  private static final String ROW = "%-24s %-10s %-6s %-13s %-14s %-13s %-10s %-8s %s%n";
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -77,31 +88,92 @@ public final class NamespaceCommand implements Runnable {
             "Requests per second at each store and gateway; every 4 KiB count as one more. Further requests wait. 0: no limit.")
     private @Nullable Long rate;
 
+    @Option(
+        names = "--storage-quota",
+        paramLabel = "SIZE",
+        converter = Quantities.Size.class,
+        description =
+            "Size of all versions, live and old, from which writes are refused with NOSPACE until a compaction. 0: no limit.")
+    private @Nullable Long storageQuota;
+
+    @Option(
+        names = "--auth-quota",
+        paramLabel = "SIZE",
+        converter = Quantities.Size.class,
+        description =
+            "Size up to which users, roles and permissions may grow. 0: 1 MiB, as without the option.")
+    private @Nullable Long authQuota;
+
     NamespaceSettings given() {
       NamespaceSettings.Builder given = NamespaceSettings.newBuilder();
       Optional.ofNullable(quota).ifPresent(given::setQuotaBytes);
       Optional.ofNullable(port).ifPresent(given::setPort);
       Optional.ofNullable(retention).map(Duration::toMillis).ifPresent(given::setRetentionMs);
       Optional.ofNullable(rate).ifPresent(given::setRate);
+      Optional.ofNullable(storageQuota).ifPresent(given::setStorageQuotaBytes);
+      Optional.ofNullable(authQuota).ifPresent(given::setAuthQuotaBytes);
       return given.build();
+    }
+  }
+
+  /** How root of a new namespace logs in. Filled in by picocli. */
+  static final class Root {
+    @Option(
+        names = "--root-password",
+        paramLabel = "PASSWORD",
+        description = "Enable authentication from the start, with this password for the user root.")
+    private @Nullable String password;
+
+    @Option(
+        names = "--root-password-stdin",
+        description = "The same, with the first line of standard input.")
+    private boolean passwordStdin;
+
+    @Option(
+        names = "--root-certificate",
+        paramLabel = "USER",
+        description =
+            "Enable authentication from the start, and give the role root to the certificate with the common name NAME/USER.")
+    private @Nullable String certificate;
+
+    Optional<NamespaceRoot> given(String namespace) {
+      if (password != null && passwordStdin) {
+        throw new IllegalArgumentException(
+            "--root-password and --root-password-stdin cannot be used together");
+      }
+      NamespaceRoot.Builder root = NamespaceRoot.newBuilder();
+      Optional.ofNullable(passwordStdin ? Passwords.firstLine(System.in) : password)
+          .ifPresent(root::setPassword);
+      Optional.ofNullable(certificate)
+          .map(user -> user.startsWith(namespace + "/") ? Selection.userOf(user) : user)
+          .ifPresent(root::setCertificateName);
+      return passwordStdin || password != null || certificate != null
+          ? Optional.of(root.build())
+          : Optional.empty();
     }
   }
 
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "a command is missing: create, list, show, set, drop or clone");
+        spec.commandLine(),
+        "a command is missing: create, list, show, set, suspend, resume, rename, drop or clone");
   }
 
   @Command(name = "create", description = "Creates an empty namespace.")
   int create(
       @Mixin Name name,
       @Mixin Settings settings,
+      @Mixin Root login,
       @Mixin ClientOptions cluster,
       @Mixin Output output) {
+    Optional<NamespaceRoot> root = login.given(name.value);
     boolean closed = cluster.withOperator(client -> {
       boolean enabled = new AuthTarget(client).isEnabled();
-      PlacementChange.await(client.namespaces().create(name.value, settings.given()));
+      PlacementChange.await(
+          root.isPresent()
+              ? client.namespaces().create(name.value, settings.given(), root.get())
+              : client.namespaces().create(name.value, settings.given()));
       return enabled;
     });
     if (!closed) {
@@ -110,12 +182,20 @@ public final class NamespaceCommand implements Runnable {
           .println(
               "warning: every client of the cluster can enter and drop every namespace until you run 'quorate auth enable'");
     }
+    if (root.isEmpty() && settings.given().getPort() != 0) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: every client can use port " + settings.given().getPort()
+                  + " until authentication is enabled in the namespace; --root-password enables it from the start");
+    }
     return done(output, name, "created");
   }
 
   @Command(
       name = "set",
-      description = "Changes settings of a namespace. Of 'default', only the quota can be set.")
+      description =
+          "Changes settings of a namespace. Of 'default', only the quotas for its data can be set.")
   int set(
       @Mixin Name name,
       @Mixin Settings settings,
@@ -123,11 +203,38 @@ public final class NamespaceCommand implements Runnable {
       @Mixin Output output) {
     if (settings.given().equals(NamespaceSettings.getDefaultInstance())) {
       throw new IllegalArgumentException(
-          "a setting is missing: --quota, --port, --retention or --rate");
+          "a setting is missing: --quota, --storage-quota, --auth-quota, --port, --retention or --rate");
     }
     cluster.withOperator(
         client -> PlacementChange.await(client.namespaces().set(name.value, settings.given())));
     return done(output, name, "changed");
+  }
+
+  @Command(
+      name = "suspend",
+      description = "Refuses the users of a namespace and ends their streams. Its data stays.")
+  int suspend(@Mixin Name name, @Mixin ClientOptions cluster, @Mixin Output output) {
+    cluster.withOperator(client -> PlacementChange.await(client.namespaces().suspend(name.value)));
+    return done(output, name, "suspended");
+  }
+
+  @Command(name = "resume", description = "Admits the users of a suspended namespace again.")
+  int resume(@Mixin Name name, @Mixin ClientOptions cluster, @Mixin Output output) {
+    cluster.withOperator(client -> PlacementChange.await(client.namespaces().resume(name.value)));
+    return done(output, name, "resumed");
+  }
+
+  @Command(
+      name = "rename",
+      description = "Renames a namespace. Logins and certificates then need the new name.")
+  int rename(
+      @Mixin Name name,
+      @Parameters(index = "1", paramLabel = "NEW-NAME", description = "Its new name.") String to,
+      @Mixin ClientOptions cluster,
+      @Mixin Output output) {
+    cluster.withOperator(
+        client -> PlacementChange.await(client.namespaces().rename(name.value, to)));
+    return done(output, name, "renamed to " + to);
   }
 
   @Command(

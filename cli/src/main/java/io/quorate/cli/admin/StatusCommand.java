@@ -3,20 +3,29 @@ package io.quorate.cli.admin;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
-import io.quorate.client.placement.Located;
+import io.quorate.client.placement.HealthQuery;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.placement.PlacementClient;
+import io.quorate.health.ClusterHealth;
+import io.quorate.health.Problem;
+import io.quorate.health.RegionState;
+import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
+import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,7 +33,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "status",
     description =
-        "Prints the health of the cluster. Exits with 1 if a store is not up, a region has no leader or rejects writes, a disk is full or stalled, or a placement driver does not vote.")
+        "Prints the health of the cluster. Exits with 1 if a process is not up, a region lacks a leader or a replica, or writes are refused.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin
   private ClientOptions cluster = new ClientOptions();
@@ -32,25 +41,38 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin
   private Output output = new Output();
 
-  private record State(
-      MembersResponse members,
-      OracleState oracle,
-      List<Long> unavailablePds,
-      List<MemberDisk> disks,
-      List<StoreStatus> stores,
-      List<Located> regions) {
+  private record State(MembersResponse members, OracleState oracle, ClusterHealth health) {
+    List<StoreStatus> stores() {
+      return health.stores();
+    }
+
+    List<MemberDisk> disks() {
+      return health.cluster().getMemberDisksList();
+    }
+
+    List<RegionState> regions() {
+      return health.regions();
+    }
+
+    List<Long> unavailablePds() {
+      return health.cluster().getPlacementMembersList().stream()
+          .filter(pd -> ServerMembers.isInGroup(pd) && !pd.getUp())
+          .map(MemberStatus::getMemberId)
+          .toList();
+    }
+
     long up() {
-      return stores.stream()
-          .filter(each -> each.getStore().getState() == StoreState.UP)
+      return stores().stream()
+          .filter(each -> each.getStore().getState() == StoreState.UP && !each.getUnresponsive())
           .count();
     }
 
     long led() {
-      return regions.stream().filter(Located::isLed).count();
+      return regions().stream().filter(RegionState::led).count();
     }
 
     long readOnly() {
-      return regions.stream().filter(Located::isReadOnly).count();
+      return regions().stream().filter(RegionState::readOnly).count();
     }
 
     /** Returns the ids of the live stores without free disk space. */
@@ -64,7 +86,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private List<Long> liveStores(Predicate<StoreStats> affected) {
-      return stores.stream()
+      return stores().stream()
           .filter(each -> each.getStore().getState() != StoreState.DISCONNECTED
               && each.getStore().getState() != StoreState.DOWN)
           .filter(each -> affected.test(each.getStats()))
@@ -74,23 +96,11 @@ public final class StatusCommand implements Callable<Integer> {
 
     /** Returns the ids of the affected placement drivers. */
     List<Long> pds(Predicate<MemberDisk> affected) {
-      return disks.stream().filter(affected).map(MemberDisk::getMemberId).toList();
+      return disks().stream().filter(affected).map(MemberDisk::getMemberId).toList();
     }
 
     boolean bootstrapped() {
       return members.getBootstrapped();
-    }
-
-    boolean healthy() {
-      return bootstrapped()
-          && unavailablePds.isEmpty()
-          && up() == stores.size()
-          && led() == regions.size()
-          && readOnly() == 0
-          && full().isEmpty()
-          && stalled().isEmpty()
-          && pds(disk -> disk.getFull() || disk.getStalled() || disk.getJoining())
-              .isEmpty();
     }
   }
 
@@ -108,23 +118,62 @@ public final class StatusCommand implements Callable<Integer> {
               + (pd.getMemberId() == members.getLeaderId()
                   ? ", leads in term " + members.getTerm()
                   : "")
-              + (state.unavailablePds.contains(pd.getMemberId()) ? ", unavailable" : "")
-              + disk(pd, state.disks)));
+              + (state.unavailablePds().contains(pd.getMemberId()) ? ", unavailable" : "")
+              + disk(pd, state.disks())));
       if (!state.bootstrapped()) {
         out.println("waiting   for stores: " + members.getJoinedStores() + " of "
             + members.getBootstrapStores() + " joined");
       }
-      out.println("stores    " + state.up() + " of " + state.stores.size() + " up"
+      out.println("stores    " + state.up() + " of " + state.stores().size() + " up"
           + (state.full().isEmpty() ? "" : ", out of disk space: " + state.full())
           + (state.stalled().isEmpty() ? "" : ", disk stalled: " + state.stalled()));
-      out.println("regions   " + state.led() + " of " + state.regions.size() + " with a leader"
+      out.println("regions   " + state.led() + " of " + state.regions().size() + " with a leader"
           + (state.readOnly() == 0
               ? ""
               : ", " + state.readOnly() + " read-only for lack of disk space"));
       out.println(
           "revision  " + state.oracle.revision() + ", compacted " + state.oracle.compacted());
+      printRoundTrips(state, out);
+      printProblems(state.health, out);
     });
-    return state.healthy() ? ExitCode.OK : ExitCode.NO;
+    return state.health.isHealthy() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  /** Returns the milliseconds from each live store to the others. */
+  private static Map<Long, Map<Long, Double>> roundTrips(State state) {
+    Map<Long, Map<Long, Double>> all = new TreeMap<>();
+    for (StoreStatus store : state.stores()) {
+      if (state.liveStores(stats -> true).contains(store.getStore().getStoreId())) {
+        store
+            .getStats()
+            .getRoundTripMicrosMap()
+            .forEach((to, micros) -> all.computeIfAbsent(
+                    store.getStore().getStoreId(), from -> new TreeMap<>())
+                .put(to, micros / 1000.0));
+      }
+    }
+    return all;
+  }
+
+  private static void printRoundTrips(State state, PrintWriter out) {
+    roundTrips(state)
+        .forEach((from, times) -> out.println("rtt       store " + from + " "
+            + times.entrySet().stream()
+                .map(to -> String.format(Locale.ROOT, "to %d: %.1f ms", to.getKey(), to.getValue()))
+                .collect(Collectors.joining(", "))));
+  }
+
+  private static void printProblems(ClusterHealth health, PrintWriter out) {
+    int survived = health.majorities().failuresSurvived();
+    out.println(
+        "survives  " + survived + (survived == 1 ? " further failure" : " further failures"));
+    health
+        .problems()
+        .forEach(problem -> out.printf(
+            "%-9s %s (%s)%n",
+            problem.severity().name().toLowerCase(Locale.ROOT),
+            problem.message(),
+            problem.command()));
   }
 
   private static String disk(PlacementMember pd, List<MemberDisk> disks) {
@@ -143,19 +192,15 @@ public final class StatusCommand implements Callable<Integer> {
     return new State(
         members,
         members.getBootstrapped() ? placement.oracle().current().join() : OracleState.NONE,
-        placement.unavailableMembers().join(),
-        placement.listMemberDisks().join(),
-        // Retired stores no longer belong to the cluster.
-        placement.listStores().join().stream()
-            .filter(each -> each.getStore().getState() != StoreState.RETIRED)
-            .toList(),
-        members.getBootstrapped() ? RegionListCommand.all(placement) : List.of());
+        HealthQuery.request(placement));
   }
 
   private static Map<String, Object> json(State state) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("cluster", String.format("%016x", state.members.getEnvelope().getClusterId()));
-    json.put("healthy", state.healthy());
+    json.put("healthy", state.health.isHealthy());
+    json.put("failures_survived", state.health.majorities().failuresSurvived());
+    json.put("problems", state.health.problems().stream().map(Problem::message).toList());
     json.put("bootstrapped", state.bootstrapped());
     json.put("feature_level", state.members.getFeatureLevel());
     json.put("pd_leader", state.members.getLeaderId());
@@ -165,20 +210,21 @@ public final class StatusCommand implements Callable<Integer> {
       pds.put(Long.toString(member.getMemberId()), member.getAddress());
     }
     json.put("pds", pds);
-    json.put("pds_unavailable", state.unavailablePds);
+    json.put("pds_unavailable", state.unavailablePds());
     Map<String, Long> free = new LinkedHashMap<>();
-    state.disks.forEach(disk -> free.put(Long.toString(disk.getMemberId()), disk.getAvailable()));
+    state.disks().forEach(disk -> free.put(Long.toString(disk.getMemberId()), disk.getAvailable()));
     json.put("pds_available_bytes", free);
     json.put("pds_out_of_space", state.pds(MemberDisk::getFull));
     json.put("pds_disk_stalled", state.pds(MemberDisk::getStalled));
     json.put("pds_joining", state.pds(MemberDisk::getJoining));
-    json.put("stores", state.stores.size());
+    json.put("stores", state.stores().size());
     json.put("stores_up", state.up());
-    json.put("regions", state.regions.size());
+    json.put("regions", state.regions().size());
     json.put("regions_led", state.led());
     json.put("regions_read_only", state.readOnly());
     json.put("stores_out_of_space", state.full());
     json.put("stores_disk_stalled", state.stalled());
+    json.put("round_trip_ms", roundTrips(state));
     json.put("revision", state.oracle.revision());
     json.put("compacted", state.oracle.compacted());
     return json;

@@ -40,7 +40,7 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--all-namespaces",
       description =
-          "Back up every namespace into a folder of its name, each as of its own revision.")
+          "Back up every namespace into a folder of its name, each as of its own revision. Exits with 8 if it has to leave one out.")
   private boolean all;
 
   @Mixin
@@ -68,11 +68,12 @@ public final class BackupCommand implements Callable<Integer> {
                 err, cluster, target + " may contain an incomplete backup: delete it"))
             .run();
     if (all) {
-      Map<String, Backup.Result> each =
+      NamespaceCopies.Copies<Backup.Result> each =
           cluster.withOperator(client -> new NamespaceCopies(client).backUpAll(target, backup));
       output.print(
-          each, out -> each.forEach((name, one) -> out.println(text(one, target.folder(name)))));
-      return ExitCode.OK;
+          each.copied(),
+          out -> each.copied().forEach((name, one) -> out.println(text(one, target.folder(name)))));
+      return LeftOutReport.print(each.leftOut(), err);
     }
     Backup.Result taken = cluster.withClient(client -> {
       cluster.requireNamespaceChosen(client, "or add --all-namespaces");

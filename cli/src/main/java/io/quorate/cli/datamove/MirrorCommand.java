@@ -12,6 +12,8 @@ import io.quorate.datamove.backup.NamespaceCopies;
 import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.health.HealthProbe;
+import io.quorate.health.ProcessHealth;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -246,7 +248,7 @@ public final class MirrorCommand implements Callable<Integer> {
           return () -> {};
         },
         node -> new CompletableFuture<>(),
-        node -> "")) {
+        node -> HealthProbe.of(() -> ProcessHealth.GOOD))) {
       spec.commandLine().getErr().println("mirror " + name + " started" + served.metricsText());
       work.run();
     } catch (InterruptedException e) {

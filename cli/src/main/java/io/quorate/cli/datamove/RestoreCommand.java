@@ -12,6 +12,7 @@ import io.quorate.datamove.archive.NamespaceArchives.Archived;
 import io.quorate.datamove.backup.BackupSource;
 import io.quorate.datamove.backup.BackupStore;
 import io.quorate.datamove.backup.NamespaceCopies;
+import io.quorate.datamove.backup.NamespaceCopies.Copies;
 import io.quorate.datamove.backup.SnapshotSource;
 import io.quorate.datamove.storage.FileStorage;
 import io.quorate.model.Bytes;
@@ -88,6 +89,12 @@ public final class RestoreCommand implements Callable<Integer> {
   private long bumpRevision;
 
   @Option(
+      names = "--trust-revision",
+      description =
+          "With --namespace: accept a revision above 2^52. The revisions of all namespaces then continue from it.")
+  private boolean trustRevision;
+
+  @Option(
       names = "--without-auth",
       description =
           "Restore no users and roles, and accept a cluster without authentication although the source required it.")
@@ -109,7 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--all-namespaces",
       description =
-          "Restore what 'backup' or 'archive' wrote with --all-namespaces, with the settings of each namespace.")
+          "Restore what 'backup' or 'archive' wrote with --all-namespaces, with the settings of each namespace. Exits with 8 if it has to leave one out.")
   private boolean all;
 
   @Mixin
@@ -144,39 +151,54 @@ public final class RestoreCommand implements Callable<Integer> {
     FileStorage place = from.allNamespaces()
         .orElseThrow(() ->
             new BackupException(from + " is no complete backup or archive of all namespaces"));
-    Map<String, Restore.Result> each = NamespaceArchives.isArchiveOfAll(place)
+    Copies<Restore.Result> each = NamespaceArchives.isArchiveOfAll(place)
         ? restoreArchives(place, parallel)
         : restoreBackups(place, parallel);
-    output.print(each, out -> each.forEach((name, one) -> out.println(name + ": " + text(one))));
-    return ExitCode.OK;
+    output.print(
+        each.copied(),
+        out -> each.copied().forEach((name, one) -> out.println(name + ": " + text(one))));
+    return LeftOutReport.print(each.leftOut(), spec.commandLine().getErr());
   }
 
-  private Map<String, Restore.Result> restoreBackups(FileStorage place, int parallel) {
+  private Copies<Restore.Result> restoreBackups(FileStorage place, int parallel) {
     requireNoPointInTime();
     return cluster.withOperator(client -> new NamespaceCopies(client)
         .restoreAll(
             place,
-            (target, folder) ->
-                prepare(BackupStore.open(folder), target, parallel).run()));
+            (target, folder) -> prepare(trusted(BackupStore.open(folder), client), target, parallel)
+                .run()));
   }
 
-  private Map<String, Restore.Result> restoreArchives(FileStorage place, int parallel) {
+  private Copies<Restore.Result> restoreArchives(FileStorage place, int parallel) {
     requireValidPointInTime();
     NamespaceArchives archives = new NamespaceArchives(place);
     long wanted = time == null ? revision : archives.revisionAt(time);
     long to = wanted == 0 ? archives.lastRevision() : wanted;
     PrintWriter err = spec.commandLine().getErr();
-    Map<String, Archived> selected = archives.at(to, err::println);
+    NamespaceArchives.AtRevision found = archives.at(to, err::println);
+    Map<String, Archived> selected = found.restorable();
     err.println("restoring revision " + to);
-    return cluster.withOperator(client -> new NamespaceCopies(client)
+    Copies<Restore.Result> each = cluster.withOperator(client -> new NamespaceCopies(client)
         .restoreAll(
             selected.values().stream().map(Archived::namespace).toList(), (target, name) -> {
               FileStorage folder =
                   place.folder(Objects.requireNonNull(selected.get(name)).folder());
               try (BackupSource source = ArchiveSource.at(folder, to)) {
-                return prepare(source, target, parallel).run();
+                return prepare(trusted(source, client), target, parallel).run();
               }
             }));
+    each.leftOut().putAll(found.lacking());
+    return each;
+  }
+
+  /** Raises the revisions as the operator, for whom the limit of a tenant's files does not hold. */
+  private BackupSource trusted(BackupSource source, QuorateClient operator) {
+    var unused = operator
+        .placement()
+        .history()
+        .raiseRevision(source.manifest().revision() + 1 + bumpRevision)
+        .join();
+    return source;
   }
 
   private void requireValidPointInTime() {
@@ -238,6 +260,9 @@ public final class RestoreCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
 
+    if (trustRevision) {
+      var unused = cluster.withOperator(client -> trusted(source, client));
+    }
     Function<QuorateClient, Restore.Result> restore =
         client -> prepare(source, client, parallel).run();
     Restore.Result restored = replace

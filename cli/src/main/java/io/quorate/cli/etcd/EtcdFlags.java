@@ -2,192 +2,269 @@ package io.quorate.cli.etcd;
 
 import io.quorate.cli.text.Quantities;
 import io.quorate.model.KeepAlive;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Decides what each setting of etcd 3.4 to 3.6 means for a server. Names have no leading dashes. Pure. */
+/**
+ * The table of the settings of etcd 3.4 to 3.6. Each one is applied, harmless for a stated reason, or refused with what to use instead.
+ * Flags, variables and files all pass it. Names have no leading dashes. Pure.
+ */
 final class EtcdFlags {
-  /** Options of a server with the same name and values. */
-  private static final Set<String> SAME = names("""
-      name data-dir listen-client-urls advertise-client-urls listen-peer-urls initial-advertise-peer-urls
-      initial-cluster initial-cluster-state initial-cluster-token cert-file key-file trusted-ca-file
-      client-crl-file peer-cert-file peer-key-file peer-trusted-ca-file peer-crl-file peer-cert-allowed-cn
-      tls-min-version tls-max-version cipher-suites auto-compaction-mode auto-compaction-retention
-      max-request-bytes max-txn-ops quota-backend-bytes
-      """);
-
-  /** Settings that tune parts which a server does not have, or whose safer value always applies. */
-  private static final Set<String> WITHOUT_EFFECT = names("""
-      wal-dir snapshot-count snapshot-catchup-entries max-snapshots max-wals max-learners backend-batch-interval
-      backend-batch-limit backend-bbolt-freelist-type bootstrap-defrag-threshold-megabytes compaction-batch-limit
-      compaction-sleep-interval compact-hash-check-time corrupt-check-time downgrade-check-time feature-gates
-      max-concurrent-streams grpc-keepalive-min-time raft-read-timeout raft-write-timeout auth-token bcrypt-cost
-      self-signed-cert-validity metrics logger log-level log-format log-output log-outputs log-package-levels
-      log-rotation-config-json warning-apply-duration warning-unary-request-duration v2-deprecation enable-v2v3
-      discovery-fallback discovery-proxy discovery-srv-name proxy-failure-wait proxy-refresh-interval
-      proxy-dial-timeout proxy-write-timeout proxy-read-timeout wait-cluster-ready-timeout
-      distributed-tracing-address distributed-tracing-service-name distributed-tracing-instance-id
-      distributed-tracing-sampling-rate initial-election-tick-advance strict-reconfig-check pre-vote enable-v2
-      enable-pprof enable-grpc-gateway enable-log-rotation enable-distributed-tracing enable-lease-checkpoint
-      enable-lease-checkpoint-persist initial-corrupt-check compact-hash-check-enabled debug memory-mlock
-      socket-reuse-port socket-reuse-address unsafe-no-fsync peer-skip-client-san-verification
-      stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer next-cluster-version-compatible
-      """);
-
-  private static final String USE_LIST = "list the servers in --initial-cluster";
-  private static final String USE_PROXY = "restrict HTTP requests in a proxy";
-  private static final String USE_ONE_CERTIFICATE =
-      "use one --peer-cert-file that is valid for servers and clients";
-
-  /** Settings that must not be ignored, with what to do instead. */
-  private static final Map<String, String> REFUSED = Map.ofEntries(
-      Map.entry("force-new-cluster", "use --rebuild and 'quorate recover'"),
-      Map.entry("auto-tls", "set --cert-file and --key-file"),
-      Map.entry(
-          "peer-auto-tls", "set --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"),
-      Map.entry(
-          "client-cert-allowed-hostname", "restrict the clients by --trusted-ca-file, or by users"),
-      Map.entry("peer-cert-allowed-hostname", "use --peer-cert-allowed-cn"),
-      Map.entry("client-cert-file", USE_ONE_CERTIFICATE),
-      Map.entry("client-key-file", USE_ONE_CERTIFICATE),
-      Map.entry("peer-client-cert-file", USE_ONE_CERTIFICATE),
-      Map.entry("peer-client-key-file", USE_ONE_CERTIFICATE),
-      Map.entry("client-cert-allowed-cn", "restrict the clients by --trusted-ca-file, or by users"),
-      Map.entry("ca-file", "use --trusted-ca-file"),
-      Map.entry("peer-ca-file", "use --peer-trusted-ca-file"),
-      Map.entry("cors", USE_PROXY),
-      Map.entry("host-whitelist", USE_PROXY),
-      Map.entry(
-          "listen-client-http-urls", "add them to --listen-client-urls, which serve gRPC and HTTP"),
-      Map.entry("discovery", USE_LIST),
-      Map.entry("discovery-srv", USE_LIST),
-      Map.entry("discovery-endpoints", USE_LIST),
-      Map.entry("discovery-token", USE_LIST),
-      Map.entry("proxy", "use 'quorate gateway run'"));
-
   /** As Go's strconv.ParseBool reads them. */
   private static final String FALSE = "0|f|F|false|False|FALSE";
 
   private static final String TRUE = "1|t|T|true|True|TRUE";
 
-  /**
-   * What a setting becomes.
-   *
-   * @param options of the server, by name
-   * @param warning continues a sentence that begins with the setting; empty if there is none
-   */
-  record Effect(Map<String, String> options, String warning) {
-    static final Effect NONE = new Effect(Map.of(), "");
-    static final Effect IGNORED = new Effect(Map.of(), "has no effect");
+  /** What a setting becomes. */
+  sealed interface Effect {
+    /** The value is empty, or asks for what a server does anyway. */
+    record Unset() implements Effect {}
 
-    static Effect option(String name, String value) {
-      return new Effect(Map.of(name, value), "");
+    /** The setting is this option of a server. */
+    record Applied(String option, String value) implements Effect {}
+
+    /** Without the setting, a server admits no further caller and loses no data. */
+    record Harmless(String reason) implements Effect {}
+
+    /** The server must not start. */
+    record Refused(String advice) implements Effect {}
+
+    /** The setting is harmless beside this option, which has precedence in etcd, and refused without it. */
+    record ReplacedBy(String option, String advice) implements Effect {}
+  }
+
+  /** @param needsValue whether the flag is invalid without a value */
+  private record Rule(Function<String, Effect> effect, boolean needsValue) {}
+
+  /** Settings with which etcd refuses callers, unless their value is false. */
+  private static final Set<String> RESTRICTIONS = names("""
+      cert-file trusted-ca-file client-cert-auth client-crl-file client-cert-allowed-cn client-cert-allowed-hostname
+      peer-cert-file peer-trusted-ca-file peer-crl-file peer-cert-allowed-cn peer-cert-allowed-hostname
+      tls-min-version cipher-suites auto-tls peer-auto-tls host-whitelist
+      """);
+
+  private static final Map<String, Rule> TABLE = new HashMap<>();
+
+  static {
+    addApplied();
+    addHarmless();
+    addRefused();
+  }
+
+  private EtcdFlags() {}
+
+  private static void addApplied() {
+    add(Effect.Applied::new, /* needsValue= */ true, """
+        name data-dir listen-client-urls listen-client-http-urls advertise-client-urls listen-peer-urls
+        initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token cert-file key-file
+        trusted-ca-file client-crl-file client-cert-allowed-cn client-cert-allowed-hostname peer-cert-file peer-key-file
+        peer-trusted-ca-file peer-crl-file peer-cert-allowed-cn peer-cert-allowed-hostname tls-min-version
+        tls-max-version cipher-suites auto-compaction-mode
+        """);
+    add(
+        (name, value) -> new Effect.Applied(name, bool(value)),
+        /* needsValue= */ false,
+        "client-cert-auth peer-skip-client-san-verification enable-grpc-gateway");
+    convert(
+        "max-request-bytes max-txn-ops quota-backend-bytes auto-compaction-retention",
+        (name, value) -> new Effect.Applied(name, number(value)));
+    convert("heartbeat-interval", (name, value) -> withUnit("raft-heartbeat", value, "ms"));
+    convert("election-timeout", (name, value) -> withUnit(name, value, "ms"));
+    convert("auth-token-ttl", (name, value) -> withUnit(name, value, "s"));
+    convert(
+        "watch-progress-notify-interval",
+        (name, value) -> duration(value).isZero()
+            ? new Effect.Unset()
+            : new Effect.Applied(name, duration(value).toMillis() + "ms"));
+    convert("grpc-keepalive-interval grpc-keepalive-timeout", EtcdFlags::keepAlive);
+    convert(
+        "listen-metrics-urls",
+        (name, urls) -> urls.contains("https://")
+            ? new Effect.Refused("it supports only http; the client URLs serve /metrics with TLS")
+            : new Effect.Applied("metrics-listen", urls));
+  }
+
+  private static void addHarmless() {
+    harmless("the Raft log is in the data directory", "wal-dir");
+    harmless(
+        "Raft logs are truncated automatically",
+        "snapshot-count snapshot-catchup-entries snapshot-catch-up-entries max-snapshots max-wals");
+    harmless("it tunes etcd's storage engine", """
+        backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bootstrap-defrag-threshold-megabytes
+        compaction-batch-limit compaction-sleep-interval memory-mlock stop-grpc-service-on-defrag
+        txn-mode-write-with-shared-buffer
+        """);
+    harmless("writes are always synced", "unsafe-no-fsync");
+    harmless(
+        "'quorate region check' compares the replicas",
+        "initial-corrupt-check corrupt-check-time compact-hash-check-enabled compact-hash-check-time");
+    harmless("elections and changes of members always use the safe variant", """
+        pre-vote strict-reconfig-check initial-election-tick-advance max-learners
+        """);
+    harmless("leases have their own rules for a change of the leader", """
+        enable-lease-checkpoint enable-lease-checkpoint-persist
+        """);
+    harmless("it concerns the versions of etcd", """
+        downgrade-check-time next-cluster-version-compatible feature-gates
+        """);
+    harmless("etcd's API v2 is not served", "enable-v2 enable-v2v3 v2-deprecation");
+    harmless("a server limits requests by their memory, and has its own timeouts", """
+        max-concurrent-streams grpc-keepalive-min-time raft-read-timeout raft-write-timeout wait-cluster-ready-timeout
+        """);
+    harmless("a port can be bound again at once, and by one process only", """
+        socket-reuse-port socket-reuse-address
+        """);
+    harmless("tokens are signed with the cluster key", "auth-token");
+    harmless("passwords are hashed at a fixed cost", "bcrypt-cost");
+    harmless("logs go to standard error, and QUORATE_LOG sets their level", """
+        logger log-level log-format log-output log-outputs log-package-levels debug enable-log-rotation
+        log-rotation-config-json warning-apply-duration warning-unary-request-duration
+        """);
+    harmless("a server has its own metrics and traces, and no profiler", """
+        metrics enable-pprof enable-distributed-tracing distributed-tracing-address distributed-tracing-service-name
+        distributed-tracing-instance-id distributed-tracing-sampling-rate
+        """);
+    harmless("it belongs to discovery, the proxy or auto-tls, which are not in use", """
+        discovery-fallback discovery-proxy discovery-srv-name discovery-dial-timeout discovery-request-timeout
+        discovery-keepalive-time discovery-keepalive-timeout discovery-insecure-transport
+        discovery-insecure-skip-tls-verify discovery-cert discovery-key discovery-cacert discovery-user
+        discovery-password proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout
+        proxy-read-timeout self-signed-cert-validity
+        """);
+    harmless("a client port checks no addresses", "client-skip-client-san-verification");
+    unless(
+        TRUE,
+        new Effect.Harmless("a peer port with TLS always requires a certificate"),
+        "peer-client-cert-auth");
+  }
+
+  private static void addRefused() {
+    unless(FALSE, new Effect.Refused("use --rebuild and 'quorate recover'"), "force-new-cluster");
+    unless(FALSE, new Effect.ReplacedBy("cert-file", "set --cert-file and --key-file"), "auto-tls");
+    unless(
+        FALSE,
+        new Effect.ReplacedBy(
+            "peer-cert-file", "set --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"),
+        "peer-auto-tls");
+    unless("\\*", new Effect.Refused("restrict HTTP requests in a proxy"), "cors host-whitelist");
+    unless("off|false", new Effect.Refused("use 'quorate gateway run'"), "proxy");
+    refused(
+        "use one --peer-cert-file that is valid for servers and clients",
+        "client-cert-file client-key-file peer-client-cert-file peer-client-key-file");
+    refused("use --trusted-ca-file", "ca-file");
+    refused("use --peer-trusted-ca-file", "peer-ca-file");
+    refused(
+        "list the servers in --initial-cluster",
+        "discovery discovery-srv discovery-endpoints discovery-token discovery-config");
+  }
+
+  private static void add(
+      BiFunction<String, String, Effect> effect, boolean needsValue, String names) {
+    for (String name : names(names)) {
+      if (TABLE.put(name, new Rule(value -> effect.apply(name, value), needsValue)) != null) {
+        throw new IllegalStateException(name + " has two rules");
+      }
     }
   }
 
-  private static final Map<String, Function<String, Effect>> CONVERTED = Map.of(
-      "heartbeat-interval", value -> Effect.option("raft-heartbeat", withUnit(value, "ms")),
-      "election-timeout", value -> Effect.option("election-timeout", withUnit(value, "ms")),
-      "auth-token-ttl", value -> Effect.option("auth-token-ttl", withUnit(value, "s")),
-      "watch-progress-notify-interval",
-          value -> duration(value).isZero()
-              ? Effect.NONE
-              : Effect.option("watch-progress-notify-interval", duration(value).toMillis() + "ms"),
-      "grpc-keepalive-interval", value -> keepAlive("grpc-keepalive-interval", value),
-      "grpc-keepalive-timeout", value -> keepAlive("grpc-keepalive-timeout", value),
-      "listen-metrics-urls", EtcdFlags::metrics,
-      // With false, etcd still requires certificates if it has --trusted-ca-file. So does a server
-      // without the option.
-      "client-cert-auth",
-          value -> value.matches(FALSE)
-              ? Effect.NONE
-              : Effect.option("client-cert-auth", value.matches(TRUE) ? "true" : value),
-      // A peer port with TLS always requires a certificate.
-      "peer-client-cert-auth", value -> value.matches(TRUE) ? Effect.NONE : Effect.IGNORED);
+  private static void convert(String names, BiFunction<String, String, Effect> effect) {
+    add(effect, /* needsValue= */ true, names);
+  }
 
-  private EtcdFlags() {}
+  private static void harmless(String reason, String names) {
+    unless("", new Effect.Harmless(reason), names);
+  }
+
+  private static void refused(String advice, String names) {
+    unless("", new Effect.Refused(advice), names);
+  }
+
+  /** @param neutral pattern of the values that have no effect */
+  private static void unless(String neutral, Effect effect, String names) {
+    add(
+        (name, value) -> value.matches(neutral) ? new Effect.Unset() : effect,
+        /* needsValue= */ false,
+        names);
+  }
 
   private static Set<String> names(String text) {
     return Set.of(text.strip().split("\\s+", -1));
   }
 
   /** Flags lose this prefix in later versions of etcd. */
-  private static String stable(String flag) {
+  static String stable(String flag) {
     return flag.replaceFirst("^experimental-", "");
   }
 
   static boolean isKnown(String flag) {
-    String name = stable(flag);
-    return SAME.contains(name)
-        || CONVERTED.containsKey(name)
-        || WITHOUT_EFFECT.contains(name)
-        || REFUSED.containsKey(name);
+    return TABLE.containsKey(stable(flag));
   }
 
   /** Returns whether the flag needs a value that the server uses. */
   static boolean needsValue(String flag) {
-    return (SAME.contains(flag) || CONVERTED.containsKey(stable(flag)))
-        && !flag.endsWith("cert-auth");
+    return rule(flag).filter(Rule::needsValue).isPresent();
   }
 
-  /**
-   * Translates one setting.
-   *
-   * @throws IllegalArgumentException if it is refused; the message continues a sentence that begins with the setting
-   */
+  /** Returns whether etcd refuses callers because of this setting. */
+  static boolean restrictsAccess(String flag, String value) {
+    return flag.equals("enable-grpc-gateway")
+        ? value.matches(FALSE)
+        : RESTRICTIONS.contains(flag) && !value.matches(FALSE + "|\\*|");
+  }
+
+  private static Optional<Rule> rule(String flag) {
+    return Optional.ofNullable(TABLE.get(stable(flag)));
+  }
+
+  /** Translates one setting. An unknown one is refused. */
   static Effect translate(String flag, String value) {
-    String name = stable(flag);
-    if (value.isEmpty()) {
-      return Effect.NONE;
-    }
-    if (SAME.contains(name)) {
-      return Effect.option(name, value);
-    }
-    Function<String, Effect> conversion = CONVERTED.get(name);
-    if (conversion != null) {
-      return conversion.apply(value);
-    }
-    String advice = REFUSED.get(name);
-    if (advice == null) {
-      return WITHOUT_EFFECT.contains(name)
-          ? Effect.IGNORED
-          : new Effect(Map.of(), "is unknown and has no effect");
-    }
-    if (value.matches(FALSE + "|off|\\*")) {
-      return Effect.NONE;
-    }
-    throw new IllegalArgumentException("is not supported: " + advice);
+    return value.isEmpty()
+        ? new Effect.Unset()
+        : rule(flag)
+            .map(rule -> rule.effect().apply(value))
+            .orElse(new Effect.Refused("it is unknown; correct or remove it"));
   }
 
-  private static String withUnit(String value, String unit) {
-    return value.matches("\\d+") ? value + unit : value;
+  private static String bool(String value) {
+    return value.matches(FALSE) ? "false" : value.matches(TRUE) ? "true" : value;
+  }
+
+  /** Helm writes large integers with an exponent. Any other text stays as it is. */
+  private static String number(String value) {
+    if (value.matches("0[xX]\\p{XDigit}{1,15}")) {
+      return Long.decode(value).toString();
+    }
+    return value.matches("\\d[\\d_]*(\\.\\d+)?([eE]\\+?\\d{1,2})?")
+        ? new BigDecimal(value.replace("_", "")).stripTrailingZeros().toPlainString()
+        : value;
+  }
+
+  private static Effect withUnit(String option, String value, String unit) {
+    String number = number(value);
+    return new Effect.Applied(option, number.matches("\\d+") ? number + unit : value);
   }
 
   /** In etcd's YAML file a duration is a number of nanoseconds. */
   private static Duration duration(String value) {
-    return value.matches("\\d{1,18}")
-        ? Duration.ofNanos(Long.parseLong(value))
+    String number = number(value);
+    return number.matches("\\d{1,18}")
+        ? Duration.ofNanos(Long.parseLong(number))
         : Quantities.duration(value);
   }
 
-  /** Servers also detect each other's failure by these pings, so they cannot be disabled or take hours. */
   private static Effect keepAlive(String name, String value) {
-    Duration time = duration(value);
-    return KeepAlive.within(time, time).timeout().equals(time)
-        ? Effect.option(name, time.toMillis() + "ms")
-        : Effect.IGNORED;
-  }
-
-  private static Effect metrics(String urls) {
-    if (urls.contains("https://")) {
-      throw new IllegalArgumentException(
-          "supports only http: the client URLs serve /metrics with TLS");
-    }
-    String first = urls.split(",", -1)[0];
-    return new Effect(
-        Map.of("metrics-listen", first),
-        first.equals(urls) ? "" : "has no effect except for " + first);
+    Duration wanted = duration(value);
+    KeepAlive nearest = KeepAlive.within(wanted, wanted);
+    Duration time = name.endsWith("interval") ? nearest.interval() : nearest.timeout();
+    return wanted.isZero() || time.compareTo(wanted) < 0
+        ? new Effect.Harmless(
+            "servers detect each other's failure by these pings, so they cannot be disabled or take hours")
+        : new Effect.Applied(name, time.toMillis() + "ms");
   }
 }

@@ -17,7 +17,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -38,8 +37,9 @@ public final class EtcdSettings {
   private final Consumer<String> warn;
   private final List<String> others = new ArrayList<>();
   private final Map<String, String> options = new LinkedHashMap<>();
+  private final Map<String, Effect.ReplacedBy> replaceable = new LinkedHashMap<>();
 
-  /** Takes the values in the file of {@code --config} by the longest name of their option. */
+  /** Takes the values in the file of {@code --config} by the longest name of their option, or by the name of etcd's flag. */
   public EtcdSettings(CommandSpec command, Map<String, String> configured, Consumer<String> warn) {
     this.command = command;
     this.configured = configured;
@@ -51,6 +51,33 @@ public final class EtcdSettings {
     return Optional.of(variable)
         .filter(name -> name.startsWith("ETCD_") && !name.matches(NOT_SETTINGS))
         .map(name -> name.substring("ETCD_".length()).toLowerCase(Locale.ROOT).replace('_', '-'));
+  }
+
+  /** Returns whether this is the name of a setting of etcd, without dashes. */
+  public static boolean isKnown(String name) {
+    return EtcdFlags.isKnown(name);
+  }
+
+  /** Returns whether etcd refuses callers because of this setting. */
+  public static boolean restrictsAccess(String name, String value) {
+    return EtcdFlags.restrictsAccess(name, value);
+  }
+
+  /** Returns what to do instead of using a setting that no server applies; empty for any other name. */
+  public static Optional<String> advice(String name) {
+    if (!isKnown(name) || EtcdFlags.needsValue(name)) {
+      return Optional.empty();
+    }
+    Effect effect = EtcdFlags.translate(name, "any");
+    if (effect instanceof Effect.Harmless harmless) {
+      return Optional.of("remove it, " + harmless.reason());
+    }
+    if (effect instanceof Effect.ReplacedBy replaced) {
+      return Optional.of(replaced.advice());
+    }
+    return effect instanceof Effect.Refused refused
+        ? Optional.of(refused.advice())
+        : Optional.empty();
   }
 
   /**
@@ -65,17 +92,20 @@ public final class EtcdSettings {
     String inEnvironment = Objects.requireNonNullElse(variables.remove("ETCD_CONFIG_FILE"), "");
     String file = Objects.requireNonNullElse(flags.remove(CONFIG_FILE), inEnvironment);
     if (file.isEmpty()) {
-      flags.forEach((flag, value) -> options.putAll(optionsOf("--" + flag, flag, value)));
+      flags.forEach((flag, value) -> option("--" + flag, flag, value)
+          .ifPresent(applied -> options.put(applied.option(), applied.value())));
+      addConfigured();
       variables.forEach((variable, value) -> flagOf(variable)
           .filter(flag -> !flags.containsKey(flag))
-          .ifPresent(flag -> addUnlessSet(variable, flag, value)));
+          .ifPresent(flag -> addVariable(variable, flag, value)));
     } else {
       Stream.concat(flags.keySet().stream().map(flag -> "--" + flag), variables.keySet().stream())
-          .forEach(setting ->
-              warn.accept(setting + " has no effect: as in etcd, --config-file replaces it"));
+          .forEach(setting -> warnOfNoEffect(setting, "as in etcd, --config-file replaces it"));
+      addConfigured();
       EtcdYaml.read(Path.of(file))
-          .forEach((flag, value) -> addUnlessSet(flag + " in " + file, flag, value));
+          .forEach(entry -> addUnlessSet(entry.key() + " in " + file, entry.flag(), entry.value()));
     }
+    replaceable.forEach(this::requireReplacement);
     // An argument with @ is a file of further options.
     if (!isSet("data-dir") && others.stream().noneMatch(word -> word.startsWith("@"))) {
       options.put(
@@ -111,21 +141,56 @@ public final class EtcdSettings {
     return flags;
   }
 
-  private void addUnlessSet(String source, String flag, String value) {
-    optionsOf(source, flag, value).forEach((name, translated) -> {
-      if (isSet(name)) {
-        warn.accept(source + " has no effect: --" + name + " is set");
-      } else {
-        options.put(name, translated);
+  /** The server's own options in the file are its defaults already. They are added only if the table changes their values. */
+  private void addConfigured() {
+    new TreeMap<>(configured).forEach((name, value) -> {
+      String flag = name.substring("--".length());
+      String source = flag + " in the file of --config";
+      if (command.findOption(name) == null) {
+        addUnlessSet(source, flag, value);
+      } else if (isKnown(flag)
+          && effect(source, flag, value) instanceof Effect.Applied applied
+          && !applied.value().equals(value)
+          && !isOnCommandLine(applied.option())) {
+        options.put(applied.option(), applied.value());
       }
     });
   }
 
+  /** Images and charts keep their own variables under etcd's prefix. */
+  private void addVariable(String variable, String flag, String value) {
+    if (isKnown(flag)) {
+      addUnlessSet(variable, flag, value);
+    } else if (!value.isEmpty()) {
+      warnOfNoEffect(variable, "it is no setting of etcd");
+    }
+  }
+
+  private void addUnlessSet(String source, String flag, String value) {
+    option(source, flag, value).ifPresent(applied -> {
+      if (!isSet(applied.option())) {
+        options.put(applied.option(), applied.value());
+      } else if (!applied.value().equals(options.get(applied.option()))) {
+        warnOfNoEffect(source, "--" + applied.option() + " is set");
+      }
+    });
+  }
+
+  private void requireReplacement(String source, Effect.ReplacedBy effect) {
+    if (!isSet(effect.option())) {
+      throw unsupported(source, effect.advice());
+    }
+    warnOfNoEffect(source, "--" + effect.option() + " is set");
+  }
+
   private boolean isSet(String name) {
-    OptionSpec option = command.findOption("--" + name);
-    List<String> names = List.of(option.names());
+    return isOnCommandLine(name)
+        || configured.containsKey(command.findOption("--" + name).longestName());
+  }
+
+  private boolean isOnCommandLine(String name) {
+    List<String> names = List.of(command.findOption("--" + name).names());
     return options.containsKey(name)
-        || configured.containsKey(option.longestName())
         || others.stream().anyMatch(word -> names.contains(word.split("=", 2)[0]));
   }
 
@@ -138,22 +203,32 @@ public final class EtcdSettings {
   }
 
   /** @param source names the setting as the user has written it */
-  private Map<String, String> optionsOf(String source, String flag, String value) {
-    Effect effect;
+  private Optional<Effect.Applied> option(String source, String flag, String value) {
+    Effect effect = effect(source, flag, value);
+    if (effect instanceof Effect.Refused refused) {
+      throw unsupported(source, refused.advice());
+    }
+    if (effect instanceof Effect.Harmless harmless) {
+      warnOfNoEffect(source, harmless.reason());
+    } else if (effect instanceof Effect.ReplacedBy replaced) {
+      replaceable.put(source, replaced);
+    }
+    return effect instanceof Effect.Applied applied ? Optional.of(applied) : Optional.empty();
+  }
+
+  private static Effect effect(String source, String flag, String value) {
     try {
-      effect = EtcdFlags.translate(flag, value);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(source + " " + e.getMessage(), e);
+      return EtcdFlags.translate(flag, value);
     } catch (TypeConversionException e) {
       throw new IllegalArgumentException(source + " is invalid: " + e.getMessage(), e);
     }
-    if (effect.options().keySet().stream()
-        .anyMatch(name -> command.findOption("--" + name) == null)) {
-      effect = Effect.IGNORED;
-    }
-    if (!effect.warning().isEmpty()) {
-      warn.accept(source + " " + effect.warning());
-    }
-    return effect.options();
+  }
+
+  private void warnOfNoEffect(String source, String reason) {
+    warn.accept(source + " has no effect: " + reason);
+  }
+
+  private static IllegalArgumentException unsupported(String source, String advice) {
+    return new IllegalArgumentException(source + " is not supported: " + advice);
   }
 }

@@ -25,6 +25,11 @@ import picocli.CommandLine.TypeConversionException;
  * @param exitCode see {@link ExitCode}
  */
 public record Failure(String message, int exitCode) {
+  /** Removes the name with which servers mark their own errors, since the command prints it too. */
+  public Failure {
+    message = message.replaceFirst("^(quorate: )+", "");
+  }
+
   public static Failure of(Throwable thrown) {
     Throwable cause = Futures.cause(thrown);
     if (cause instanceof CommandFailedException ended) {

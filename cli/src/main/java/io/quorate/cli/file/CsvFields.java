@@ -1,11 +1,11 @@
 package io.quorate.cli.file;
 
-import io.quorate.cli.file.ReadOptions.Quotes;
+import io.quorate.cli.file.ReadOptions.Part;
 import io.quorate.model.RequestLimits;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Divides text into rows and fields as in RFC 4180. Unlike the parsers of libraries, it limits the size of a row and reports quotes
@@ -22,16 +22,18 @@ final class CsvFields {
 
   private final TextInput text;
   private final char separator;
-  private final Optional<Quotes> quotes;
+  private final ReadOptions options;
+  private final BitSet padded = new BitSet();
+  private boolean marked;
   private final StringBuilder field = new StringBuilder();
   private long line;
   private int rowChars;
 
-  /** @param quotes empty: they are removed from a field that needs them, and refused elsewhere */
-  CsvFields(TextInput text, char separator, Optional<Quotes> quotes) {
+  /** @param options without a choice, quotes are removed from a field that needs them and refused elsewhere */
+  CsvFields(TextInput text, char separator, ReadOptions options) {
     this.text = text;
     this.separator = separator;
-    this.quotes = quotes;
+    this.options = options;
   }
 
   /** Returns the line in which the last row began. */
@@ -39,11 +41,26 @@ final class CsvFields {
     return line;
   }
 
+  /** Returns whether a field of the last row began or ended with blanks outside of quotes. */
+  boolean wasPadded(int column) {
+    return padded.get(column);
+  }
+
+  /** Returns whether the last row began with {@code #} outside of quotes. */
+  boolean beganWithHash() {
+    return marked;
+  }
+
   /** Returns the next row, which has at least one field; no field at the end of the text. */
   List<String> next() throws IOException {
     List<String> row = new ArrayList<>(3);
+    while (text.peek() == '#' && options.removes(Part.COMMENTS)) {
+      text.skipLine();
+    }
     line = text.line();
     rowChars = 0;
+    padded.clear();
+    marked = text.peek() == '#';
     if (text.peek() < 0) {
       return row;
     }
@@ -54,21 +71,41 @@ final class CsvFields {
             line,
             "the row has more than " + MAX_FIELDS + " fields; each key needs a line of its own");
       }
-      field.setLength(0);
-      if (text.peek() == '"' && !quotes.equals(Optional.of(Quotes.KEEP))) {
-        readQuoted();
-      } else {
-        while (!endsField(text.peek())) {
-          append(text.read());
-        }
-      }
-      row.add(field.toString());
+      row.add(readField(row.size()));
       end = text.read();
     } while (end == separator);
     if (end == '\r' && text.peek() == '\n') {
       text.read();
     }
     return row;
+  }
+
+  private String readField(int column) throws IOException {
+    field.setLength(0);
+    boolean trims = options.removes(Part.BLANKS);
+    while (trims && isBlank(text.peek())) {
+      padded.set(column);
+      text.read();
+    }
+    if (text.peek() == '"' && !options.keeps(Part.QUOTES)) {
+      readQuoted();
+      return field.toString();
+    }
+    while (!endsField(text.peek())) {
+      append(text.read());
+    }
+    int end = field.length();
+    while (end > 0 && isBlank(field.charAt(end - 1))) {
+      end--;
+    }
+    if (end < field.length() || (end > 0 && isBlank(field.charAt(0)))) {
+      padded.set(column);
+    }
+    return field.substring(0, trims ? end : field.length());
+  }
+
+  private boolean isBlank(int c) {
+    return c != separator && (c == ' ' || c == '\t' || c == '\u00a0');
   }
 
   private void readQuoted() throws IOException {
@@ -86,7 +123,8 @@ final class CsvFields {
       }
     }
     // Spreadsheets also quote commas in a file with tabs.
-    if (quotes.isEmpty() && field.chars().noneMatch(c -> endsField(c) || c == '"' || c == ',')) {
+    if (options.isOpen(Part.QUOTES)
+        && field.chars().noneMatch(c -> endsField(c) || c == '"' || c == ',')) {
       throw new InvalidLineException(
           line,
           "the quotes of \"" + UnicodeText.excerpt(field.toString())

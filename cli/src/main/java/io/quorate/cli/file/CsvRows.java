@@ -1,10 +1,13 @@
 package io.quorate.cli.file;
 
-import io.quorate.cli.file.ReadOptions.Quotes;
+import io.quorate.cli.file.ReadOptions.Choice;
+import io.quorate.cli.file.ReadOptions.Part;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Reads the keys of a table. Its header names the columns and shows the separator. Used once. */
@@ -13,10 +16,16 @@ final class CsvRows {
   private static final int MAX_LINES_ABOVE_HEADER = 20;
   private static final int MAX_HEADER_CHARS = 64 << 10;
   private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\ufeff?\"?sep=.?\"?");
+  private static final Pattern COMMENT = Pattern.compile("#+\\s");
+  private static final Pattern PADDING = Pattern.compile("^\ufeff?\\h|\\h$");
+
+  /** The line below the header of a table in Markdown or from a database shell. */
+  private static final Pattern RULE = Pattern.compile("[:\\s]*+--[-+:\\s]*+");
 
   private final TextInput text;
   private final ReadOptions options;
   private final KeyFormat.Sink sink;
+  private final Set<Part> warned = EnumSet.noneOf(Part.class);
 
   /** A line up to the header. */
   private record Line(long number, String text) {
@@ -51,15 +60,12 @@ final class CsvRows {
         Optional<CsvHeader> header = CsvHeader.of(line.fields(separator), options);
         if (header.isPresent()) {
           skip(above, header.get(), separator);
-          // Many programs write tabs and never quote. A quoted header shows that this one does.
-          boolean doubtful = separator == '\t' && !line.text().contains("\"");
-          Optional<Quotes> quotes =
-              options.quotes().or(() -> doubtful ? Optional.empty() : Optional.of(Quotes.REMOVE));
-          readRows(new CsvFields(text, separator, quotes), adopt(header.get(), line.number()));
+          readRows(adopt(header.get(), line.number()), separator, shownBy(line, separator));
           return;
         }
       }
       if (!line.text().chars().allMatch(c -> c <= ' ' || SEPARATORS.contains((char) c))
+          && !(line.text().startsWith("#") && options.removes(Part.COMMENTS))
           && !SEPARATOR_LINE.matcher(line.text()).lookingAt()) {
         above.add(line);
       }
@@ -67,6 +73,17 @@ final class CsvRows {
     if (!above.isEmpty()) {
       throw noHeader(above);
     }
+  }
+
+  /** Completes the options by the notation of the header. */
+  private ReadOptions shownBy(Line header, char separator) {
+    boolean padded = header.fields(separator).stream()
+        .anyMatch(name -> !name.isBlank() && PADDING.matcher(name).find());
+    ReadOptions shown = options.assuming(Part.BLANKS, padded ? Choice.REMOVE : Choice.KEEP);
+    // Many programs write tabs and never quote. A quoted header shows that this one does.
+    return separator == '\t' && !header.text().contains("\"")
+        ? shown
+        : shown.assuming(Part.QUOTES, Choice.REMOVE);
   }
 
   private InvalidLineException noHeader(List<Line> lines) {
@@ -103,6 +120,7 @@ final class CsvRows {
       List<String> row = line.fields(separator);
       String shown = "'" + UnicodeText.excerpt(line.text()) + "'";
       if (header.fits(row)
+          && (options.keeps(Part.COMMENTS) || !COMMENT.matcher(line.text()).lookingAt())
           && !row.get(header.key()).isBlank()
           && !row.get(header.value()).isBlank()) {
         throw new InvalidLineException(
@@ -126,24 +144,75 @@ final class CsvRows {
     return header;
   }
 
-  private void readRows(CsvFields rows, CsvHeader first) throws IOException {
+  private void readRows(CsvHeader first, char separator, ReadOptions notation) throws IOException {
+    CsvFields rows = new CsvFields(text, separator, notation);
     CsvHeader header = first;
+    long ruleLine = separator == '|' ? text.line() : 0;
     for (List<String> row = rows.next(); !row.isEmpty(); row = rows.next()) {
-      if (isEmpty(row, header)) {
+      if (isEmpty(row, header)
+          || (rows.line() == ruleLine && RULE.matcher(String.join("", row)).matches())) {
         continue;
       }
-      Optional<CsvHeader> repeated =
-          header.marksAsData(row) ? Optional.empty() : CsvHeader.of(row, options);
-      if (repeated.isPresent()) {
-        sink.warn("line " + rows.line() + ": skipped a repeated header");
-        header = adopt(repeated.get(), rows.line());
-      } else {
-        try {
+      Optional<CsvHeader> repeated = header.marksAsData(row) || options.keeps(Part.REPEATED_HEADERS)
+          ? Optional.empty()
+          : CsvHeader.of(row, options);
+      try {
+        if (repeated.isPresent()) {
+          header = repeat(header, repeated.get(), rows.line());
+        } else if (!rows.beganWithHash() || !skipsComment(row, rows.line())) {
           accept(header, row, rows.line());
-        } catch (IllegalArgumentException e) {
-          throw new InvalidLineException(rows.line(), e.getMessage());
+          if (rows.wasPadded(header.key()) || rows.wasPadded(header.value())) {
+            warnOnce(
+                Part.BLANKS,
+                rows.line(),
+                notation.removes(Part.BLANKS)
+                    ? "blanks around fields are removed, as in the header; --blanks keep stores them"
+                    : "blanks around fields are stored; --blanks remove leaves them out");
+          }
         }
+      } catch (IllegalArgumentException e) {
+        throw new InvalidLineException(rows.line(), e.getMessage());
       }
+    }
+  }
+
+  /** Returns the header of the further rows. Only the user can say that a row changes the columns. */
+  private CsvHeader repeat(CsvHeader header, CsvHeader repeated, long line) {
+    if (!repeated.equals(header) && options.isOpen(Part.REPEATED_HEADERS)) {
+      throw new IllegalArgumentException(
+          "the row has the names of the columns in other places: give --repeated-headers keep if it is"
+              + " data, or --repeated-headers remove if it is the header of the rows after it");
+    }
+    if (options.isOpen(Part.REPEATED_HEADERS)) {
+      sink.warn("line " + line + ": skipped a repeated header; --repeated-headers keep imports it");
+    }
+    return repeated.equals(header) ? header : adopt(repeated, line);
+  }
+
+  /** Decides on a row that begins with {@code #}. */
+  private boolean skipsComment(List<String> row, long line) {
+    if (options.keeps(Part.COMMENTS)) {
+      return false;
+    }
+    String shown = "'" + UnicodeText.excerpt(row.get(0)) + "'";
+    if (row.size() == 1) {
+      sink.warn("line " + line + ": skipped the comment " + shown);
+      return true;
+    }
+    if (COMMENT.matcher(row.get(0)).lookingAt()) {
+      throw new IllegalArgumentException(
+          shown + " may begin a comment or be data: give --comments remove or --comments keep");
+    }
+    warnOnce(
+        Part.COMMENTS,
+        line,
+        shown + " is imported; --comments remove leaves out lines that begin with #");
+    return false;
+  }
+
+  private void warnOnce(Part part, long line, String message) {
+    if (options.isOpen(part) && warned.add(part)) {
+      sink.warn("line " + line + ": " + message);
     }
   }
 

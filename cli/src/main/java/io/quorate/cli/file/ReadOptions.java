@@ -1,26 +1,37 @@
 package io.quorate.cli.file;
 
 import io.quorate.model.Bytes;
-import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * How a file is read.
  *
  * @param keyColumn name of the column or field with the keys
  * @param valueColumn name of the column or field with the values
+ * @param choosesColumns whether the user has named one of them, and so accepts that other fields are left out
  * @param hex whether all keys and values are hexadecimal
- * @param quotes what quotes around a field mean; empty: the file must show it
+ * @param choices what the user has said about the parts of a table; for the other parts the file must show it
  */
 public record ReadOptions(
-    String keyColumn, String valueColumn, boolean hex, Optional<Quotes> quotes) {
-  public static final ReadOptions DEFAULT =
-      new ReadOptions("key", "value", false, Optional.empty());
+    String keyColumn,
+    String valueColumn,
+    boolean choosesColumns,
+    boolean hex,
+    Map<Part, Choice> choices) {
+  /** The parts of a table that may be data or notation. */
+  public enum Part {
+    QUOTES,
+    BLANKS,
+    COMMENTS,
+    REPEATED_HEADERS
+  }
 
-  /** The meaning of quotes in a table. */
-  public enum Quotes {
-    /** They are part of the data. */
+  /** The meaning of a part. */
+  public enum Choice {
+    /** It is data. */
     KEEP,
-    /** They enclose a field, as in RFC 4180. */
+    /** It is notation. */
     REMOVE
   }
 
@@ -29,10 +40,26 @@ public record ReadOptions(
       throw new IllegalArgumentException(
           "--key-column and --value-column need the name of a column");
     }
+    choices = Map.copyOf(choices);
   }
 
-  boolean choosesColumns() {
-    return !keyColumn.equals(DEFAULT.keyColumn) || !valueColumn.equals(DEFAULT.valueColumn);
+  boolean keeps(Part part) {
+    return choices.get(part) == Choice.KEEP;
+  }
+
+  boolean removes(Part part) {
+    return choices.get(part) == Choice.REMOVE;
+  }
+
+  boolean isOpen(Part part) {
+    return !choices.containsKey(part);
+  }
+
+  /** Returns these options with what the file shows about a part, unless the user has chosen. */
+  ReadOptions assuming(Part part, Choice shown) {
+    Map<Part, Choice> all = new HashMap<>(choices);
+    all.putIfAbsent(part, shown);
+    return new ReadOptions(keyColumn, valueColumn, choosesColumns, hex, all);
   }
 
   Bytes decode(String field) {

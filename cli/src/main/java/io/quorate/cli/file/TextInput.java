@@ -90,6 +90,17 @@ final class TextInput extends Reader {
     return chars.hasRemaining() || fill() ? chars.get(chars.position()) : -1;
   }
 
+  /** Consumes the rest of the line with its end. */
+  void skipLine() throws IOException {
+    int c;
+    do {
+      c = read();
+    } while (c >= 0 && c != '\n' && c != '\r');
+    if (c == '\r' && peek() == '\n') {
+      read();
+    }
+  }
+
   @Override
   public int read() throws IOException {
     if (peek() < 0) {

@@ -3,6 +3,8 @@ package io.quorate.cli.kv;
 import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.file.KeyFormat;
 import io.quorate.cli.file.ReadOptions;
+import io.quorate.cli.file.ReadOptions.Choice;
+import io.quorate.cli.file.ReadOptions.Part;
 import io.quorate.cli.option.ClientOptions;
 import io.quorate.cli.option.Output;
 import io.quorate.client.BulkImport;
@@ -14,11 +16,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,7 +75,28 @@ public final class ImportCommand implements Callable<Integer> {
       paramLabel = "WHAT",
       description =
           "keep or remove the quotes around the fields of a table. Default: remove; a doubtful file with tabs is refused.")
-  private ReadOptions.@Nullable Quotes quotes;
+  private @Nullable Choice quotes;
+
+  @Option(
+      names = "--blanks",
+      paramLabel = "WHAT",
+      description =
+          "keep or remove blanks around the fields of a table. Default: remove if the header has such blanks, with a warning.")
+  private @Nullable Choice blanks;
+
+  @Option(
+      names = "--comments",
+      paramLabel = "WHAT",
+      description =
+          "keep or remove the lines of a table that begin with #. Default: a doubtful line is refused.")
+  private @Nullable Choice comments;
+
+  @Option(
+      names = "--repeated-headers",
+      paramLabel = "WHAT",
+      description =
+          "keep later rows with the names of the columns as data, or remove them as headers. Default: remove exact repetitions, refuse others.")
+  private @Nullable Choice repeatedHeaders;
 
   @Option(
       names = "--existing",
@@ -122,10 +148,11 @@ public final class ImportCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "import does not read tuples: give them in hexadecimal, as range --format writes them");
     }
-    ReadOptions reading =
-        new ReadOptions(keyColumn, valueColumn, cluster.isHex(), Optional.ofNullable(quotes));
-    if (!files.stream().map(this::formatOf).toList().contains(KeyFormat.CSV) && quotes != null) {
-      throw new IllegalArgumentException("--quotes applies only to csv");
+    ReadOptions reading = readOptions();
+    if (!files.stream().map(this::formatOf).toList().contains(KeyFormat.CSV)
+        && !reading.choices().isEmpty()) {
+      throw new IllegalArgumentException(
+          "--quotes, --blanks, --comments and --repeated-headers apply only to csv");
     }
     Imported done = cluster.withClient(client -> {
       try (BulkImport load = BulkImport.open(client, temporary)) {
@@ -153,6 +180,17 @@ public final class ImportCommand implements Callable<Integer> {
                 ? ""
                 : ", skipped " + done.skipped() + " that exist with another value")));
     return ExitCode.OK;
+  }
+
+  private ReadOptions readOptions() {
+    Map<Part, Choice> choices = new EnumMap<>(Part.class);
+    choices.compute(Part.QUOTES, (part, none) -> quotes);
+    choices.compute(Part.BLANKS, (part, none) -> blanks);
+    choices.compute(Part.COMMENTS, (part, none) -> comments);
+    choices.compute(Part.REPEATED_HEADERS, (part, none) -> repeatedHeaders);
+    boolean choosesColumns = Stream.of("--key-column", "--value-column")
+        .anyMatch(spec.commandLine().getParseResult()::hasMatchedOption);
+    return new ReadOptions(keyColumn, valueColumn, choosesColumns, cluster.isHex(), choices);
   }
 
   private Imported run(BulkImport load, BulkImport.Options options) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.cli.local;
 import io.quorate.cli.server.ProcessMemory;
 import io.quorate.cli.text.ConfigLine;
 import io.quorate.embedded.NotServingException;
+import io.quorate.file.OwnerOnly;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -49,7 +51,7 @@ public record ClusterHost(Path directory) {
    */
   void write(ClusterLayout layout) {
     try {
-      Files.createDirectories(directory);
+      OwnerOnly.createDirectories(directory);
       Files.writeString(directory.resolve(ClusterLayout.FILE), layout.encode());
       for (int member = 1; !layout.servers() && member <= layout.pds(); member++) {
         writeOnce(process(layout.pdName(member)), pdConfig(layout, member));
@@ -57,7 +59,9 @@ public record ClusterHost(Path directory) {
       for (int store = 1; store <= layout.stores(); store++) {
         writeOnce(
             process(layout.storeName(store)),
-            layout.servers() ? serverConfig(layout, store) : storeConfig(layout, store));
+            layout.servers()
+                ? serverConfig(layout, layout.storeName(store), store, layout.initialCluster())
+                : storeConfig(layout, store));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -71,7 +75,7 @@ public record ClusterHost(Path directory) {
   }
 
   /** Keeps the last line of each option, so that a setting replaces a generated line. */
-  private static String withoutOverridden(String config) {
+  static String withoutOverridden(String config) {
     Map<String, String> lines = new LinkedHashMap<>();
     config
         .lines()
@@ -102,19 +106,24 @@ public record ClusterHost(Path directory) {
         + layout.storeSettings();
   }
 
-  private String serverConfig(ClusterLayout layout, int server) {
-    String name = layout.storeName(server);
+  /** @param server number of its ports */
+  String serverConfig(ClusterLayout layout, String name, int server, String initialCluster) {
     return "name=" + name + "\n"
         + "listen-client-urls=http://" + layout.storeAddress(server) + "\n"
         + "listen-peer-urls=http://" + layout.storePeerAddress(server) + "\n"
         + "metrics-listen=" + layout.storeMetrics(server) + "\n"
-        + "initial-cluster=" + layout.initialCluster() + "\n"
+        + "initial-cluster=" + initialCluster + "\n"
         + "data-dir=" + ConfigLine.escape(process(name).dataDirectory().toString()) + "\n"
         + layout.shape().encode() + layout.pdSettings() + layout.storeSettings();
   }
 
   /** Starts the processes that are not running. */
   List<ProcessHost> startMissing(ClusterLayout layout, JavaCommand java) {
+    return startMissing(layout, name -> java);
+  }
+
+  /** Same, with a command for the name of each process. */
+  List<ProcessHost> startMissing(ClusterLayout layout, Function<String, JavaCommand> java) {
     long machine = ProcessMemory.machineBytes();
     List<ProcessHost> started = new ArrayList<>();
     for (String name : layout.names()) {
@@ -124,7 +133,8 @@ public record ClusterHost(Path directory) {
         String kind = name.substring(0, name.indexOf('-'));
         Role role = kind.equals("pd") ? Role.PLACEMENT_DRIVER : Role.STORE;
         process.start(
-            java.quorate(List.of(kind, "run", "--config", process.configFile().toString())),
+            java.apply(name)
+                .quorate(List.of(kind, "run", "--config", process.configFile().toString())),
             MemoryBudget.ofOneAmong(
                 role, layout.stores(), layout.servers() ? 0 : layout.pds(), machine));
         started.add(process);

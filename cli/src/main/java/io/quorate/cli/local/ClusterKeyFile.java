@@ -1,5 +1,6 @@
 package io.quorate.cli.local;
 
+import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +36,7 @@ final class ClusterKeyFile {
     byte[] secret = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(secret);
     try {
-      Files.createDirectories(directory);
+      OwnerOnly.createDirectories(directory);
       // A new temporary file has mode 600.
       Path created = Files.createTempFile(directory, NAME, ".tmp");
       Files.writeString(

@@ -21,7 +21,17 @@ record ClusterWatchLoop(ClusterHost cluster, ClusterLayout layout) {
                 .map(cluster.directory()::resolve)
                 .map(ClusterKey::read)
                 .map(Credentials::system))
-        .await(timeout, this::giveUpIfOneDied);
+        .awaitStarted(timeout, this::giveUpIfOneDied, this::storeProblem);
+  }
+
+  private String storeProblem() {
+    for (int store = 1; store <= layout.stores(); store++) {
+      String problem = HealthPage.problem(layout.storeMetrics(store), "exclude=NOSPACE");
+      if (!problem.isEmpty()) {
+        return layout.storeName(store) + ": " + problem;
+      }
+    }
+    return "";
   }
 
   private void giveUpIfOneDied() {

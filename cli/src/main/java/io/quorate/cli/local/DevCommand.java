@@ -115,6 +115,11 @@ public final class DevCommand implements Callable<Integer> {
   }
 
   private DevConsole start(EmbeddedCluster.Builder builder) {
+    spec.commandLine()
+        .getErr()
+        .printf(
+            "quorate: starting %d store%s and %d placement driver%s; QUORATE_LOG=INFO shows their log%n",
+            stores, stores == 1 ? "" : "s", pds, pds == 1 ? "" : "s");
     EmbeddedCluster cluster = builder.start();
     return console
         ? DevConsole.start(cluster, port == 0 ? 0 : port + CONSOLE_PORT)

@@ -55,6 +55,13 @@ record JavaCommand(List<String> prefix) {
     return new JavaCommand(prefix);
   }
 
+  /** Returns the command with further options of the JVM. The variable reaches it with and without the launcher. */
+  JavaCommand with(String options) {
+    return new JavaCommand(
+        Stream.concat(Stream.of("env", "JDK_JAVA_OPTIONS=" + options), prefix.stream())
+            .toList());
+  }
+
   List<String> quorate(List<String> arguments) {
     List<String> line = new ArrayList<>(prefix);
     line.addAll(arguments);

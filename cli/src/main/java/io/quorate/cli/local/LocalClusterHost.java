@@ -1,16 +1,11 @@
 package io.quorate.cli.local;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.server.ClusterShape;
+import io.quorate.embedded.network.FaultyNetwork;
 import io.quorate.soak.fault.LoopDisks;
 import io.quorate.soak.fault.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,13 +17,12 @@ import java.util.stream.IntStream;
 /** A local cluster of processes, for load and fault tests. Not thread-safe. */
 public final class LocalClusterHost implements Processes {
   private static final Duration SERVING_MAX = Duration.ofMinutes(3);
-  private static final Duration HEALTH_MAX = Duration.ofSeconds(5);
-  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final ClusterHost cluster;
   private final ClusterLayout layout;
 
   private Optional<LoopDisks> disks = Optional.empty();
+  private Optional<FaultyNetwork> network = Optional.empty();
 
   private LocalClusterHost(ClusterHost cluster, ClusterLayout layout) {
     this.cluster = cluster;
@@ -85,6 +79,23 @@ public final class LocalClusterHost implements Processes {
     disks = Optional.of(opened);
   }
 
+  /**
+   * Sends the connections of all processes, also of this one, through proxies in this process, until {@link #stop}. Call it before
+   * {@link #start}. Stops the processes that are running, since they have other proxies or none.
+   */
+  public void useFaultyNetwork() {
+    cluster.stop(layout, Duration.ofSeconds(20));
+    FaultyNetwork links = new FaultyNetwork();
+    layout.names().forEach(name -> links.listen(name, layout.portsOf(name)));
+    links.propertiesOf(CLIENTS).forEach(System::setProperty);
+    network = Optional.of(links);
+  }
+
+  @Override
+  public Optional<FaultyNetwork> network() {
+    return network;
+  }
+
   /** Starts the processes that are not running, and waits until every region serves requests. */
   public void start() {
     startMissing();
@@ -95,6 +106,11 @@ public final class LocalClusterHost implements Processes {
   public void stop() {
     cluster.stop(layout, Duration.ofSeconds(20));
     disks.ifPresent(opened -> opened.unmount(layout.names()));
+    network.ifPresent(links -> {
+      links.propertiesOf(CLIENTS).keySet().forEach(System::clearProperty);
+      links.close();
+    });
+    network = Optional.empty();
   }
 
   /** Returns the data directory of a process. */
@@ -174,7 +190,11 @@ public final class LocalClusterHost implements Processes {
 
   @Override
   public void startMissing() {
-    cluster.startMissing(layout, JavaCommand.likeThisProcess());
+    cluster.startMissing(
+        layout,
+        name -> network
+            .map(links -> JavaCommand.likeThisProcess().with(links.javaOptionsOf(name)))
+            .orElseGet(JavaCommand::likeThisProcess));
   }
 
   @Override
@@ -186,22 +206,7 @@ public final class LocalClusterHost implements Processes {
   @Override
   public String problem(String store) {
     int number = Integer.parseInt(store.substring(store.indexOf('-') + 1));
-    URI health = URI.create("http://" + layout.storeMetrics(number) + "/health");
-    try {
-      HttpResponse<String> response = HttpClient.newHttpClient()
-          .send(
-              HttpRequest.newBuilder(health).timeout(HEALTH_MAX).build(),
-              HttpResponse.BodyHandlers.ofString());
-      String reason = MAPPER.readTree(response.body()).path("reason").asText();
-      return response.statusCode() == HttpURLConnection.HTTP_OK || !reason.isEmpty()
-          ? reason
-          : "unhealthy";
-    } catch (IOException e) {
-      return "no response from " + health + ": " + e.getMessage();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while sending a request to " + store, e);
-    }
+    return HealthPage.problem(layout.storeMetrics(number), "serializable=true");
   }
 
   private ProcessHandle running(String name) {

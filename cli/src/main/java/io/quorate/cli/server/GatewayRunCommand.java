@@ -4,7 +4,6 @@ import io.quorate.cli.text.Quantities;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.trace.ConfiguredTracer;
 import io.quorate.client.transport.Endpoint;
-import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
@@ -69,7 +68,7 @@ final class GatewayRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    OutboundTls.restrict(server.tls().outboundPolicy());
+    server.tls().apply();
     ProcessMemory.withoutDatabase(MemoryBudget.ofGateway(
         memory > 0 ? memory : Role.GATEWAY.defaultBytes(ProcessMemory.machineBytes())));
     TransportConfig plain = TransportConfig.defaults().withKeepAlive(server.keepAlive());
@@ -95,7 +94,7 @@ final class GatewayRunCommand implements Callable<Integer> {
                 .start(
                     registry -> GatewayNode.start(setup, registry),
                     gateway -> new CompletableFuture<>(),
-                    gateway -> ""),
+                    GatewayNode::health),
             gateway ->
                 "gateway serves clients on " + gateway.node().address() + gateway.metricsText());
   }

@@ -1,6 +1,8 @@
 package io.quorate.cli.server;
 
-import io.quorate.cli.node.ClusterSettings;
+import io.quorate.gateway.http.Protocols;
+import io.quorate.proto.ServerMember;
+import io.quorate.server.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,7 +21,8 @@ final class MemberOptions {
       names = "--name",
       paramLabel = "NAME",
       defaultValue = "default",
-      description = "Name of this server in --initial-cluster. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Name of this server in --initial-cluster and in the member list. Default: ${DEFAULT-VALUE}.")
   private String name = "";
 
   @Option(
@@ -29,6 +32,22 @@ final class MemberOptions {
       description =
           "Listen addresses for clients of etcd's API, the SDK and commands. https:// enables TLS. Default: ${DEFAULT-VALUE}.")
   private String listenClients = "";
+
+  @Option(
+      names = "--listen-client-http-urls",
+      paramLabel = "URL,…",
+      description =
+          "Listen addresses for plain HTTP requests, such as JSON and /health. If set, --listen-client-urls serve only gRPC. Default: none.")
+  private String listenHttp = "";
+
+  @Option(
+      names = "--enable-grpc-gateway",
+      arity = "0..1",
+      defaultValue = "true",
+      fallbackValue = "true",
+      paramLabel = "true|false",
+      description = "Serve etcd's API as JSON over HTTP, too. Default: ${DEFAULT-VALUE}.")
+  private boolean json;
 
   @Option(
       names = "--advertise-client-urls",
@@ -96,20 +115,38 @@ final class MemberOptions {
   private String rebuild = "";
 
   List<ServerUrl> clientUrls() {
-    return ServerUrl.parseList("--listen-client-urls", listenClients);
+    return ServerUrl.parseListening("--listen-client-urls", listenClients);
+  }
+
+  List<ServerUrl> httpUrls() {
+    return listenHttp.isEmpty()
+        ? List.of()
+        : ServerUrl.parseListening("--listen-client-http-urls", listenHttp);
+  }
+
+  Protocols clientProtocols() {
+    return new Protocols(/* grpc= */ true, /* http= */ listenHttp.isEmpty(), json);
+  }
+
+  Protocols httpProtocols() {
+    return new Protocols(/* grpc= */ false, /* http= */ true, json);
   }
 
   List<ServerUrl> peerUrls() {
-    return ServerUrl.parseList("--listen-peer-urls", listenPeers);
+    return ServerUrl.parseListening("--listen-peer-urls", listenPeers);
   }
 
+  /** etcd advertises a wildcard as it is. The SDK connects to this address, so it must name the machine. */
   ServerUrl advertisedClient() {
     String option = "--advertise-client-urls";
-    return ServerUrl.advertised(
-        option,
-        advertiseClients.isEmpty() ? clientUrls() : ServerUrl.parseList(option, advertiseClients));
+    ServerUrl listening = ServerUrl.preferred(clientUrls());
+    return advertiseClients.isEmpty()
+        ? listening.requireReachable(option)
+        : ServerUrl.preferred(ServerUrl.parseList(option, advertiseClients))
+            .orOn(listening.orOn(advertisedPeer().address().host()).address().host());
   }
 
+  /** A wildcard stands for the loopback address, which is all that a connection to it reaches. */
   ServerUrl advertisedPeer() {
     String option = "--initial-advertise-peer-urls";
     List<ServerUrl> own =
@@ -122,13 +159,26 @@ final class MemberOptions {
             "--initial-cluster has the address of this server under another name than '" + name
                 + "': correct --name");
       }
-      return ServerUrl.advertised(option, own);
+      return members.isEmpty() && join.isEmpty()
+          ? ServerUrl.preferred(own).orOn(ServerUrl.LOOPBACK)
+          : ServerUrl.preferred(own).requireReachable(option);
     }
-    if (!advertisePeers.isEmpty() && !own.contains(listed)) {
+    if (!advertisePeers.isEmpty()
+        && !own.contains(listed)
+        && own.stream().noneMatch(url -> url.orOn(ServerUrl.LOOPBACK).resolvesLike(listed))) {
       throw new IllegalArgumentException("--initial-cluster has " + name + "=" + listed + ", but "
           + option + " is " + advertisePeers + ": use the same URL");
     }
     return listed;
+  }
+
+  /** Returns the name and the URLs of this server in etcd's member list. */
+  ServerMember attributes() {
+    return ServerMember.newBuilder()
+        .setName(name)
+        .addPeerUrls(advertisedPeer().toString())
+        .addClientUrls(advertisedClient().toString())
+        .build();
   }
 
   /** Returns {@code --initial-cluster} ordered by name. As in etcd, a name may have several URLs. */
@@ -144,7 +194,8 @@ final class MemberOptions {
           .add(ServerUrl.parse(option, parts[1]));
     }
     Map<String, ServerUrl> members = new TreeMap<>();
-    urls.forEach((member, all) -> members.put(member, ServerUrl.advertised(option, all)));
+    urls.forEach(
+        (member, all) -> members.put(member, ServerUrl.preferred(all).orOn(ServerUrl.LOOPBACK)));
     if (Set.copyOf(members.values()).size() < members.size()) {
       throw new IllegalArgumentException(option + " has the same URL under two names");
     }

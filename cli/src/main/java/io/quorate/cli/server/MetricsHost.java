@@ -10,19 +10,28 @@ import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.exit.Failure;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Termination;
+import io.quorate.health.HealthProbe;
+import io.quorate.health.HealthQuestion;
+import io.quorate.health.ProcessHealth;
+import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.model.HostPort;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Serves the metrics of a process over HTTP: {@code /metrics} in the Prometheus format, {@code /health} like etcd,
- * {@code /ready} for rolling restarts.
+ * Serves the metrics of a process over HTTP: {@code /metrics} in the Prometheus format, and the pages of {@link HealthQuestion}.
  * Owned by {@link Observed}. Has two threads and a queue. Requests beyond it are refused.
  */
 final class MetricsHost implements AutoCloseable {
@@ -31,57 +40,56 @@ final class MetricsHost implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 2;
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String JSON = "application/json";
-  private static final String STARTING = "starting";
+  private static final ProcessHealth STARTING = ProcessHealth.GOOD
+      .with(Condition.STARTING, "starting")
+      .with(Condition.NEEDED, "starting")
+      .with(Condition.DEGRADED, "starting");
 
   private final ProcessMeters meters = new ProcessMeters();
-  private final HttpServer server;
-  private final ThreadPoolExecutor threads;
-  private final String address;
-  /** Null if the process is healthy. */
-  private volatile @Nullable String problem = STARTING;
+  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<HostPort> addresses = new ArrayList<>();
+  private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+      THREADS,
+      THREADS,
+      0,
+      TimeUnit.SECONDS,
+      new ArrayBlockingQueue<>(WAITING_MAX),
+      DaemonThreads.numbered("metrics"));
+  private volatile HealthProbe probe = HealthProbe.of(() -> STARTING);
 
-  private volatile Supplier<String> outage = () -> "";
+  private MetricsHost() {}
 
-  private volatile Supplier<String> pendingStartup = () -> "";
-  private volatile Supplier<String> remark = () -> "";
-
-  private MetricsHost(HostPort listen) throws IOException {
-    server = HttpServer.create(listen.toSocketAddress(), WAITING_MAX);
-    address = listen.withPort(server.getAddress().getPort()).toString();
-    threads = new ThreadPoolExecutor(
-        THREADS,
-        THREADS,
-        0,
-        TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(WAITING_MAX),
-        DaemonThreads.numbered("metrics"));
+  private void bind(HostPort listen) throws IOException {
+    HttpServer server = HttpServer.create(listen.toSocketAddress(), WAITING_MAX);
+    servers.add(server);
+    addresses.add(listen.withPort(server.getAddress().getPort()));
     server.createContext(
         "/metrics",
         exchange -> respond(exchange, 200, PROMETHEUS, meters.registry().scrape()));
-    server.createContext("/health", exchange -> health(exchange, () -> ""));
-    server.createContext("/ready", exchange -> health(exchange, pendingStartup));
-    // The probes of etcd's pods. A process that waits for its cluster or its disk is alive.
-    server.createContext("/readyz", exchange -> health(exchange, pendingStartup));
-    server.createContext("/livez", exchange -> respond(exchange, 200, JSON, health(true, "")));
+    server.createContext("/", this::health);
     server.setExecutor(threads);
+    server.start();
   }
 
   /**
-   * Starts the HTTP server. The process is not healthy yet.
+   * Listens on all addresses or on none. The process is not healthy yet.
    *
    * @throws CommandFailedException if the port cannot be bound
    */
-  static MetricsHost listen(HostPort address) {
-    try {
-      MetricsHost host = new MetricsHost(address);
-      host.server.start();
-      return host;
-    } catch (IOException e) {
-      throw new CommandFailedException(new Failure(
-          "cannot listen on " + address + " (" + e.getMessage()
-              + "): stop the process that uses the port, or choose another --metrics-listen",
-          ExitCode.NOT_STARTED));
+  static MetricsHost listen(List<HostPort> addresses) {
+    MetricsHost host = new MetricsHost();
+    for (HostPort address : addresses) {
+      try {
+        host.bind(address);
+      } catch (IOException e) {
+        host.close();
+        throw new CommandFailedException(new Failure(
+            "cannot listen on " + address + " (" + e.getMessage()
+                + "): stop the process that uses the port, or choose another --metrics-listen",
+            ExitCode.NOT_STARTED));
+      }
     }
+    return host;
   }
 
   MeterRegistry registry() {
@@ -89,52 +97,49 @@ final class MetricsHost implements AutoCloseable {
   }
 
   String address() {
-    return address;
+    return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
   }
 
-  /**
-   * Marks the process as healthy.
-   *
-   * @param detail returns a remark for the health page; called for every request
-   */
-  void healthy(Supplier<String> detail) {
-    remark = detail;
-    problem = null;
+  /** Serves the health of the process, which has started. */
+  void follow(HealthProbe running) {
+    probe = running;
   }
 
-  /** Marks the process as unhealthy, with the reason. */
+  /** Reports from now on that the process has failed or stops. */
   void unhealthy(String reason) {
-    problem = reason;
+    probe = HealthProbe.of(
+        () -> ProcessHealth.GOOD.with(Condition.FAULT, reason).with(Condition.NEEDED, reason));
   }
 
-  /**
-   * Sets the source of temporary outages.
-   *
-   * @param reason called for every request; empty while the process serves
-   */
-  void unhealthyWhile(Supplier<String> reason) {
-    outage = reason;
-  }
-
-  /** Sets the source of what a healthy process still waits for before it is ready. */
-  void unreadyWhile(Supplier<String> reason) {
-    pendingStartup = reason;
-  }
-
-  private void health(HttpExchange exchange, Supplier<String> pending) throws IOException {
-    String unhealthy = Objects.requireNonNullElseGet(problem, outage);
-    String reason = unhealthy.isEmpty() ? pending.get() : unhealthy;
-    if (reason.isEmpty()) {
-      respond(exchange, 200, JSON, health(true, remark.get()));
-    } else {
-      respond(exchange, 503, JSON, health(false, reason));
+  /** No thread waits for the cluster, so probes that time out cannot delay the liveness probe. */
+  private void health(HttpExchange exchange) throws IOException {
+    URI uri = exchange.getRequestURI();
+    Optional<HealthQuestion> page = HealthQuestion.ofPage(uri.getPath(), parameters(uri));
+    if (page.isEmpty()) {
+      respond(exchange, 404, "text/plain", "");
+      return;
     }
+    var unused = probe
+        .check(page.get())
+        .thenAcceptAsync(found -> report(exchange, page.get(), found), threads)
+        .whenComplete((sent, failure) -> exchange.close());
   }
 
-  private static String health(boolean healthy, String reason) {
-    String quoted =
-        reason.replace("\\", "\\\\").replace("\"", "\\\"").replaceAll("\\p{Cntrl}", " ");
-    return "{\"health\":\"" + healthy + "\",\"reason\":\"" + quoted + "\"}";
+  private static Map<String, List<String>> parameters(URI uri) {
+    return Stream.of(Objects.requireNonNullElse(uri.getQuery(), "").split("&", -1))
+        .map(parameter -> parameter.split("=", 2))
+        .filter(parts -> parts.length == 2)
+        .collect(Collectors.groupingBy(
+            parts -> parts[0], Collectors.mapping(parts -> parts[1], Collectors.toList())));
+  }
+
+  private static void report(HttpExchange exchange, HealthQuestion question, ProcessHealth found) {
+    try {
+      respond(
+          exchange, found.problem(question).isEmpty() ? 200 : 503, JSON, found.toJson(question));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void respond(HttpExchange exchange, int status, String type, String text)
@@ -152,7 +157,7 @@ final class MetricsHost implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    servers.forEach(server -> server.stop(0));
     Termination.interrupt(threads, Duration.ofSeconds(CLOSE_SECONDS_MAX));
     meters.close();
   }

@@ -2,11 +2,12 @@ package io.quorate.cli.server;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.health.HealthProbe;
 import io.quorate.model.HostPort;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A running process and its metrics server, if there is one. Both are closed together. Owned by {@link ProcessLoop}.
@@ -16,21 +17,17 @@ import org.jspecify.annotations.Nullable;
 public record Observed<T extends AutoCloseable>(T node, Optional<MetricsHost> metrics)
     implements AutoCloseable {
   static <T extends AutoCloseable> Observed<T> start(
-      @Nullable HostPort listen,
+      List<HostPort> listen,
       Function<MeterRegistry, T> start,
       Function<T, CompletableFuture<String>> failure,
-      Function<T, String> detail,
-      Function<T, String> outage,
-      Function<T, String> pendingStartup) {
-    if (listen == null) {
+      Function<T, HealthProbe> health) {
+    if (listen.isEmpty()) {
       return new Observed<>(start.apply(new SimpleMeterRegistry()), Optional.empty());
     }
     MetricsHost metrics = MetricsHost.listen(listen);
     try {
       T node = start.apply(metrics.registry());
-      metrics.unhealthyWhile(() -> outage.apply(node));
-      metrics.unreadyWhile(() -> pendingStartup.apply(node));
-      metrics.healthy(() -> detail.apply(node));
+      metrics.follow(health.apply(node));
       var unused = failure.apply(node).thenAccept(metrics::unhealthy);
       return new Observed<>(node, Optional.of(metrics));
     } catch (RuntimeException e) {

@@ -4,8 +4,8 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ServerCredentials;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.transport.ListenerTls;
-import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsConfig;
+import io.quorate.health.HealthProbe;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
@@ -116,12 +116,12 @@ public final class PdRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    OutboundTls.restrict(server.tls().outboundPolicy());
+    server.tls().apply();
     MemoryBudget budget =
         MemoryBudget.ofPlacementDriver(memory.total(MemoryBudget.Role.PLACEMENT_DRIVER));
     PlacementConfig parsed = config().withDatabase(raft.database(budget));
     Optional<ClusterKey> shared = server.key().key();
-    ServerCredentials listening = ListenerTls.credentials(server.tls().clients());
+    ServerCredentials listening = ListenerTls.credentials(server.tls().clientsAndPeers());
     boolean certificates = server.tls().clients().map(ListenerTls::namesUsers).orElse(false);
     Set<String> peerNames = server.tls().peerNamesAtClientPort();
     ChannelCredentials connecting = TlsConfig.credentials(server.tls().outbound());
@@ -140,9 +140,7 @@ public final class PdRunCommand implements Callable<Integer> {
                             .withBackendQuota(placement.backendQuota()),
                         FoundingGuard.DELAY),
                     PlacementNode::failure,
-                    PlacementNode::trouble,
-                    PlacementNode::diskStall,
-                    PlacementNode::pendingStartup),
+                    pd -> HealthProbe.of(pd::health)),
             pd ->
                 "placement driver " + id + " listens on " + pd.node().address() + pd.metricsText(),
             pd -> pd.node().failure());

@@ -20,6 +20,9 @@ public final class ProcessMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessMemory.class);
   private static final long MB = 1 << 20;
 
+  /** The JVM rounds its heap up to a multiple of this. */
+  private static final long HEAP_ALIGNMENT = 2 * MB;
+
   private ProcessMemory() {}
 
   /** Returns the memory of the machine, or of the container if that is less. */
@@ -85,7 +88,7 @@ public final class ProcessMemory {
 
   private static void warnIfExceeded(MemoryBudget budget, long databaseBytes) {
     long sum = heapBytes() + directBytes() + budget.overhead() + databaseBytes;
-    if (sum > budget.total()) {
+    if (sum >= budget.total() + HEAP_ALIGNMENT) {
       LOG.warn(
           "JVM options exceed the memory budget, raise --memory or lower the heap: total={}MiB sum={}MiB",
           budget.total() / MB,

@@ -26,7 +26,7 @@ public final class RetentionOptions {
       defaultValue = RETENTION,
       description = {
         "Retained history: a duration such as 30s, 5m or 1h (a plain number means hours), or a number of revisions. 0: keep everything.",
-        "Default: ${DEFAULT-VALUE}."
+        "Default: ${DEFAULT-VALUE}; 0 in the mode revision."
       })
   private String retention = "";
 
@@ -37,6 +37,10 @@ public final class RetentionOptions {
   private boolean usersMayCompact;
 
   public HistoryLimits limits() {
+    if (mode.equals("revision") && retention.equals(RETENTION)) {
+      // The default is a time. etcd keeps everything without a number of revisions.
+      return HistoryLimits.of(Retention.parse(mode, "0")).withUsersMayCompact(usersMayCompact);
+    }
     // Retention takes one number and one unit.
     String amount = retention.matches(".*[.a-z]\\d.*")
         ? Quantities.withOneUnit(Quantities.duration(retention))

@@ -8,7 +8,8 @@ import picocli.CommandLine.Spec;
 /** {@code quorate server …}. */
 @Command(
     name = "server",
-    description = "Run a store and a placement driver in one process.",
+    description =
+        "Run a store and a placement driver in one process, and check whether it may stop.",
     subcommands = ServerRunCommand.class)
 public final class ServerCommand implements Runnable {
   @Spec
@@ -17,6 +18,6 @@ public final class ServerCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "a command is missing: run");
+    throw new ParameterException(spec.commandLine(), "a command is missing: run or can-stop");
   }
 }

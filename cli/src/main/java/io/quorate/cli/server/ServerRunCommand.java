@@ -3,15 +3,16 @@ package io.quorate.cli.server;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.quorate.cli.node.ClusterSettings;
-import io.quorate.cli.node.ServerConfig;
-import io.quorate.cli.node.ServerDirectory;
-import io.quorate.cli.node.ServerNode;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.ListenerTls;
-import io.quorate.client.transport.OutboundTls;
+import io.quorate.gateway.http.Protocols;
+import io.quorate.health.HealthQuestion;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.placement.node.PlacementConfig;
+import io.quorate.server.ClusterSettings;
+import io.quorate.server.ServerConfig;
+import io.quorate.server.ServerDirectory;
+import io.quorate.server.ServerNode;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreSecurity;
@@ -21,7 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -42,6 +45,9 @@ public final class ServerRunCommand implements Callable<Integer> {
 
   /** The other machines may start much later, and this server's PD member must run meanwhile. */
   private static final Duration PD_TIMEOUT = Duration.ofDays(1);
+
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration HEALTH_PAUSE = Duration.ofMillis(50);
 
   @Spec
   @SuppressWarnings("NullAway.Init")
@@ -76,19 +82,24 @@ public final class ServerRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    OutboundTls.restrict(server.tls().outboundPolicy());
+    server.tls().apply();
     ServerConfig config = config();
+    if (config.cluster().sharesKey() && server.tls().admitsClientsAsPeers()) {
+      LOG.warn(
+          "clients and servers have the same authority, so a client can join as a server and bypass users and roles: set --peer-cert-allowed-cn or --cluster-key to prevent it");
+    }
+    config.peers().get(0).tls().flatMap(ListenerTls::refusalOfOwnCertificate).ifPresent(reason -> {
+      throw new IllegalArgumentException(
+          "a server connects to its own peer port, which refuses --peer-cert-file (" + reason
+              + "): use a certificate for servers and clients that --peer-trusted-ca-file and --peer-cert-allowed-* accept");
+    });
     return new ProcessLoop(spec.commandLine())
         .run(
             "server",
             () -> server
                 .metrics()
                 .start(
-                    registry -> start(config, registry),
-                    ServerNode::failure,
-                    ServerNode::trouble,
-                    ServerNode::diskStall,
-                    ServerNode::pendingStartup),
+                    registry -> start(config, registry), ServerNode::failure, ServerNode::health),
             running -> running.node().summary() + running.metricsText(),
             running -> running.node().failure());
   }
@@ -98,20 +109,37 @@ public final class ServerRunCommand implements Callable<Integer> {
     MeterRegistry scraped = registry instanceof PrometheusMeterRegistry
         ? registry
         : new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    return ServerNode.start(
+    ServerNode node = ServerNode.start(
         config,
         scraped,
         start -> retired.start(
             ServerDirectory.store(config.dataDir()), spec.commandLine().getErr(), start));
+    if (config.cluster().isSingle()) {
+      awaitHealth(node);
+    }
+    return node;
+  }
+
+  /** A probe that follows the report of readiness must succeed. A single server needs one more heartbeat for that. */
+  private static void awaitHealth(ServerNode node) {
+    long deadline = System.nanoTime() + HEALTH_TIMEOUT.toNanos();
+    while (System.nanoTime() - deadline < 0
+        && !node.failure().isDone()
+        && !node.health()
+            .check(HealthQuestion.READY)
+            .join()
+            .problem(HealthQuestion.READY)
+            .isEmpty()) {
+      LockSupport.parkNanos(HEALTH_PAUSE.toNanos());
+    }
   }
 
   /** Returns the configuration from the command line and the file. */
   public ServerConfig config() {
     ServerTlsOptions tls = server.tls();
-    List<ListenAddress> clients =
-        listening(member.clientUrls(), tls.clients(), "--cert-file and --key-file");
-    List<ListenAddress> peers =
-        listening(member.peerUrls(), tls.peers(), "--peer-cert-file and --peer-key-file");
+    List<ListenAddress> clients = clientAddresses();
+    List<ListenAddress> peers = listening(
+        member.peerUrls(), tls.peers(), Protocols.ALL, "--peer-cert-file and --peer-key-file");
     Optional<ListenerTls> peerTls = peers.get(0).tls();
     if (peerTls.filter(port -> port.trusted().isEmpty()).isPresent()) {
       throw new IllegalArgumentException(
@@ -123,10 +151,6 @@ public final class ServerRunCommand implements Callable<Integer> {
         peerTls.flatMap(port -> tls.outbound()));
     ClusterSettings cluster =
         member.cluster(peerTls.isPresent() && server.key().file().isEmpty());
-    if (cluster.sharesKey() && tls.admitsClientsAsPeers()) {
-      LOG.warn(
-          "clients and servers have the same authority, so a client can join as a server and bypass users and roles: set --peer-cert-allowed-cn or --cluster-key to prevent it");
-    }
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
     ServerDatabases databases = ServerDatabases.divide(raft.database(budget));
     Function<Path, PlacementConfig> placements = directory -> placement
@@ -143,6 +167,7 @@ public final class ServerRunCommand implements Callable<Integer> {
     return new ServerConfig(
         raft.dataDir(),
         cluster,
+        member.attributes(),
         clients,
         peers,
         member.advertisedClient().tls() ? tls.outbound() : Optional.empty(),
@@ -170,9 +195,18 @@ public final class ServerRunCommand implements Callable<Integer> {
         .withSpace(space.space());
   }
 
+  private List<ListenAddress> clientAddresses() {
+    Optional<ListenerTls> tls = server.tls().clients();
+    String options = "--cert-file and --key-file";
+    return Stream.concat(
+            listening(member.clientUrls(), tls, member.clientProtocols(), options).stream(),
+            listening(member.httpUrls(), tls, member.httpProtocols(), options).stream())
+        .toList();
+  }
+
   /** As in etcd, the scheme of each URL decides about TLS. */
   private static List<ListenAddress> listening(
-      List<ServerUrl> urls, Optional<ListenerTls> tls, String options) {
+      List<ServerUrl> urls, Optional<ListenerTls> tls, Protocols protocols, String options) {
     for (ServerUrl url : urls) {
       if (url.tls() && tls.isEmpty()) {
         throw new IllegalArgumentException(url + " needs a certificate: set " + options);
@@ -184,7 +218,7 @@ public final class ServerRunCommand implements Callable<Integer> {
       }
     }
     return urls.stream()
-        .map(url -> new ListenAddress(url.address(), tls.filter(files -> url.tls())))
+        .map(url -> new ListenAddress(url.address(), tls.filter(files -> url.tls()), protocols))
         .toList();
   }
 }

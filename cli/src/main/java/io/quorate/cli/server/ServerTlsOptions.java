@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.quorate.bench.setup.ClientTlsOptions;
 import io.quorate.client.transport.ListenerTls;
+import io.quorate.client.transport.OutboundTls;
 import io.quorate.client.transport.TlsConfig;
 import io.quorate.client.transport.TlsPolicy;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -45,9 +47,30 @@ final class ServerTlsOptions {
       paramLabel = "true|false",
       description = {
         "Clients of the --listen port must present a certificate. Without a token, its common name is the user.",
-        "Default: a certificate is required if --trusted-ca-file is set, but does not identify a user. false: no certificate is required."
+        "Default: a certificate is required if --trusted-ca-file is set, but does not identify a user."
       })
   private @Nullable Boolean clientCertAuth;
+
+  @Option(
+      names = "--allow-clients-without-cert",
+      description =
+          "Use --trusted-ca-file only to verify other processes, and require no certificate from clients. Default: false.")
+  private boolean clientsWithoutCert;
+
+  @Option(
+      names = "--client-cert-allowed-cn",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Common names of which a client's certificate must have one. Default: any.")
+  private List<String> clientAllowedNames = new ArrayList<>();
+
+  @Option(
+      names = "--client-cert-allowed-hostname",
+      split = ",",
+      paramLabel = "HOST",
+      description =
+          "Names or IP addresses for one of which a client's certificate must be valid. Default: any.")
+  private List<String> clientAllowedHosts = new ArrayList<>();
 
   @Option(
       names = "--peer-cert-file",
@@ -90,46 +113,98 @@ final class ServerTlsOptions {
           "Common names of which the certificate of a connecting cluster process must have one. Default: any.")
   private List<String> peerAllowedNames = new ArrayList<>();
 
+  @Option(
+      names = "--peer-cert-allowed-hostname",
+      split = ",",
+      paramLabel = "HOST",
+      description =
+          "Names or IP addresses for one of which the certificate of a connecting cluster process must be valid. Default: any.")
+  private List<String> peerAllowedHosts = new ArrayList<>();
+
+  @Option(
+      names = {
+        "--peer-skip-client-san-verification",
+        "--experimental-peer-skip-client-san-verification"
+      },
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "true|false",
+      description =
+          "Accept a cluster process from an address that its certificate does not name, for example behind NAT. Default: false.")
+  private boolean skipAddressCheck;
+
   @Mixin
   private TlsProtocolOptions protocols = new TlsProtocolOptions();
 
-  /** Returns the restrictions of all outgoing connections. The command must pass them to {@code OutboundTls}. */
+  /** Returns the restrictions of all outgoing connections. */
   TlsPolicy outboundPolicy() {
-    return peerPolicy().build();
+    return protocols
+        .policy()
+        .revocationLists(files(peerCrlFile == null ? clientCrlFile : peerCrlFile))
+        .build();
   }
 
   /** Returns the TLS configuration of the client port. Other processes connect to it with their peer certificates. */
   Optional<ListenerTls> clients() {
+    return clients(/* servesPeers= */ false);
+  }
+
+  /** Returns the TLS configuration of a placement driver's port, which is also its peer port. */
+  Optional<ListenerTls> clientsAndPeers() {
+    return clients(peerTrusted().isPresent());
+  }
+
+  private Optional<ListenerTls> clients(boolean servesPeers) {
     Optional<TlsConfig.Identity> own =
         ClientTlsOptions.identity("--cert-file", certFile, "--key-file", keyFile);
-    boolean naming = Boolean.TRUE.equals(clientCertAuth);
-    boolean demanding = clientCertAuth == null ? trustedCaFile != null : clientCertAuth;
-    if (own.isEmpty() && (naming || trustedCaFile != null)) {
+    if (own.isEmpty() && (namesUsers() || trustedCaFile != null)) {
       throw new IllegalArgumentException(
           "--client-cert-auth and --trusted-ca-file need TLS: set --cert-file and --key-file");
     }
-    if (clientCrlFile != null && !demanding) {
+    if (namesUsers() && clientsWithoutCert) {
       throw new IllegalArgumentException(
-          "--client-crl-file needs client certificates: set --trusted-ca-file or --client-cert-auth");
+          "--client-cert-auth contradicts --allow-clients-without-cert: remove one of them");
     }
-    TlsPolicy policy = protocols
+    if (!demandsCertificates()
+        && (clientCrlFile != null
+            || !names(clientAllowedNames).isEmpty()
+            || !names(clientAllowedHosts).isEmpty())) {
+      throw new IllegalArgumentException(
+          "--client-crl-file or --client-cert-allowed-* needs client certificates: set --trusted-ca-file or --client-cert-auth");
+    }
+    TlsPolicy ofClients = protocols
         .policy()
-        .revocationLists(
-            Stream.concat(Stream.ofNullable(clientCrlFile), Stream.ofNullable(peerCrlFile))
-                .toList())
+        .revokedSerials(files(clientCrlFile))
+        .revocationLists(files(peerCrlFile))
+        .allowedCommonNames(clientAllowedNames)
+        .allowedHosts(clientAllowedHosts)
         .build();
+    // A revoked client must not pass as a cluster process.
+    TlsPolicy ofPeers = peerPolicy().revocationLists(files(clientCrlFile)).build();
     return own.map(identity -> new ListenerTls(
         identity,
         Optional.ofNullable(trustedCaFile),
-        demanding,
-        naming,
-        Optional.ofNullable(peerTrustedCaFile),
-        policy));
+        demandsCertificates(),
+        namesUsers(),
+        peerTrusted(),
+        ofClients,
+        new ListenerTls.Peers(ofPeers, servesPeers)));
+  }
+
+  private boolean namesUsers() {
+    return Boolean.TRUE.equals(clientCertAuth);
+  }
+
+  /** As in etcd, {@code --client-cert-auth=false} does not take back what the file of authorities implies. */
+  private boolean demandsCertificates() {
+    return namesUsers() || (trustedCaFile != null && !clientsWithoutCert);
   }
 
   /** Returns the TLS configuration of the peer port, which always requires a client certificate. */
   Optional<ListenerTls> peers() {
-    TlsPolicy policy = peerPolicy().allowedCommonNames(peerNames()).build();
+    TlsPolicy policy = peerPolicy()
+        .revocationLists(peerCrlFile == null ? files(clientCrlFile) : List.of())
+        .build();
     return peer()
         .map(identity ->
             new ListenerTls(identity, peerTrusted(), /* demanding= */ true).withPolicy(policy));
@@ -137,39 +212,64 @@ final class ServerTlsOptions {
 
   /** Returns the allowed names of cluster processes for a port that they share with clients; empty: any. */
   Set<String> peerNamesAtClientPort() {
-    if (!peerNames().isEmpty() && !clients().map(ListenerTls::demanding).orElse(false)) {
+    if (restrictsPeerNames() && !demandsCertificates() && peerTrusted().isEmpty()) {
       throw new IllegalArgumentException(
-          "--peer-cert-allowed-cn needs certificates at the --listen port: set --trusted-ca-file or --client-cert-auth");
+          "--peer-cert-allowed-* needs certificates at the --listen port: set --peer-trusted-ca-file");
     }
-    return peerNames();
+    return names(peerAllowedNames);
   }
 
-  /** Returns whether the options show that the peer port accepts the certificates of clients. */
+  /** Returns whether the peer port accepts certificates of clients. Reads the files of authorities. */
   boolean admitsClientsAsPeers() {
-    return trustedCaFile != null
-        && peerTrusted().equals(Optional.of(trustedCaFile))
-        && peerNames().isEmpty();
+    return !restrictsPeerNames()
+        && clients().filter(ListenerTls::sharesAuthority).isPresent();
   }
 
-  private Set<String> peerNames() {
-    return peerAllowedNames.stream()
+  /** Returns the warning about options that look more permissive than they are. */
+  private Optional<String> warning() {
+    return Boolean.FALSE.equals(clientCertAuth) && demandsCertificates()
+        ? Optional.of(
+            "clients need a certificate despite --client-cert-auth=false, because --trusted-ca-file is set: --allow-clients-without-cert admits the others")
+        : Optional.empty();
+  }
+
+  private boolean restrictsPeerNames() {
+    return !names(peerAllowedNames).isEmpty() || !names(peerAllowedHosts).isEmpty();
+  }
+
+  private static Set<String> names(List<String> option) {
+    return option.stream()
         .map(String::strip)
         .filter(name -> !name.isEmpty())
         .collect(toUnmodifiableSet());
   }
 
+  private static List<Path> files(@Nullable Path option) {
+    return Stream.ofNullable(option).toList();
+  }
+
   private TlsPolicy.Builder peerPolicy() {
-    Path revoked = peerCrlFile == null ? clientCrlFile : peerCrlFile;
-    return protocols.policy().revocationLists(revoked == null ? List.of() : List.of(revoked));
+    return protocols
+        .policy()
+        .revokedSerials(files(peerCrlFile))
+        .allowedCommonNames(peerAllowedNames)
+        .allowedHosts(peerAllowedHosts)
+        .checksAddress(!skipAddressCheck);
+  }
+
+  /** Applies the restrictions of outgoing connections to this process, and logs the warning. Called before the process starts. */
+  void apply() {
+    OutboundTls.restrict(outboundPolicy());
+    warning().ifPresent(LoggerFactory.getLogger(ServerTlsOptions.class)::warn);
   }
 
   /** Returns the TLS configuration of the connections to the peer ports and client ports of other processes. */
   Optional<TlsConfig> outbound() {
     Optional<TlsConfig.Identity> own = peer();
     if (own.isEmpty()
-        && (peerTrustedCaFile != null || peerCrlFile != null || !peerNames().isEmpty())) {
+        && (peerTrustedCaFile != null || peerCrlFile != null || restrictsPeerNames())) {
       throw new IllegalArgumentException(
-          "--peer-trusted-ca-file, --peer-crl-file and --peer-cert-allowed-cn need TLS: set --peer-cert-file and --peer-key-file");
+          "--peer-trusted-ca-file, --peer-crl-file and --peer-cert-allowed-* need TLS: set --peer-cert-file and --peer-key-file");
     }
     return own.map(identity -> new TlsConfig(
         peerTrusted(),

@@ -1,7 +1,6 @@
 package io.quorate.cli.server;
 
 import io.quorate.client.transport.Endpoint;
-import io.quorate.client.transport.OutboundTls;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.model.HostPort;
 import io.quorate.store.StoreAddresses;
@@ -76,7 +75,7 @@ public final class StoreRunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    OutboundTls.restrict(server.tls().outboundPolicy());
+    server.tls().apply();
     MemoryBudget budget = MemoryBudget.ofStore(memory.total(MemoryBudget.Role.STORE));
     StoreConfig parsed = config().withDatabase(store.database(raft.database(budget)));
     return new ProcessLoop(spec.commandLine())
@@ -90,9 +89,7 @@ public final class StoreRunCommand implements Callable<Integer> {
                         spec.commandLine().getErr(),
                         () -> StoreNode.start(parsed, registry, store.engine())),
                     StoreNode::failure,
-                    StoreNode::trouble,
-                    StoreNode::diskStall,
-                    StoreNode::pendingStartup),
+                    StoreNode::health),
             running -> "store " + running.node().identity().store() + " serves clients on "
                 + running.node().clientAddress() + ", stores on "
                 + running.node().peerAddress()

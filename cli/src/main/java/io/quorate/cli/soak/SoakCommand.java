@@ -1,7 +1,5 @@
 package io.quorate.cli.soak;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.cli.text.Quantities;
 import io.quorate.soak.RoundReport;
@@ -13,9 +11,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,6 +43,9 @@ public final class SoakCommand implements Callable<Integer> {
   @Mixin
   private SoakOptions soak = new SoakOptions();
 
+  @Mixin
+  private OperatorOptions operator = new OperatorOptions();
+
   @Option(
       names = "--faults",
       paramLabel = "N",
@@ -58,7 +58,7 @@ public final class SoakCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "FAULT",
       description =
-          "Only these faults: ${COMPLETION-CANDIDATES}. Default: all; power cuts and stalls only with --loop-disks.")
+          "Only these faults: ${COMPLETION-CANDIDATES}. Default: all; power cuts and stalls only with --loop-disks, faults of links only with --network.")
   private List<Fault> kinds = List.of();
 
   @Option(
@@ -68,6 +68,12 @@ public final class SoakCommand implements Callable<Integer> {
       description =
           "Gives each process a file system of this size on a loop device, for power cuts and stalled disks. Needs Linux, root, e2fsprogs and xfsprogs.")
   private long loopDisks;
+
+  @Option(
+      names = "--network",
+      description =
+          "Sends all connections through proxies in this process, for cut, one-way, slow and lossy links.")
+  private boolean network;
 
   @Option(
       names = "--rounds",
@@ -155,6 +161,9 @@ public final class SoakCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
+    if (operator.isEnabled()) {
+      return operator.run(soak, basePort, rounds, out);
+    }
     if (threads < soak.regions()) {
       throw new ParameterException(
           spec.commandLine(), "every region needs a thread: --threads must be at least --regions");
@@ -171,76 +180,35 @@ public final class SoakCommand implements Callable<Integer> {
     if (loopDisks > 0) {
       cluster.useLoopDisks(loopDisks);
     }
+    if (network) {
+      cluster.useFaultyNetwork();
+    }
     SoakLoop.Pace pace = new SoakLoop.Pace(threads, pause, calm, soak.down(), soak.recovery());
     SoakLoop.Changes shapes = new SoakLoop.Changes(
         changes, changeKinds, changeWorkers, Duration.ofMinutes(CHANGES_MINUTES_MAX));
-    boolean passed = soak.run(cluster, rounds, out, () -> {
+    return soak.runner(cluster, "soak-results.jsonl", rounds, out).run(() -> {
       SoakLoop loop = new SoakLoop(
           cluster, keys, pace, shapes, txns, System.currentTimeMillis() * VALUES_PER_MILLI);
       return seed -> {
         RoundReport report = loop.round(seed, SoakLoop.faults(seed, faults, selected));
-        results().append(report.toJson());
-        out.println("seed " + seed + ": " + report.counts() + " " + report.strikes());
-        return report.violations();
+        return new SoakRunner.Result(
+            "seed " + seed + ": " + report.counts() + " " + report.strikes(),
+            report.toJson(),
+            report.violations());
       };
     });
-    if (!passed) {
-      return ExitCode.NO;
-    }
-    out.println("total: " + sums());
-    return ExitCode.OK;
   }
 
   private List<Fault> selectedFaults() {
-    List<Fault> possible = loopDisks > 0 ? List.of(Fault.values()) : Fault.ofProcesses();
+    List<Fault> possible = Stream.of(Fault.values())
+        .filter(fault -> loopDisks > 0 || !fault.needsLoopDisks())
+        .filter(fault -> network || fault.ofLink().isEmpty())
+        .toList();
     if (!possible.containsAll(kinds)) {
       throw new ParameterException(
-          spec.commandLine(), "power cuts and stalled disks need --loop-disks SIZE");
+          spec.commandLine(),
+          "power cuts and stalled disks need --loop-disks SIZE, and faults of links need --network");
     }
     return kinds.isEmpty() ? possible : kinds;
-  }
-
-  private SoakResults results() {
-    return new SoakResults(soak.directory().resolve("soak-results.jsonl"));
-  }
-
-  /**
-   * Returns the totals over all rounds in the file: counts, faults by kind, the longest outage of each kind, and
-   * violations.
-   */
-  private Map<String, Long> sums() {
-    Map<String, Long> sums = new TreeMap<>();
-    for (JsonNode line : results().rounds()) {
-      sums.merge("rounds", 1L, Long::sum);
-      sums.merge("violations", (long) line.path("violations").size(), Long::sum);
-      List.of(
-              "operations",
-              "acked",
-              "unknown",
-              "refused",
-              "reads",
-              "snapshot_reads",
-              "direct_reads",
-              "direct_asks",
-              "failed_reads",
-              "maps",
-              "map_holes",
-              "regions_compared")
-          .forEach(name -> sums.merge(name, line.path(name).asLong(), Long::sum));
-      line.properties().stream()
-          .filter(
-              field -> field.getKey().startsWith("changes") || field.getKey().startsWith("txn_"))
-          .forEach(field -> sums.merge(
-              field.getKey(),
-              field.getValue().asLong(),
-              field.getKey().endsWith("_longest") ? Math::max : Long::sum));
-      sums.merge("map_longest_hole_ms", line.path("map_longest_hole_ms").asLong(), Math::max);
-      for (JsonNode fault : line.path("faults")) {
-        String name = Fault.valueOf(fault.path("fault").asText()).name();
-        sums.merge(name, 1L, Long::sum);
-        sums.merge(name + " longest silence ms", fault.path("silence_ms").asLong(), Math::max);
-      }
-    }
-    return sums;
   }
 }

@@ -1,8 +1,6 @@
 package io.quorate.cli.soak;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.outage.OutageReport;
@@ -122,7 +120,7 @@ public final class SoakFaultsCommand implements Callable<Integer> {
   private int basePort;
 
   @Override
-  public Integer call() throws JsonProcessingException {
+  public Integer call() {
     if (System.getenv(NAMESPACE) == null) {
       throw new ParameterException(
           spec.commandLine(),
@@ -138,7 +136,17 @@ public final class SoakFaultsCommand implements Callable<Integer> {
     all.putAll(settings);
     LocalClusterHost cluster =
         LocalClusterHost.at(directory, STORES, PDS, basePort, keys.splitKeys(), all);
-    cluster.start();
+    SoakRunner.Plan oneRound =
+        new SoakRunner.Plan(seed, Duration.ZERO, 1, 0, Duration.ofMinutes(1));
+    return new SoakRunner(
+            SoakRunner.Cluster.of(cluster),
+            directory.resolve("soak-faults-results.jsonl"),
+            oneRound,
+            out)
+        .run(() -> first -> round(cluster, keys, out));
+  }
+
+  private SoakRunner.Result round(LocalClusterHost cluster, LoadKeys keys, PrintWriter out) {
     OutageSoakLoop.Target target = new OutageSoakLoop.Target(
         cluster,
         cluster.allRunning(),
@@ -159,12 +167,7 @@ public final class SoakFaultsCommand implements Callable<Integer> {
           out.flush();
         })
         .run(seed);
-    out.println(new ObjectMapper().writeValueAsString(report.toJson()));
-    report.violations().forEach(out::println);
-    if (!report.violations().isEmpty()) {
-      return ExitCode.NO;
-    }
-    cluster.stop();
-    return ExitCode.OK;
+    String line = new ObjectMapper().valueToTree(report.toJson()).toString();
+    return new SoakRunner.Result(line, report.toJson(), report.violations());
   }
 }

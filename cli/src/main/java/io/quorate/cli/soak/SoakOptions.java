@@ -3,16 +3,12 @@ package io.quorate.cli.soak;
 import io.quorate.cli.local.ClusterLayout;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.cli.server.ClusterShape;
-import io.quorate.soak.load.NamespaceLoad;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Options of all soak tests: the cluster, the duration, and the faults' timing. Filled in by picocli. */
@@ -83,19 +79,6 @@ final class SoakOptions {
           "Also runs this many namespaces with equal keys and lease ids, which are split, merged, dropped and created again. Default: 0.")
   private int namespaces;
 
-  Path directory() {
-    return directory;
-  }
-
-  Duration duration() {
-    return Duration.ofMinutes(minutes);
-  }
-
-  /** Returns the seed of the first round. */
-  long firstSeed() {
-    return seed == 0 ? System.currentTimeMillis() : seed;
-  }
-
   int stores() {
     return stores;
   }
@@ -113,59 +96,39 @@ final class SoakOptions {
   }
 
   LocalClusterHost cluster(int pds, int basePort, List<String> splitKeys) {
-    return LocalClusterHost.at(
-        directory,
-        new ClusterLayout(
-            stores,
-            pds,
-            basePort,
-            stores,
-            new ClusterShape(splitKeys, 0, "user", 3),
-            settings,
-            servers));
+    return LocalClusterHost.at(directory, layout(pds, basePort, splitKeys));
   }
 
-  /**
-   * Starts the cluster, and runs rounds until the time is over. Stops the cluster unless an invariant is violated.
-   *
-   * @param test creates the function that runs the round of a seed and returns its violations
-   * @return whether no invariant was violated
-   */
-  boolean run(
-      LocalClusterHost cluster,
-      int rounds,
-      PrintWriter out,
-      Supplier<LongFunction<List<String>>> test) {
-    cluster.start();
-    LongFunction<List<String>> round = test.get();
-    long end = System.nanoTime() + duration().toNanos();
-    long first = firstSeed();
-    List<String> violations = new ArrayList<>();
-    NamespaceLoad tenants =
-        new NamespaceLoad(cluster.pdAddresses(), namespaces, recovery.multipliedBy(2));
-    try (tenants) {
-      int done = 0;
-      do {
-        violations.addAll(round.apply(first + done++));
-        out.flush();
-      } while (violations.isEmpty()
-          && tenants.violations().isEmpty()
-          && done < rounds
-          && System.nanoTime() - end < 0);
-    }
-    violations.addAll(tenants.violations());
-    if (namespaces > 0) {
-      out.println("namespaces: " + tenants.counts());
-      if (!tenants.counts().containsKey("turns")) {
-        violations.add("no namespace was used");
-      }
-    }
-    violations.forEach(out::println);
-    if (violations.isEmpty()) {
-      cluster.stop();
-    } else {
-      out.println("invariant violated; the cluster in " + directory + " is still running");
-    }
-    return violations.isEmpty();
+  ClusterLayout layout(int pds, int basePort, List<String> splitKeys) {
+    return new ClusterLayout(
+        stores,
+        pds,
+        basePort,
+        stores,
+        new ClusterShape(splitKeys, 0, "user", 3),
+        settings,
+        servers);
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /** Returns the runner of a test whose results go to the file of this name in the cluster's directory. */
+  SoakRunner runner(LocalClusterHost cluster, String file, int rounds, PrintWriter out) {
+    return runner(SoakRunner.Cluster.of(cluster), file, rounds, out);
+  }
+
+  SoakRunner runner(SoakRunner.Cluster cluster, String file, int rounds, PrintWriter out) {
+    return new SoakRunner(
+        cluster,
+        directory.resolve(file),
+        new SoakRunner.Plan(
+            seed == 0 ? System.currentTimeMillis() : seed,
+            Duration.ofMinutes(minutes),
+            rounds,
+            namespaces,
+            recovery.multipliedBy(2)),
+        out);
   }
 }

@@ -1,19 +1,13 @@
 package io.quorate.cli.soak;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.exit.ExitCode;
 import io.quorate.cli.local.LocalClusterHost;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.Change;
 import io.quorate.soak.load.LoadKeys;
-import io.quorate.soak.watch.WatchSoakLoop;
-import java.io.PrintWriter;
+import io.quorate.soak.round.Findings;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import picocli.CommandLine.Mixin;
@@ -22,8 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs the rounds of a soak test on a local cluster. The results are stored in a file, so later runs continue the
- * totals. Filled in by picocli.
+ * Options of the soak tests of watches and leases. Filled in by picocli.
  */
 final class SoakRounds {
   private static final int KEYS_PER_REGION = 16;
@@ -108,49 +101,16 @@ final class SoakRounds {
    * @param file name of the result file in the cluster's directory
    * @param test creates the function that runs one round with a seed
    */
-  int run(String file, Function<Processes, LongFunction<WatchSoakLoop.Report>> test) {
-    PrintWriter out = spec.commandLine().getOut();
+  int run(String file, Function<Processes, LongFunction<Findings>> test) {
     LocalClusterHost cluster = soak.cluster(pds, basePort, keys().splitKeys());
-    SoakResults results = new SoakResults(soak.directory().resolve(file));
-    boolean passed = soak.run(cluster, Integer.MAX_VALUE, out, () -> {
-      LongFunction<WatchSoakLoop.Report> round = test.apply(cluster);
-      return seed -> {
-        WatchSoakLoop.Report report = round.apply(seed);
-        append(results, seed, report);
-        out.println("seed " + seed + ": " + report.counts());
-        return report.violations();
-      };
-    });
-    if (!passed) {
-      return ExitCode.NO;
-    }
-    out.println("total: " + sums(results));
-    return ExitCode.OK;
-  }
-
-  private static void append(SoakResults results, long seed, WatchSoakLoop.Report report) {
-    Map<String, Object> line = new LinkedHashMap<>();
-    line.put("seed", seed);
-    line.putAll(report.counts());
-    line.put("violations", report.violations());
-    results.append(line);
-  }
-
-  /** Returns the totals over all rounds in the file. For values named {@code latest_…} it returns the maximum. */
-  private static Map<String, Long> sums(SoakResults results) {
-    Map<String, Long> sums = new TreeMap<>();
-    results.rounds().forEach(round -> add(round, sums));
-    return sums;
-  }
-
-  private static void add(JsonNode line, Map<String, Long> sums) {
-    sums.merge("rounds", 1L, Long::sum);
-    sums.merge("violations", (long) line.path("violations").size(), Long::sum);
-    line.properties().stream()
-        .filter(field -> field.getValue().isNumber() && !field.getKey().equals("seed"))
-        .forEach(field -> sums.merge(
-            field.getKey(),
-            field.getValue().asLong(),
-            field.getKey().startsWith("latest_") ? Math::max : Long::sum));
+    return soak.runner(cluster, file, Integer.MAX_VALUE, spec.commandLine().getOut())
+        .run(() -> {
+          LongFunction<Findings> round = test.apply(cluster);
+          return seed -> {
+            Findings found = round.apply(seed);
+            return new SoakRunner.Result(
+                "seed " + seed + ": " + found.counts(), found.toJson(), found.violations());
+          };
+        });
   }
 }

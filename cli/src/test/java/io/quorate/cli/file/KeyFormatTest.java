@@ -4,6 +4,8 @@ import static io.quorate.model.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.file.ReadOptions.Choice;
+import io.quorate.cli.file.ReadOptions.Part;
 import io.quorate.model.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +19,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyFormatTest {
   private static final Map<Bytes, Bytes> CLEAN = Map.of(utf8("a"), utf8("1"), utf8("b"), utf8("2"));
+
+  private static final ReadOptions DEFAULT =
+      new ReadOptions("key", "value", false, false, Map.of());
+  private static final ReadOptions NAMED = new ReadOptions("key", "value", true, false, Map.of());
 
   private static final class Found implements KeyFormat.Sink {
     final Map<Bytes, Bytes> keys = new HashMap<>();
@@ -58,7 +63,7 @@ class KeyFormatTest {
 
   private static Map<Bytes, Bytes> read(KeyFormat format, String text, Charset charset)
       throws IOException {
-    return read(format, text.getBytes(charset), ReadOptions.DEFAULT).keys;
+    return read(format, text.getBytes(charset), DEFAULT).keys;
   }
 
   @ParameterizedTest
@@ -128,6 +133,13 @@ class KeyFormatTest {
     isRefused(KeyFormat.CSV, "key,value,,\na,1,5\n", "line 2: expected 4 fields");
     isRefused(KeyFormat.CSV, "key,value,Key\n", "'key' twice");
     isRefused(KeyFormat.CSV, "key\tvalue\na\t\"on\"\n", "line 2: the quotes of \"on\"");
+    isRefused(
+        KeyFormat.CSV, "key,value\nvalue,key\n", "line 2: the row has the names of the columns");
+    isRefused(
+        KeyFormat.CSV,
+        "id,key,value\nkey,value,x\n",
+        "line 2: the row has the names of the columns");
+    isRefused(KeyFormat.CSV, "key,value\n# old, not used\n", "line 2: '# old' may begin a comment");
     isRefused(KeyFormat.CSV, "PK\3\4", "spreadsheet");
     isRefused(
         KeyFormat.CSV,
@@ -143,7 +155,13 @@ class KeyFormatTest {
         KeyFormat.JSONL, "{\"key\":\"a\",\"value\":\"\",\"lease\":7}", "field 'lease' is unknown");
     isRefused(KeyFormat.JSONL, "{\"key\":\"a\"}", "expected a key and a value");
     isRefused(KeyFormat.JSONL, "{\"key\":\"\\ud800\",\"value\":\"\"}", "not valid Unicode");
-    isRefused(KeyFormat.JSONL, "{\"key\":\"a\",\"val", "line 1");
+    isRefused(KeyFormat.JSONL, "{\"key\":\"a\",\"val", "line 1: the file ends inside");
+    isRefused(KeyFormat.JSONL, "\n{'key':'a'}", "line 2: invalid JSON near column");
+    isRefused(KeyFormat.JSONL, "{\"key\":\"a\",\"Key\":\"b\",\"value\":\"\"}", "'Key' is repeated");
+    isRefused(KeyFormat.JSONL, "{\"count\":1,\"key\":\"a\",\"value\":\"\"}", "'count' is unknown");
+    isRefused(KeyFormat.JSONL, "{\"kvs\":[{\"key\":\"text\"}]}", "'header' is missing");
+    isRefused(
+        KeyFormat.JSONL, "{\"header\":{},\"kvs\":[{\"key\":\"a b\"}]}", "no string in Base64");
     isRefused(KeyFormat.JSONL, "[{\"key\":\"a\",\"value\":\"\"}", "line 1");
   }
 
@@ -151,7 +169,10 @@ class KeyFormatTest {
   @CsvSource(
       delimiter = '#',
       value = {
-        "key,value~a,1~value,key~2,b # line 3: skipped a repeated header",
+        "key,value~a,1~Key,Value~b,2 # line 3: skipped a repeated header; --repeated-headers keep imports it",
+        "key, value~a, 1~b, \"2\" # line 2: blanks around fields are removed, as in the header; --blanks keep stores them",
+        "key  \tvalue~a    \t1    ~b\t2 # line 2: blanks around fields are removed, as in the header; --blanks keep stores them",
+        "key|value~---|:--:~a|1~b|2 #",
         "Export of March~~key,value~a,1~b,2 # line 1: skipped 'Export of March' above the header",
         ",key,value~0,a,1~1,b,2 # line 1: not imported: column 1",
         "key,value,comment,~a,1,x,~b,2 # line 1: not imported: 'comment', column 4",
@@ -159,10 +180,8 @@ class KeyFormatTest {
         "key,value,encoding~61,31,hex~b,2 #"
       })
   void whatIsLeftOutIsNamed(String lines, @Nullable String warning) throws IOException {
-    Found found = read(
-        KeyFormat.CSV,
-        lines.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8),
-        ReadOptions.DEFAULT);
+    Found found =
+        read(KeyFormat.CSV, lines.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8), DEFAULT);
     assertThat(found.keys).isEqualTo(CLEAN);
     assertThat(found.warnings).isEqualTo(Stream.ofNullable(warning).toList());
   }
@@ -171,26 +190,66 @@ class KeyFormatTest {
   @ValueSource(
       strings = {
         "[{'key':'a','value':'1'},\n{'key':'b','value':'2'}]",
+        "{'Key':'a','Value':'1'}{'VALUE':'2','key':'b'}",
+        "{'count':2,'header':{},'kvs':[{'key':'YQ==','value':'MQ=='},{'key':'Yg==','value':'Mg=='}]}",
+        "{'kvs':[{'key':'YQ==','value':'MQ=='},{'key':'Yg==','value':'Mg=='}],'header':{}}",
         "{'header':{'revision':3},'kvs':[{'key':'YQ==','version':1,'value':'MQ=='},{'key':'Yg==','value':'Mg=='}],'count':2}"
       })
   void otherFormsOfJsonAreRead(String json) throws IOException {
-    assertThat(read(KeyFormat.JSONL, json.replace('\'', '"'), ReadOptions.DEFAULT))
-        .isEqualTo(CLEAN);
+    assertThat(read(KeyFormat.JSONL, json.replace('\'', '"'), DEFAULT)).isEqualTo(CLEAN);
   }
 
   @Test
-  void optionsChooseColumnsEncodingAndQuotes() throws IOException {
-    ReadOptions hex = new ReadOptions("Id", "data", true, Optional.empty());
+  void optionsChooseColumnsAndEncoding() throws IOException {
+    ReadOptions hex = new ReadOptions("Id", "data", true, true, Map.of());
     assertThat(read(KeyFormat.CSV, "data,id\n31,61\n32,62", hex)).isEqualTo(CLEAN);
-    assertThat(read(KeyFormat.JSONL, "{\"Id\":\"61\",\"x\":[1],\"data\":\"31\"}", hex))
+    assertThat(read(KeyFormat.JSONL, "{\"Id\":\"61\",\"x\":[1],\"ID\":7,\"data\":\"31\"}", hex))
         .isEqualTo(Map.of(utf8("a"), utf8("1")));
-    for (ReadOptions.Quotes quotes : ReadOptions.Quotes.values()) {
-      assertThat(read(
-              KeyFormat.CSV,
-              "key\tvalue\na\t\"on\"",
-              new ReadOptions("key", "value", false, Optional.of(quotes))))
-          .containsValue(utf8(quotes == ReadOptions.Quotes.KEEP ? "\"on\"" : "on"));
-    }
+    assertThat(read(
+            KeyFormat.JSONL, "{'header':{},'Key':'a','n':1,'value':'1'}".replace('\'', '"'), NAMED))
+        .isEqualTo(Map.of(utf8("a"), utf8("1")));
+  }
+
+  /** The last column lists the keys with their values. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "QUOTES | KEEP | key\tvalue~a\t\"on\" | a=\"on\"",
+        "QUOTES | REMOVE | key\tvalue~a\t\"on\" | a=on",
+        "BLANKS | KEEP | key, value~a, 1 | a= 1",
+        "BLANKS | REMOVE | key,value~ a , \" 1,2\" ~b,2 | a= 1,2~b=2",
+        "COMMENTS | KEEP | key,value~# old, not used | # old= not used",
+        "COMMENTS | REMOVE | #x,y~key,value~# old, \"not~#b,2~\"#a\",1~# | #a=1",
+        "REPEATED_HEADERS | KEEP | key,value~value,key~key,value~a,1 | value=key~key=value~a=1",
+        "REPEATED_HEADERS | REMOVE | key,value~a,1~value,key~2,b | a=1~b=2"
+      })
+  void optionsDecideWhatIsData(Part part, Choice choice, String lines, String expected)
+      throws IOException {
+    Found found = read(
+        KeyFormat.CSV,
+        lines.replace("~", "\r\n").getBytes(StandardCharsets.UTF_8),
+        DEFAULT.assuming(part, choice).assuming(Part.BLANKS, Choice.KEEP));
+    assertThat(found.keys.entrySet())
+        .map(entry -> entry.getKey().toUtf8() + "=" + entry.getValue().toUtf8())
+        .containsExactlyInAnyOrder(expected.split("~"));
+    assertThat(found.warnings).isEmpty();
+  }
+
+  @Test
+  void blanksAndCommentsAreNeverSilent() throws IOException {
+    Found found = read(
+        KeyFormat.CSV,
+        "# all, of March\nkey,value\n# old\n#f00,red\n#0f0,green\na, 1\nb, 2\n"
+            .getBytes(StandardCharsets.UTF_8),
+        DEFAULT);
+    assertThat(found.keys).hasSize(4).containsEntry(utf8("a"), utf8(" 1"));
+    assertThat(found.warnings)
+        .containsExactly(
+            "line 1: skipped '# all, of March' above the header",
+            "line 3: skipped the comment '# old'",
+            "line 4: '#f00' is imported; --comments remove leaves out lines that begin with #",
+            "line 6: blanks around fields are stored; --blanks remove leaves them out");
   }
 
   @Test
@@ -201,10 +260,9 @@ class KeyFormatTest {
         out.write(member.getBytes(StandardCharsets.UTF_8));
       }
     }
-    assertThat(read(KeyFormat.CSV, file.toByteArray(), ReadOptions.DEFAULT).keys)
-        .isEqualTo(CLEAN);
-    assertThatThrownBy(() -> read(
-            KeyFormat.CSV, Arrays.copyOf(file.toByteArray(), file.size() - 4), ReadOptions.DEFAULT))
+    assertThat(read(KeyFormat.CSV, file.toByteArray(), DEFAULT).keys).isEqualTo(CLEAN);
+    assertThatThrownBy(
+            () -> read(KeyFormat.CSV, Arrays.copyOf(file.toByteArray(), file.size() - 4), DEFAULT))
         .hasMessageContaining("incomplete");
   }
 

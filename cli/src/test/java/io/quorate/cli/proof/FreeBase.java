@@ -7,19 +7,24 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /** Finds base ports for clusters. The next thirty ports are free at that moment. */
-final class FreeBase {
+public final class FreeBase {
   private FreeBase() {}
 
   /** The property {@code quorate.test.ports} restricts the search to the thousand ports from its value. */
-  static int port() {
+  public static int port() {
+    return port(30);
+  }
+
+  /** Same, with this many free ports. */
+  static int port(int count) {
     Integer restricted = Integer.getInteger("quorate.test.ports");
-    // Tests in another JVM search at the same time, in the other half.
-    int from = Integer.getInteger("surefire.forkNumber", 1) % 2 == 0 ? 20_000 : 26_000;
+    // Tests in two other JVMs search at the same time, in the other thirds.
+    int from = 20_000 + Integer.getInteger("surefire.forkNumber", 1) % 3 * 4_000;
     while (true) {
       int base = restricted == null
-          ? ThreadLocalRandom.current().nextInt(from, from + 6_000)
-          : restricted + ThreadLocalRandom.current().nextInt(970);
-      if (IntStream.range(base, base + 30).allMatch(FreeBase::isFree)) {
+          ? ThreadLocalRandom.current().nextInt(from, from + 3_970)
+          : restricted + ThreadLocalRandom.current().nextInt(1_000 - count);
+      if (IntStream.range(base, base + count).allMatch(FreeBase::isFree)) {
         return base;
       }
     }

@@ -4,25 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.cli.Quorate;
 import io.quorate.cli.ServerLines;
-import io.quorate.cli.node.ServerNode;
 import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.RecoveryClient;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.concurrent.Termination;
+import io.quorate.health.HealthQuestion;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementNode;
+import io.quorate.proto.AllocateIdsRequest;
 import io.quorate.proto.ChangeMemberResponse;
 import io.quorate.proto.MemberStatus;
+import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RebuildRequest;
 import io.quorate.proto.RebuildResponse;
+import io.quorate.server.ServerNode;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +58,7 @@ class ServerPlacementIT {
 
   private final int basePort = FreeBase.port();
   private final Deque<AutoCloseable> running = new ArrayDeque<>();
+  private MeterRegistry lastMetrics = new SimpleMeterRegistry();
   private long revision;
 
   @AfterEach
@@ -67,7 +79,14 @@ class ServerPlacementIT {
 
     store.close();
     ServerNode joined = server("a", 10, "--add-placement-driver --join " + address(1));
-    await().atMost(TIMEOUT).until(() -> joined.pendingStartup().isEmpty());
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> joined
+            .health()
+            .check(HealthQuestion.READY)
+            .join()
+            .problem(HealthQuestion.READY)
+            .isEmpty());
     complete(() -> client.placement().group().remove(1));
     write(client);
     first.close();
@@ -94,10 +113,14 @@ class ServerPlacementIT {
 
   @Test
   void singleServerThatHasGrownCreatesNoSecondClusterWithoutItsData() throws Exception {
-    ServerNode first = server("a", 10, "--replicas=1");
-    server("b", 20, "--join http://" + address(11));
+    ServerNode first = server("a", 10, "--replicas=1 --name=a --quota-backend-bytes=123456");
+    server("b", 20, "--name=b --join http://" + address(11));
     QuorateClient client = client(20);
     write(client);
+    assertHealthOfTwoServers();
+    assertThat(enableAuthentication(10))
+        .as("the second server has no key")
+        .contains("--cluster-key");
 
     first.close();
     Files.move(directory.resolve("a/pd-1"), directory.resolve("lost"));
@@ -122,6 +145,68 @@ class ServerPlacementIT {
   }
 
   @Test
+  void singleServerEnablesAuthenticationAndThenRequiresItsKey() {
+    ServerNode single = server("a", 10, "");
+    assertThat(callPeerPort()).isEqualTo(Status.Code.OK);
+
+    assertThat(enableAuthentication(10))
+        .containsIgnoringCase("enabled")
+        .doesNotContain("--cluster-key");
+    assertThat(callPeerPort()).isEqualTo(Status.Code.UNAUTHENTICATED);
+    single.close();
+    server("a", 10, "");
+    assertThat(callPeerPort()).isEqualTo(Status.Code.UNAUTHENTICATED);
+    assertThat(command(10, "put k v --user root:secret")).contains("OK");
+  }
+
+  private String enableAuthentication(int offset) {
+    command(offset, "user add root:secret");
+    command(offset, "user grant-role root root");
+    return command(offset, "auth enable");
+  }
+
+  private String command(int offset, String line) {
+    StringWriter output = new StringWriter();
+    PrintWriter out = new PrintWriter(output, true);
+    Quorate.execute(out, out, (line + " --timeout 60s --pd " + address(offset)).split(" ", -1));
+    return output.toString();
+  }
+
+  /** Sends a request of cluster processes without a key. */
+  private Status.Code callPeerPort() {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(address(11)).usePlaintext().build();
+    try {
+      var unused = PlacementServiceGrpc.newBlockingStub(channel)
+          .allocateIds(AllocateIdsRequest.getDefaultInstance());
+      return Status.Code.OK;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  /** The first server has the only replica and the only PD. */
+  private void assertHealthOfTwoServers() {
+    await().atMost(TIMEOUT).untilAsserted(() -> {
+      assertThat(quorate("status")).startsWith("0").contains("survives  0 further failures");
+      assertThat(lastMetrics.get("etcd.server.quota.backend").gauge().value()).isEqualTo(123456);
+    });
+    assertThat(quorate("server can-stop a")).startsWith("1 a must not stop");
+    assertThat(quorate("server can-stop b")).startsWith("0 b can stop");
+    assertThat(quorate("server can-stop c")).startsWith("2").contains("no member is named 'c'");
+  }
+
+  /** Returns the exit code and the output. */
+  private String quorate(String command) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    return Quorate.execute(out, out, (command + " --pd " + address(20)).split(" ", -1)) + " "
+        + text;
+  }
+
+  @Test
   void directoryOfEtcdIsLeftAlone() throws Exception {
     Files.createDirectories(directory.resolve("etcd/member/wal"));
 
@@ -137,8 +222,9 @@ class ServerPlacementIT {
     String line =
         "--memory=512MiB --data-dir=%s --listen-client-urls=http://%s --listen-peer-urls=http://%s %s"
             .formatted(directory.resolve(data), address(offset), address(offset + 1L), options);
+    lastMetrics = new SimpleMeterRegistry();
     ServerNode node = ServerNode.start(
-        ServerLines.parse(line, Map.of(), warning -> {}), new SimpleMeterRegistry(), Supplier::get);
+        ServerLines.parse(line, Map.of(), warning -> {}), lastMetrics, Supplier::get);
     running.push(node);
     return node;
   }

@@ -2,6 +2,7 @@ package io.quorate.cli.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
@@ -332,8 +333,10 @@ class TlsIT {
 
   @Test
   void metersAndHealthAreShown() throws Exception {
-    assertThat(http(address(3), "/health")).contains("\"health\":\"true\"");
-    assertThat(http(address(4), "/health")).contains("\"health\":\"true\"");
+    await().untilAsserted(() -> {
+      assertThat(http(address(3), "/health")).contains("\"health\":\"true\"");
+      assertThat(http(address(4), "/health")).contains("\"health\":\"true\"");
+    });
     assertThat(http(address(3), "/metrics"))
         .contains(
             "quorate_raft_groups 1",

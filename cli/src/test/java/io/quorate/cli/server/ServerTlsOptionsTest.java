@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.TlsPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,10 +37,13 @@ class ServerTlsOptionsTest {
   }
 
   @Test
-  void theDemandCanBeTakenBack() {
-    ListenerTls tls =
-        clients("--cert-file=c", "--key-file=k", "--trusted-ca-file=a", "--client-cert-auth=false");
-    assertThat(tls.demanding()).isFalse();
+  void onlyItsOwnOptionTakesTheDemandBack() {
+    String[] options = {
+      "--cert-file=c", "--key-file=k", "--trusted-ca-file=a", "--client-cert-auth=false"
+    };
+    assertThat(clients(options).demanding()).isTrue();
+    options[3] = "--allow-clients-without-cert";
+    assertThat(clients(options).demanding()).isFalse();
     assertThat(clients("--cert-file=c", "--key-file=k").demanding()).isFalse();
   }
 
@@ -62,15 +68,18 @@ class ServerTlsOptionsTest {
             "--client-crl-file=clients",
             "--peer-crl-file=peers",
             "--peer-cert-allowed-cn=a,b");
+    List<Path> clients = List.of(Path.of("clients"));
+    List<Path> peers = List.of(Path.of("peers"));
     TlsPolicy.Builder expected = TlsPolicy.builder().minVersion("TLS1.3");
-    assertThat(server.tls.clients().orElseThrow().policy())
-        .isEqualTo(expected
-            .revocationLists(List.of(Path.of("clients"), Path.of("peers")))
-            .build());
     assertThat(server.tls.outboundPolicy())
-        .isEqualTo(expected.revocationLists(List.of(Path.of("peers"))).build());
+        .isEqualTo(expected.revocationLists(peers).build());
+    assertThat(server.tls.clients().orElseThrow().policy())
+        .isEqualTo(expected.revokedSerials(clients).build());
+    expected.revokedSerials(peers).allowedCommonNames(List.of("a", "b")).checksAddress(true);
     assertThat(server.tls.peers().orElseThrow().policy())
-        .isEqualTo(expected.allowedCommonNames(List.of("a", "b")).build());
+        .isEqualTo(expected.revocationLists(List.of()).build());
+    assertThat(server.tls.clients().orElseThrow().peers().policy())
+        .isEqualTo(expected.revocationLists(clients).build());
     assertThat(server.tls.peerNamesAtClientPort()).containsExactlyInAnyOrder("a", "b");
   }
 
@@ -83,6 +92,20 @@ class ServerTlsOptionsTest {
     assertThatThrownBy(server.tls::outbound).hasMessageContaining("need TLS");
     assertThatThrownBy(server.tls::peerNamesAtClientPort)
         .hasMessageContaining("needs certificates");
+  }
+
+  @Test
+  void sharedAuthorityIsFoundByItsCertificate(@TempDir Path directory) throws IOException {
+    Path samples = Path.of("../client-sdk/src/test/resources/tls");
+    Path copy = Files.copy(samples.resolve("ec.crt"), directory.resolve("copy"));
+    for (String ofPeers : List.of("ec.crt", "rsa.crt")) {
+      ListenerTls tls = clients(
+          "--cert-file=c",
+          "--key-file=k",
+          "--trusted-ca-file=" + copy,
+          "--peer-trusted-ca-file=" + samples.resolve(ofPeers));
+      assertThat(tls.sharesAuthority()).isEqualTo(ofPeers.equals("ec.crt"));
+    }
   }
 
   @Test

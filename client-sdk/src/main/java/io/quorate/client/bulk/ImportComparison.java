@@ -1,11 +1,6 @@
 package io.quorate.client.bulk;
 
-import io.quorate.client.KvClient;
-import io.quorate.client.PageReader;
-import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
-import io.quorate.client.call.CallResults;
-import io.quorate.client.call.Priority;
 import io.quorate.model.Bytes;
 import io.quorate.proto.KeyValue;
 import io.quorate.proto.RefusalCode;
@@ -26,7 +21,7 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
   private static final int KEYS_PER_READ = 64;
 
   /** Reads the keys of a batch, which are in key order. Needs no permission for other keys. Blocks. */
-  static ImportComparison of(KvClient client, List<KeyValue> batch) {
+  static ImportComparison of(ImportTarget client, List<KeyValue> batch) {
     if (isKnownEmpty(client, batch)) {
       return new ImportComparison(batch, new TreeMap<>());
     }
@@ -34,9 +29,8 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
     SortedMap<Bytes, Bytes> different = new TreeMap<>();
     for (int from = 0; from < batch.size(); from += KEYS_PER_READ) {
       List<KeyValue> part = batch.subList(from, Math.min(batch.size(), from + KEYS_PER_READ));
-      Map<Bytes, io.quorate.client.KeyValue> found = client
-          .blocking()
-          .getAll(part.stream().map(kv -> Bytes.of(kv.getKey())).toList());
+      Map<Bytes, io.quorate.client.KeyValue> found =
+          client.getAll(part.stream().map(kv -> Bytes.of(kv.getKey())).toList());
       for (KeyValue kv : part) {
         io.quorate.client.KeyValue stored = found.get(Bytes.of(kv.getKey()));
         if (stored == null) {
@@ -49,13 +43,9 @@ public record ImportComparison(List<KeyValue> missing, SortedMap<Bytes, Bytes> d
     return new ImportComparison(missing, different);
   }
 
-  private static boolean isKnownEmpty(KvClient client, List<KeyValue> batch) {
+  private static boolean isKnownEmpty(ImportTarget client, List<KeyValue> batch) {
     try {
-      PageReader first = client.pages(
-          ImportBatches.span(batch),
-          RangeOptions.DEFAULT.withLimit(1).withKeysOnly().withBelowCompacted());
-      return CallResults.await(first.next(Priority.BACKGROUND), /* writes= */ false)
-          .isEmpty();
+      return client.isEmpty(ImportBatches.span(batch));
     } catch (RefusedException e) {
       if (e.code() != RefusalCode.PERMISSION_DENIED) {
         throw e;

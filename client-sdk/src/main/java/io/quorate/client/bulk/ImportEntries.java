@@ -1,10 +1,10 @@
 package io.quorate.client.bulk;
 
 import io.quorate.memory.ExternalSort;
-import io.quorate.memory.PairFormat;
 import io.quorate.memory.SortCursor;
 import io.quorate.memory.Spool;
 import io.quorate.model.Bytes;
+import io.quorate.model.PairFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

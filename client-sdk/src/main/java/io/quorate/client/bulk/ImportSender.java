@@ -1,8 +1,6 @@
 package io.quorate.client.bulk;
 
-import io.quorate.client.BulkImport;
 import io.quorate.client.OutcomeUnknownException;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
@@ -33,13 +31,20 @@ public final class ImportSender {
   /** Number of request timeouts after which a batch has failed. */
   private static final int ATTEMPTS = 6;
 
-  private final QuorateClient client;
+  /** What happens to a key that exists with another value. */
+  public enum OnConflict {
+    REFUSE,
+    SKIP,
+    REPLACE
+  }
+
+  private final ImportTarget client;
   private final RegionClient regions;
-  private final BulkImport.Existing existing;
+  private final OnConflict existing;
   private final LongAdder skipped = new LongAdder();
   private volatile boolean written;
 
-  public ImportSender(QuorateClient client, RegionClient regions, BulkImport.Existing existing) {
+  public ImportSender(ImportTarget client, RegionClient regions, OnConflict existing) {
     this.client = client;
     this.regions = regions;
     this.existing = existing;
@@ -65,14 +70,14 @@ public final class ImportSender {
 
   /** Writes keys that are in key order. Those that exist with the same value remain as they are. */
   public void send(List<KeyValue> batch) {
-    if (existing == BulkImport.Existing.REFUSE) {
+    if (existing == OnConflict.REFUSE) {
       create(withoutEqual(batch));
       return;
     }
     List<KeyValue> left = batch;
     for (int fruitless = 0; ; ) {
       ImportComparison now = compare(left);
-      if (existing == BulkImport.Existing.SKIP) {
+      if (existing == OnConflict.SKIP) {
         skipped.add(now.different().size());
       } else if (!now.different().isEmpty()) {
         write(() -> client.putAll(now.different()));

@@ -38,9 +38,13 @@ public final class CallResults {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return cause instanceof PlacementException placement
+    if (!(cause instanceof PlacementException placement)) {
+      return cause;
+    }
+    // Requests only read from PD, so a lost response of it leaves nothing unknown.
+    return placement.isOutcomeUnknown()
         ? new UnavailableException(String.valueOf(placement.getMessage()))
-        : cause;
+        : QuorateException.of(placement);
   }
 
   /** Converts the result of a future. Unlike {@code thenApply}, it passes a failure on without a wrapper. */

@@ -29,7 +29,7 @@ public final class CancellableDelays {
    * Returns a future that completes after the delay. It fails with {@link ClientClosedException} if the client is
    * closed, and may be cancelled.
    */
-  CompletableFuture<Void> pause(long nanos) {
+  public CompletableFuture<Void> pause(long nanos) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     long number = numbers.incrementAndGet();
     open.put(number, over);

@@ -1,11 +1,8 @@
 package io.quorate.client.call;
 
 import com.google.protobuf.ByteString;
-import io.quorate.client.txn.ForeignLock;
-import io.quorate.client.txn.LockResolver;
 import io.quorate.model.Bytes;
 import io.quorate.proto.Refusal;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,15 +34,14 @@ final class LockWait {
    * @param revision revision at which a range was read
    */
   CompletableFuture<Void> unblock(
-      LockResolver resolver, Refusal refusal, long revision, long deadlineNanos) {
-    List<ForeignLock> locks = new ArrayList<>();
-    refusal.getLocksList().forEach(lock -> locks.add(ForeignLock.of(lock)));
+      LockConflicts resolver, Refusal refusal, long revision, long deadlineNanos) {
+
     int before = tries++;
     // A range read can pass a lock only with a known read revision.
     return kind == Kind.WRITE || (kind == Kind.RANGE && revision == 0)
-        ? resolver.unblockWrite(locks, before, deadlineNanos)
+        ? resolver.unblockWrite(refusal, before, deadlineNanos)
         : resolver
-            .unblockRead(locks, kind == Kind.GET ? 0 : revision, before, deadlineNanos)
+            .unblockRead(refusal, kind == Kind.GET ? 0 : revision, before, deadlineNanos)
             .thenAccept(passed::addAll);
   }
 

@@ -106,7 +106,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
     return switch (operation.kind()) {
       case COMMIT, ROLLBACK, LOCKS -> true;
       case LEASE -> !isLeaseGrant();
-      default -> false;
+      case GET, PUT, UPDATE, APPEND, DELETE, RANGE, TXN, RESTORE, IMPORT, PREWRITE -> false;
     };
   }
 
@@ -242,6 +242,7 @@ final class RegionCall<T> extends StoreCall implements Runnable {
       request.addAllPastTxns(conflict.passed());
     }
     operation.fill(request);
+    client.witnesses().addTo(request);
     return request;
   }
 

@@ -4,7 +4,6 @@ import io.quorate.auth.AuthError;
 import io.quorate.client.ClientClosedException;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.OutcomeUnknownException;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
@@ -17,7 +16,6 @@ import io.quorate.client.route.Route;
 import io.quorate.client.store.Deliveries;
 import io.quorate.client.store.RetryBudget;
 import io.quorate.client.transport.ChannelFactory;
-import io.quorate.client.txn.LockResolver;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
@@ -38,11 +36,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends operations to the region that owns their keys: it finds the route, sends the request and retries according to
- * the retry policy. Owned by {@link QuorateClient}. Thread-safe, never blocks.
+ * the retry policy. Owned by a client. Thread-safe, never blocks.
  */
 public final class RegionClient {
   private final ClientConfig config;
@@ -50,26 +49,29 @@ public final class RegionClient {
   private final Executor callbacks;
   private final ClientMetrics metrics;
   private final ScheduledExecutorService loop;
-  private final RegionTxnCalls transactions;
-  private final LockResolver resolver;
+  private final Supplier<LockConflicts> lockConflicts;
   private final FeatureGate features;
   private final ClusterLimits limits;
+  private final Witnesses witnesses;
   private final AtomicLong sequence = new AtomicLong();
   private final AtomicLong newestRevision = new AtomicLong();
   private final StoreConnections connections;
-  private final RetryBudget retryBudget = new RetryBudget(System.nanoTime());
+  private final RetryBudget retryBudget = new RetryBudget();
   // Calls that wait for a delay or a route. The thread that removes a call from the set owns it.
   private final Set<RegionCall<?>> parked = ConcurrentHashMap.newKeySet();
   private final CancellableDelays cancellableDelays;
   private volatile boolean closed;
 
+  /** @param lockConflicts called at each conflict. Its result sends requests through this client, so it is created later */
   public RegionClient(
       ClientConfig config,
       PlacementClient placement,
       ChannelFactory channels,
       Executor callbacks,
       ClientMetrics metrics,
-      long clientId) {
+      long clientId,
+      Supplier<LockConflicts> lockConflicts) {
+    this.lockConflicts = lockConflicts;
     this.config = config;
     this.callbacks = callbacks;
     this.metrics = metrics;
@@ -78,26 +80,22 @@ public final class RegionClient {
     this.connections =
         new StoreConnections(config, placement::clusterId, channels, callbacks, clientId);
     this.directory = new RegionDirectory(placement, loop, metrics::lookedUp);
+    directory.onStore(channels::addRelay);
+    this.witnesses = new Witnesses(channels.localReplicas(), placement.oracle());
     this.features = new FeatureGate(this, placement.oracle());
     this.limits = new ClusterLimits(this, placement, config.maxRequestBytes());
-    this.transactions = new RegionTxnCalls(this, placement.oracle(), config, callbacks);
-    this.resolver = new LockResolver(transactions, config.transactions());
-  }
-
-  public RegionTxnCalls transactions() {
-    return transactions;
   }
 
   public FeatureGate features() {
     return features;
   }
 
-  public ClusterLimits limits() {
-    return limits;
+  public Witnesses witnesses() {
+    return witnesses;
   }
 
-  public LockResolver resolver() {
-    return resolver;
+  public ClusterLimits limits() {
+    return limits;
   }
 
   public ScheduledExecutorService loop() {
@@ -349,7 +347,10 @@ public final class RegionClient {
         "the request did not finish before the deadline because of locks: "
             + response.getRefusal().getMessage());
     var unused = wait.unblock(
-            resolver, response.getRefusal(), response.getRevision(), call.deadlineNanos())
+            lockConflicts.get(),
+            response.getRefusal(),
+            response.getRevision(),
+            call.deadlineNanos())
         .whenComplete((done, failure) -> {
           timer.cancel(false);
           if (parked.remove(call)) {

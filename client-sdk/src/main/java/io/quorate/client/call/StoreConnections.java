@@ -4,7 +4,6 @@ import io.quorate.client.ClientConfig;
 import io.quorate.client.store.ClientLoad;
 import io.quorate.client.store.StoreConnection;
 import io.quorate.client.transport.ChannelFactory;
-import io.quorate.client.transport.Endpoint;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
@@ -78,16 +77,16 @@ final class StoreConnections implements AutoCloseable {
         .build();
     return new StoreConnection(
         store,
-        channels.open(Endpoint.parse(store.clientAddress())),
+        channels.openToStore(store, channels.loop()),
         envelope,
         config.limits(),
         callbacks,
         load);
   }
 
-  private static boolean isSame(StoreDescriptor left, StoreDescriptor right) {
+  private boolean isSame(StoreDescriptor left, StoreDescriptor right) {
     return left.incarnation() == right.incarnation()
-        && left.clientAddress().equals(right.clientAddress());
+        && channels.addressOf(left).equals(channels.addressOf(right));
   }
 
   @Override

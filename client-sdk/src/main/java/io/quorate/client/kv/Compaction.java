@@ -2,6 +2,7 @@ package io.quorate.client.kv;
 
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.QuorateException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.placement.HistoryClient;
 import io.quorate.client.placement.PlacementException;
@@ -23,9 +24,6 @@ public record Compaction(HistoryClient history) {
       }
       String message = String.valueOf(refused.getMessage());
       return switch (refused.code()) {
-        case FUTURE_REVISION ->
-          CompletableFuture.failedFuture(
-              new RefusedException(RefusalCode.FUTURE_REVISION, message));
         case COMPACTED ->
           history
               .show()
@@ -36,7 +34,7 @@ public record Compaction(HistoryClient history) {
         case UNAVAILABLE ->
           CompletableFuture.failedFuture(
               new OutcomeUnknownException("the outcome of the compaction is unknown: " + message));
-        default -> CompletableFuture.failedFuture(failure);
+        default -> CompletableFuture.failedFuture(QuorateException.of(refused));
       };
     });
   }

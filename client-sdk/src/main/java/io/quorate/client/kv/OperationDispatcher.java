@@ -22,7 +22,6 @@ import io.quorate.client.TxnResult;
 import io.quorate.client.call.CallResults;
 import io.quorate.client.call.CallbackPool;
 import io.quorate.client.call.DelegatedTxn;
-import io.quorate.client.call.Messages;
 import io.quorate.client.call.OneRegionFirst;
 import io.quorate.client.call.Priority;
 import io.quorate.client.call.RegionClient;
@@ -31,7 +30,9 @@ import io.quorate.client.placement.OracleClient;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.txn.Committed;
 import io.quorate.client.txn.ParallelReads;
+import io.quorate.client.txn.RegionTxnCalls;
 import io.quorate.client.txn.TransactionClient;
+import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -47,6 +48,7 @@ import java.util.function.Supplier;
 /** Executes each kind of operation over any number of regions, and chooses the thread that completes it. Owned by the client. Thread-safe. */
 public final class OperationDispatcher {
   private final RegionClient regions;
+  private final RegionTxnCalls txnCalls;
   private final TransactionClient transactions;
   private final OracleClient oracle;
   private final CallbackPool callbacks;
@@ -54,11 +56,13 @@ public final class OperationDispatcher {
 
   public OperationDispatcher(
       RegionClient regions,
+      RegionTxnCalls txnCalls,
       TransactionClient transactions,
       OracleClient oracle,
       CallbackPool callbacks,
       ClientConfig config) {
     this.regions = regions;
+    this.txnCalls = txnCalls;
     this.transactions = transactions;
     this.oracle = oracle;
     this.callbacks = callbacks;
@@ -147,8 +151,7 @@ public final class OperationDispatcher {
             RangeOptions.DEFAULT.at(revision).withBelowCompacted().withoutCount();
         return ParallelReads.of(
             get.keys(),
-            key -> regions
-                .transactions()
+            key -> txnCalls
                 .range(KeyRange.single(key), options, /* yields= */ false, deadlineNanos, memory)
                 .thenApply(found -> found.kvs().stream().findFirst()));
       });

@@ -9,11 +9,12 @@ import io.quorate.client.RefusedException;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
 import io.quorate.client.call.CallResults;
-import io.quorate.client.call.Messages;
 import io.quorate.client.call.RegionClient;
 import io.quorate.client.call.RegionOperation;
 import io.quorate.client.placement.OracleClient;
+import io.quorate.client.route.Route;
 import io.quorate.client.route.RoutingTable.Piece;
+import io.quorate.client.wire.Messages;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -21,7 +22,9 @@ import io.quorate.proto.RangeRequest;
 import io.quorate.proto.RefusalCode;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -31,9 +34,10 @@ import java.util.function.IntFunction;
  * steps run one after the other on I/O threads.
  */
 /*
- * For one region, the region itself chooses the revision. For several regions, the revision is requested from PD after
+ * For one region, the region itself chooses the revision, unless a follower in this process can confirm the read. For several regions, the revision is requested from PD after
  * the request arrived, and every part is read at it. In key order with a limit, regions are read one after the other
- * until the limit is reached; the remaining ones are only counted and checked for further keys. Otherwise all regions
+ * until the limit is reached; the remaining ones are only counted and checked for further keys. If the keys are counted, every region must be read anyway: then a few keys of the next regions are
+ * read beside the first one. Otherwise all regions
  * are read at the same time, and the result is sorted and truncated here. If a region was split or merged meanwhile,
  * the scan starts again. A revision from PD is newer than everything that was compacted before the request. So a later
  * compaction does not matter while the versions still exist. If GC has removed some, the scan starts again at a newer
@@ -41,6 +45,12 @@ import java.util.function.IntFunction;
  */
 public final class RangeScan {
   private static final long COUNTED_PAGE_BYTES = 512 << 10;
+
+  /** Limits of what is read ahead, and is wasted if the first region fills the page. */
+  private static final int AHEAD_REGIONS = 3;
+
+  private static final int AHEAD_KEYS = 16;
+  private static final long AHEAD_BYTES = 16 << 10;
 
   private final RegionClient regions;
   private final OracleClient oracle;
@@ -96,7 +106,16 @@ public final class RangeScan {
 
   private CompletableFuture<RangeResult> read(List<Piece> pieces) {
     if (pieces.size() == 1) {
-      return fetch(pieces.get(0).range(), options);
+      Piece only = pieces.get(0);
+      Route route = only.route();
+      return options.revision() == 0
+              && !options.stale()
+              && route != null
+              && regions.witnesses().shortenReadOf(route)
+          ? revision(pieces, options)
+              .thenCompose(
+                  revision -> fetch(only.range(), options.at(revision).withBelowCompacted()))
+          : fetch(only.range(), options);
     }
     // To merge parts by value, the values are needed.
     boolean strip = options.keysOnly() && options.target() == SortTarget.VALUE;
@@ -129,39 +148,77 @@ public final class RangeScan {
       if (at.order() == SortOrder.DESCENDING) {
         Collections.reverse(walk);
       }
-      return walk(walk, 0, at, at.limit(), new ArrayList<>());
+      return new Walk(walk, at).from(0, at.limit());
     }
     return each(pieces.size(), i -> fetch(pieces.get(i).range(), at))
         .thenApply(parts -> RangeMerge.merge(at.revision(), parts, at));
   }
 
   /** Reads one region after the other, in the requested order, until the limit is reached. */
-  private CompletableFuture<RangeResult> walk(
-      List<Piece> pieces, int from, RangeOptions at, long left, List<RangeResult> parts) {
-    if (from == pieces.size()) {
-      return CompletableFuture.completedFuture(joined(parts, at));
+  private final class Walk {
+    private final List<Piece> pieces;
+    private final RangeOptions at;
+    private final List<RangeResult> parts = new ArrayList<>();
+
+    /** The first keys and the counts of some regions, by their positions. */
+    private final Map<Integer, CompletableFuture<RangeResult>> ahead = new HashMap<>();
+
+    Walk(List<Piece> pieces, RangeOptions at) {
+      this.pieces = pieces;
+      this.at = at;
+      int regionsAhead =
+          at.count() && at.inKeyOrder() ? Math.min(AHEAD_REGIONS, parallelism - 1) : 0;
+      for (int i = 1; i <= regionsAhead && i < pieces.size(); i++) {
+        KeyRange part = pieces.get(i).range();
+        ahead.put(
+            i,
+            send(
+                part,
+                Messages.range(part, at.withLimit(Math.min(at.limit(), AHEAD_KEYS)))
+                    .setPageBytes(AHEAD_BYTES)));
+      }
     }
-    if (left == 0 && !at.count()) {
-      return anyLeft(pieces, from, at).thenApply(any -> {
-        parts.add(new RangeResult(at.revision(), List.of(), any, 0));
-        return joined(parts, at);
+
+    CompletableFuture<RangeResult> from(int position, long left) {
+      if (position == pieces.size()) {
+        return CompletableFuture.completedFuture(joined(parts, at));
+      }
+      if (left == 0 && !at.count()) {
+        return anyLeft(pieces, position, at).thenApply(any -> {
+          parts.add(new RangeResult(at.revision(), List.of(), any, 0));
+          return joined(parts, at);
+        });
+      }
+      if (left == 0) {
+        return each(pieces.size() - position, i -> probe(position + i)).thenApply(probes -> {
+          probes.forEach(each -> parts.add(
+              new RangeResult(each.revision(), List.of(), !each.kvs().isEmpty(), each.count())));
+          return joined(parts, at);
+        });
+      }
+      return read(position, left).thenCompose(part -> {
+        parts.add(part);
+        return from(position + 1, Math.max(0, left - part.kvs().size()));
       });
     }
-    if (left == 0) {
-      RangeOptions probe = at.withLimit(1).withKeysOnly();
-      return each(pieces.size() - from, i -> fetch(pieces.get(from + i).range(), probe))
-          .thenApply(probes -> {
-            for (RangeResult each : probes) {
-              boolean any = !each.kvs().isEmpty();
-              parts.add(new RangeResult(each.revision(), List.of(), any, each.count()));
-            }
-            return joined(parts, at);
-          });
+
+    private CompletableFuture<RangeResult> probe(int position) {
+      CompletableFuture<RangeResult> early = ahead.get(position);
+      return early != null
+          ? early
+          : fetch(pieces.get(position).range(), at.withLimit(1).withKeysOnly());
     }
-    return fetch(pieces.get(from).range(), at.withLimit(left)).thenCompose(part -> {
-      parts.add(part);
-      return walk(pieces, from + 1, at, left - part.kvs().size(), parts);
-    });
+
+    /** Returns all keys of a region, or at least the given number. */
+    private CompletableFuture<RangeResult> read(int position, long keys) {
+      KeyRange part = pieces.get(position).range();
+      CompletableFuture<RangeResult> early = ahead.get(position);
+      return early == null
+          ? fetch(part, at.withLimit(keys))
+          : early.thenCompose(first -> !first.more() || first.kvs().size() >= keys
+              ? CompletableFuture.completedFuture(memory.count(first))
+              : fetch(part, at.withLimit(keys)));
+    }
   }
 
   /** Returns whether keys remain beyond the limit. Stops at the first region that has one. */
@@ -222,17 +279,19 @@ public final class RangeScan {
       // in time.
       request.setPageBytes(COUNTED_PAGE_BYTES);
     }
-    return regions
-        .execute(
-            new RegionOperation.RangePart(part, request.build(), respectsLocks),
-            deadlineNanos,
-            /* direct= */ true)
-        .handle((page, failure) -> {
-          if (failure != null) {
-            throw Futures.wrapped(failure);
-          }
-          return memory.count(page);
-        });
+    return send(part, request).handle((page, failure) -> {
+      if (failure != null) {
+        throw Futures.wrapped(failure);
+      }
+      return memory.count(page);
+    });
+  }
+
+  private CompletableFuture<RangeResult> send(KeyRange part, RangeRequest.Builder request) {
+    return regions.execute(
+        new RegionOperation.RangePart(part, request.build(), respectsLocks),
+        deadlineNanos,
+        /* direct= */ true);
   }
 
   /** Runs n steps, a limited number at the same time. Returns the results in the order of the steps. */

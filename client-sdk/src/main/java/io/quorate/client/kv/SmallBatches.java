@@ -1,9 +1,9 @@
 package io.quorate.client.kv;
 
 import io.quorate.client.RefusedException;
-import java.util.ArrayList;
+import io.quorate.model.Batcher;
 import java.util.List;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
 /** Divides a batch of an import or a restore for a store that serves other clients. Stateless. */
 public final class SmallBatches {
@@ -13,23 +13,8 @@ public final class SmallBatches {
   private SmallBatches() {}
 
   /** Returns consecutive parts, none of them empty. Only a part with one key may exceed the limits. */
-  public static <T> List<List<T>> of(List<T> batch, ToIntFunction<T> size) {
-    List<List<T>> parts = new ArrayList<>();
-    int from = 0;
-    while (from < batch.size()) {
-      int to = from + 1;
-      long bytes = size.applyAsInt(batch.get(from));
-      while (to < batch.size() && to - from < MAX_KEYS) {
-        bytes += size.applyAsInt(batch.get(to));
-        if (bytes > MAX_BYTES) {
-          break;
-        }
-        to++;
-      }
-      parts.add(batch.subList(from, to));
-      from = to;
-    }
-    return parts;
+  public static <T> List<List<T>> of(List<T> batch, ToLongFunction<T> size) {
+    return Batcher.divide(batch, MAX_KEYS, MAX_BYTES, size);
   }
 
   /** Returns whether a store has asked for small batches. */

@@ -62,6 +62,10 @@ public final class LeaseClient {
     return new LeaseClient(calls, keeper, random, prefix.concat(keyPrefix));
   }
 
+  LeaseCalls calls() {
+    return calls;
+  }
+
   LeaseKeeper keeper() {
     return keeper;
   }
@@ -164,7 +168,7 @@ public final class LeaseClient {
     return publish(lookUp(id).thenCompose(found -> keys(id, found, ranges)));
   }
 
-  private CompletableFuture<LeaseTimeToLiveResponse> lookUp(long id) {
+  CompletableFuture<LeaseTimeToLiveResponse> lookUp(long id) {
     LeaseTimeToLiveRequest body = LeaseTimeToLiveRequest.newBuilder().setId(id).build();
     return calls.call(
         new LeaseCalls.Ask<>(
@@ -178,7 +182,7 @@ public final class LeaseClient {
         calls.timeout());
   }
 
-  private static LeaseStatus status(long id, LeaseTimeToLiveResponse found, List<Bytes> keys) {
+  static LeaseStatus status(long id, LeaseTimeToLiveResponse found, List<Bytes> keys) {
     return new LeaseStatus(
         id, found.getTtl(), found.getGrantedTtl(), found.getGrantRevision(), keys);
   }
@@ -203,7 +207,7 @@ public final class LeaseClient {
     return all;
   }
 
-  private LeaseCalls.Ask<Page<Bytes>> keyPage(long id, KeyRange part) {
+  LeaseCalls.Ask<Page<Bytes>> keyPage(long id, KeyRange part) {
     LeaseKeysRequest body = LeaseKeysRequest.newBuilder()
         .setId(id)
         .setRange(Wire.range(part))
@@ -234,7 +238,7 @@ public final class LeaseClient {
             all.stream().sorted(ListedLease.BY_EXPIRY).map(ListedLease::id).toList()));
   }
 
-  private LeaseCalls.Ask<Page<ListedLease>> listPage(KeyRange part) {
+  LeaseCalls.Ask<Page<ListedLease>> listPage(KeyRange part) {
     LeaseListRequest body =
         LeaseListRequest.newBuilder().setRange(Wire.range(part)).setLimit(PAGE).build();
     return new LeaseCalls.Ask<>(
@@ -260,7 +264,7 @@ public final class LeaseClient {
    *
    * @param next start of the next page; empty if this is the last one
    */
-  private record Page<T>(List<T> items, Bytes next) {}
+  record Page<T>(List<T> items, Bytes next) {}
 
   /**
    * Reads all regions of a range one after the other, page by page. A region that was split meanwhile is read in parts.

@@ -1,6 +1,7 @@
 package io.quorate.client.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.LeaseKeepAliveRequest;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +59,8 @@ final class LeaseKeeper {
     reported.put(id, lost);
     keepAlives.add(id, ttlSeconds, sentAt);
     if (ticks == null) {
-      ticks = calls
-          .timers()
-          .scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+      ticks = TaskScheduler.every(
+          calls.timers(), Duration.ofMillis(TICK_MILLIS), "keep-alive of leases", this::tick);
     }
     return lost;
   }

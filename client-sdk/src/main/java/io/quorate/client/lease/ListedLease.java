@@ -1,5 +1,6 @@
 package io.quorate.client.lease;
 
+import io.quorate.api.Internal;
 import io.quorate.proto.LeaseListResponse;
 import java.util.Comparator;
 import java.util.List;
@@ -9,9 +10,12 @@ import java.util.stream.IntStream;
  * A lease in a list of all leases.
  *
  * @param deadlineMillis expiry on the client's monotonic clock, late by the time that the response took
+ *
+ * @hidden
  */
-record ListedLease(long id, long deadlineMillis, long grantRevision) {
-  static final Comparator<ListedLease> BY_EXPIRY = Comparator.comparingLong(
+@Internal
+public record ListedLease(long id, long deadlineMillis, long grantRevision) {
+  public static final Comparator<ListedLease> BY_EXPIRY = Comparator.comparingLong(
           ListedLease::deadlineMillis)
       .thenComparingLong(ListedLease::grantRevision);
 

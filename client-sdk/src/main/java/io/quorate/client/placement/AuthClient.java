@@ -40,6 +40,15 @@ public final class AuthClient {
    * not enabled.
    */
   public CompletableFuture<Token> logIn(String name, String password) {
+    return logIn(name, password, "");
+  }
+
+  /**
+   * Same, for a client of a gateway.
+   *
+   * @param origin address of that client
+   */
+  public CompletableFuture<Token> logIn(String name, String password, String origin) {
     return leaderCaller
         .request(
             AuthPlacementGrpc.getLogInMethod(),
@@ -47,6 +56,7 @@ public final class AuthClient {
                 .setEnvelope(envelope)
                 .setName(name)
                 .setPassword(password)
+                .setOrigin(origin)
                 .build(),
             LogInResponse::getError)
         .thenApply(response -> {

@@ -1,7 +1,7 @@
 package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
-import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.HeldBarrier;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ShowHistoryResponse;
@@ -11,10 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +34,7 @@ public final class BarrierKeeper implements AutoCloseable {
   /** Whether an earlier process of the same owner has left a barrier. */
   private boolean resumed;
 
-  private final ScheduledExecutorService thread;
+  private final TaskScheduler thread;
   private volatile long wanted;
   private volatile Held held;
   private volatile @Nullable String lost;
@@ -56,7 +53,7 @@ public final class BarrierKeeper implements AutoCloseable {
     this.ttl = ttl;
     this.held = first(revision);
     this.wanted = held.revision();
-    this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("gc-barrier"));
+    this.thread = new TaskScheduler("gc-barrier");
   }
 
   /**
@@ -143,7 +140,10 @@ public final class BarrierKeeper implements AutoCloseable {
 
   private void start() {
     long pause = Math.min(LONGEST_PAUSE.toMillis(), ttl.toMillis() / RENEWALS_PER_TTL);
-    var unused = thread.scheduleWithFixedDelay(this::renew, 0, pause, TimeUnit.MILLISECONDS);
+    thread
+        .task("renewal of a GC barrier", this::renew)
+        .every(Duration.ofMillis(pause))
+        .wake();
   }
 
   /** Returns the revision from which on history remains readable. */
@@ -198,7 +198,7 @@ public final class BarrierKeeper implements AutoCloseable {
 
   /** Stops the renewals. The barrier expires after its time to live. */
   public void leave() {
-    thread.shutdownNow();
+    thread.interrupt(Duration.ZERO);
   }
 
   /** Releases the barrier. */

@@ -1,13 +1,13 @@
 package io.quorate.client.placement;
 
 import io.quorate.api.Internal;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.HeartbeatRequest;
 import io.quorate.proto.HeartbeatResponse;
 import io.quorate.proto.PlacementServiceGrpc;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +78,8 @@ public final class HeartbeatStream implements AutoCloseable {
     loop.execute(() -> {
       stream.start();
       long tick = Math.max(1, responseTimeout.toMillis() / CHECKS);
-      timer = loop.scheduleWithFixedDelay(this::check, tick, tick, TimeUnit.MILLISECONDS);
+      timer = TaskScheduler.every(
+          loop, Duration.ofMillis(tick), "check of the heartbeat stream", this::check);
     });
   }
 

@@ -110,6 +110,7 @@ final class LeaderCall<Q, A> {
       return;
     }
     long timeout = config.timeoutNanos(failures);
+    boolean namesCluster = finder.identity().clusterId() != 0;
     var unused = Unary.call(
             finder.channel(leader), method, request.get(), Math.min(remaining, timeout), trace)
         .whenComplete((response, failure) -> guarded(() -> {
@@ -130,6 +131,12 @@ final class LeaderCall<Q, A> {
                 && remaining < timeout
                 && status.getCode() == Status.Code.DEADLINE_EXCEEDED;
             again(disconnected ? lastFailure : leader + ": " + finder.explain(status));
+          } else if (!namesCluster
+              && errorOf.apply(response).getCode() == PlacementError.Code.WRONG_CLUSTER) {
+            // The leader was found before it had created the cluster. The next search learns the
+            // id.
+            finder.notLeading(leader, /* leaderAddress= */ "");
+            again(leader + ": " + errorOf.apply(response).getMessage());
           } else {
             evaluate(leader, response);
           }

@@ -5,12 +5,14 @@ import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,14 +23,13 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the members of the PD group and finds their leader. Owned by {@link PlacementClient}. Confined to its loop,
- * except for {@link #identity}.
+ * except for {@link #identity} and {@link #knownMembers}.
  */
 final class LeaderFinder {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFinder.class);
@@ -45,6 +46,7 @@ final class LeaderFinder {
   private final Map<String, String> peerAddresses = new HashMap<>();
 
   private volatile Identity identity;
+  private volatile List<PlacementMember> lastMembers = List.of();
   private @Nullable Endpoint leader;
   private @Nullable Endpoint suspect;
   private @Nullable CompletableFuture<Endpoint> search;
@@ -62,6 +64,11 @@ final class LeaderFinder {
 
   Identity identity() {
     return identity;
+  }
+
+  /** Returns the members in the last response. */
+  List<PlacementMember> knownMembers() {
+    return lastMembers;
   }
 
   void identify(long clusterId, long storeId, long incarnation) {
@@ -129,8 +136,8 @@ final class LeaderFinder {
 
   private void startRefreshing() {
     if (refreshing == null && !closed) {
-      refreshing = loop.scheduleWithFixedDelay(
-          this::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+      refreshing = TaskScheduler.every(
+          loop, Duration.ofSeconds(REFRESH_SECONDS), "request for PD's members", this::refresh);
     }
   }
 
@@ -144,10 +151,15 @@ final class LeaderFinder {
               /* trace= */ "")
           .thenAccept(response -> {
             if (!closed && response.getEnvelope().getClusterId() == identity.clusterId()) {
-              response.getMembersList().forEach(member -> channel(endpointOf(member)));
+              learnMembers(response);
             }
           });
     }
+  }
+
+  private void learnMembers(MembersResponse response) {
+    lastMembers = response.getMembersList();
+    lastMembers.forEach(member -> channel(endpointOf(member)));
   }
 
   /** Returns the members as known by the member with the highest term. Fails if none responds. */
@@ -338,12 +350,11 @@ final class LeaderFinder {
     }
 
     private @Nullable Endpoint leaderOf(MembersResponse response) {
+      learnMembers(response);
       Endpoint found = null;
       for (PlacementMember member : response.getMembersList()) {
-        Endpoint endpoint = endpointOf(member);
-        channel(endpoint);
         if (member.getMemberId() == response.getLeaderId() && response.getLeaderId() != 0) {
-          found = endpoint;
+          found = endpointOf(member);
         }
       }
       return found;

@@ -43,6 +43,15 @@ public final class MembersClient {
         ChangeMemberRequest.newBuilder().setMemberId(id).setRemove(true).build());
   }
 
+  /**
+   * Returns the client for whole servers.
+   *
+   * @hidden
+   */
+  public ServersClient servers() {
+    return new ServersClient(leaderCaller);
+  }
+
   private CompletableFuture<ChangeMemberResponse> change(ChangeMemberRequest request) {
     return leaderCaller.request(
         MemberAdminGrpc.getChangeMemberMethod(),

@@ -9,9 +9,11 @@ import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.RevisionRequest;
 import io.quorate.proto.RevisionResponse;
+import io.quorate.proto.WitnessedTerm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -49,7 +51,9 @@ public final class OracleClient {
   private volatile OracleState newest = OracleState.NONE;
   private volatile NamespaceTable namespaces = NamespaceTable.EMPTY;
   private volatile boolean withNamespaces;
+  private volatile int gatewayPort;
   private final Runnable wake = this::wake;
+  private volatile Supplier<Optional<WitnessedTerm>> witness = Optional::empty;
   private volatile Executor sends = Runnable::run;
   private volatile Executor responses = Runnable::run;
 
@@ -85,6 +89,11 @@ public final class OracleClient {
   public void batchWith(Executor sends, Executor responses) {
     this.sends = sends;
     this.responses = responses;
+  }
+
+  /** Sets the source of the term of this process's PD member. It is read for each message, after the calls that it serves. */
+  public void witnessWith(Supplier<Optional<WitnessedTerm>> source) {
+    witness = source;
   }
 
   /**
@@ -140,6 +149,11 @@ public final class OracleClient {
   /** Makes the responses to all later requests update {@link #namespaces}. Only for processes of the cluster. */
   public void followNamespaces() {
     withNamespaces = true;
+  }
+
+  /** Reports with all later requests that this process is a gateway, whose port no namespace may get. */
+  public void reportGatewayPort(int port) {
+    gatewayPort = port;
   }
 
   /** Returns the namespaces, at least as of every completed request. Sends no request. */
@@ -227,7 +241,8 @@ public final class OracleClient {
     long known = seen.get();
     OracleRequest.Builder request = OracleRequest.newBuilder()
         .setEnvelope(finder.identity().envelope())
-        .setWithNamespaces(withNamespaces);
+        .setWithNamespaces(withNamespaces)
+        .setGatewayPort(gatewayPort);
     OracleBatch batch = new OracleBatch(known, System.nanoTime());
     if (!currentWaiters.isEmpty()) {
       batch.currentId = ++lastRequestId;
@@ -245,6 +260,7 @@ public final class OracleClient {
       request.addAsks(
           request(batch.nexts).setAskId(batch.nextId).setCount(batch.nextCount).setSeen(known));
     }
+    witness.get().ifPresent(request::setWitness);
     inFlight.add(batch);
     stream.send(request.build());
   }

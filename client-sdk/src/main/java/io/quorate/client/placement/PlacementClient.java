@@ -28,6 +28,7 @@ import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.NewRegionIds;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
 import io.quorate.proto.ShowLoadRequest;
 import io.quorate.proto.ShowLoadResponse;
@@ -76,6 +77,7 @@ public final class PlacementClient implements AutoCloseable {
     this.loop = channels.loop();
     this.finder = new LeaderFinder(config, channels, loop);
     this.oracle = new OracleClient(finder, config, loop);
+    oracle.witnessWith(channels.localReplicas()::ofPlacement);
   }
 
   /** Creates a client. The first request opens a connection. The caller stays the owner of the factory. */
@@ -176,6 +178,15 @@ public final class PlacementClient implements AutoCloseable {
    */
   public CompletableFuture<MembersResponse> members() {
     return ofFinder(LeaderFinder::members);
+  }
+
+  /**
+   * Returns the members in the last response of any of them. Sends no request.
+   *
+   * @hidden
+   */
+  public List<PlacementMember> knownMembers() {
+    return finder.knownMembers();
   }
 
   /**

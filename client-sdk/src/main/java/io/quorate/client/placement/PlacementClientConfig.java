@@ -5,6 +5,7 @@ import io.quorate.client.transport.Endpoint;
 import io.quorate.trace.RequestTracer;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Addresses, timeouts and limits of a placement client.
@@ -91,44 +92,51 @@ public record PlacementClientConfig(
   }
 
   public PlacementClientConfig withClusterId(long id) {
-    return new PlacementClientConfig(
-        endpoints,
-        id,
-        clientId,
-        requestTimeout,
-        attemptTimeout,
-        backoffMin,
-        backoffMax,
-        maxPendingAsks,
-        maxOracleBatches,
-        tracer);
+    return with(builder -> builder.clusterId = id);
   }
 
   public PlacementClientConfig withTimeouts(Duration request, Duration attempt) {
-    return new PlacementClientConfig(
-        endpoints,
-        clusterId,
-        clientId,
-        request,
-        attempt,
-        backoffMin,
-        backoffMax,
-        maxPendingAsks,
-        maxOracleBatches,
-        tracer);
+    return with(builder -> {
+      builder.requestTimeout = request;
+      builder.attemptTimeout = attempt;
+    });
   }
 
   public PlacementClientConfig withTracer(RequestTracer spans) {
-    return new PlacementClientConfig(
-        endpoints,
-        clusterId,
-        clientId,
-        requestTimeout,
-        attemptTimeout,
-        backoffMin,
-        backoffMax,
-        maxPendingAsks,
-        maxOracleBatches,
-        spans);
+    return with(builder -> builder.tracer = spans);
+  }
+
+  private PlacementClientConfig with(Consumer<Builder> change) {
+    Builder builder = new Builder();
+    change.accept(builder);
+    return builder.build();
+  }
+
+  /** Mutable copy of the configuration. Not thread-safe; used within one call. */
+  private final class Builder {
+    private List<Endpoint> endpoints = PlacementClientConfig.this.endpoints;
+    private long clusterId = PlacementClientConfig.this.clusterId;
+    private long clientId = PlacementClientConfig.this.clientId;
+    private Duration requestTimeout = PlacementClientConfig.this.requestTimeout;
+    private Duration attemptTimeout = PlacementClientConfig.this.attemptTimeout;
+    private Duration backoffMin = PlacementClientConfig.this.backoffMin;
+    private Duration backoffMax = PlacementClientConfig.this.backoffMax;
+    private int maxPendingAsks = PlacementClientConfig.this.maxPendingAsks;
+    private int maxOracleBatches = PlacementClientConfig.this.maxOracleBatches;
+    private RequestTracer tracer = PlacementClientConfig.this.tracer;
+
+    PlacementClientConfig build() {
+      return new PlacementClientConfig(
+          endpoints,
+          clusterId,
+          clientId,
+          requestTimeout,
+          attemptTimeout,
+          backoffMin,
+          backoffMax,
+          maxPendingAsks,
+          maxOracleBatches,
+          tracer);
+    }
   }
 }

@@ -3,7 +3,10 @@ package io.quorate.client.placement;
 import io.quorate.api.Api;
 import io.quorate.proto.PlacementError;
 
-/** PD refused a request or did not respond in time. The message says what the caller can do. */
+/**
+ * PD refused an administrative request or did not respond in time. The message says what the caller can do. {@code
+ * QuorateException.of} converts it.
+ */
 @Api
 public final class PlacementException extends RuntimeException {
   private final PlacementError.Code code;

@@ -3,6 +3,7 @@ package io.quorate.client.placement;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
 import io.quorate.auth.AuthError;
+import io.quorate.client.relay.RelayProtocol;
 import io.quorate.client.transport.CallTokens;
 import io.quorate.concurrent.Futures;
 import io.quorate.proto.AuthPlacementGrpc;
@@ -96,6 +97,7 @@ public final class UserTokens implements CallTokens {
   @Override
   public boolean isOpen(String method) {
     return method.equals(AuthPlacementGrpc.getLogInMethod().getFullMethodName())
-        || method.equals(PlacementServiceGrpc.getMembersMethod().getFullMethodName());
+        || method.equals(PlacementServiceGrpc.getMembersMethod().getFullMethodName())
+        || method.equals(RelayProtocol.PING.getFullMethodName());
   }
 }

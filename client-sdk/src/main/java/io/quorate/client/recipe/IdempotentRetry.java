@@ -5,6 +5,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
+import io.quorate.client.kv.BaseClient;
 import io.quorate.client.lease.LeaseLoss;
 import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
@@ -47,13 +48,13 @@ final class IdempotentRetry {
   static <T> CompletableFuture<T> later(KvClient client, Supplier<CompletableFuture<T>> step) {
     return new CompletableFuture<Void>()
         .completeOnTimeout(null, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-        .thenComposeAsync(now -> step.get(), client.base().callbackExecutor());
+        .thenComposeAsync(now -> step.get(), BaseClient.callbacks(client));
   }
 
   /** Returns an executor that runs tasks on the client's callback threads after a delay. */
   static Executor pause(KvClient client, long millis) {
     return CompletableFuture.delayedExecutor(
-        millis, TimeUnit.MILLISECONDS, client.base().callbackExecutor());
+        millis, TimeUnit.MILLISECONDS, BaseClient.callbacks(client));
   }
 
   /**

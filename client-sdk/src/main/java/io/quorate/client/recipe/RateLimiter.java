@@ -3,16 +3,20 @@ package io.quorate.client.recipe;
 import io.quorate.client.KvClient;
 import io.quorate.client.NumberOptions;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.PutOptions;
 import io.quorate.client.call.CallResults;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Allows a number of calls per window of time for each subject, such as a user or an address, over all processes. A window starts
- * with the subject's first call and is never shorter than configured. A call costs one write. Needs feature level 8. Thread-safe.
+ * with the subject's first call and is never shorter than configured. A call costs one write, and a denied one also a read.
+ * Needs feature level 8. Thread-safe.
  *
- * <p>The count of a subject is the key {@code name/subject}, whose time to live is the window.
+ * <p>The count of a subject is the key {@code name/subject}, whose time to live is the window. A count without one
+ * receives it with its first denied call.
  */
 public final class RateLimiter {
   private final KvClient client;
@@ -37,8 +41,27 @@ public final class RateLimiter {
 
   /** Counts a call, and returns whether it is allowed. After {@link OutcomeUnknownException} the call may have been counted. */
   public CompletableFuture<Boolean> tryAcquire(Bytes subject) {
-    return CallResults.map(
-        client.add(prefix.concat(subject), 1, window), count -> count.value() <= permits);
+    Bytes key = prefix.concat(subject);
+    return Futures.publish(
+        client
+            .add(key, 1, window)
+            .thenCompose(count -> count.value() <= permits
+                ? CompletableFuture.completedFuture(true)
+                // The call is denied in any case. The next one repeats a failed repair.
+                : requireWindow(key).handle((done, failure) -> false)),
+        Runnable::run,
+        Futures::cause);
+  }
+
+  /** Starts a window for a count that would never end, because a plain put has removed its time to live. */
+  private CompletableFuture<?> requireWindow(Bytes key) {
+    PutOptions start =
+        PutOptions.DEFAULT.ignoringValue().withTtl(Duration.ofMillis(window.ttlMillis()));
+    return client
+        .get(key)
+        .thenCompose(count -> count.filter(kv -> kv.ttlMillis() == 0).isPresent()
+            ? client.put(key, Bytes.EMPTY, start).thenApply(put -> true)
+            : CompletableFuture.completedFuture(false));
   }
 
   /** Returns the time until the subject's window ends; zero if it has none. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ public final class RegionDirectory implements AutoCloseable {
   private final PlacementClient placement;
   private final ScheduledExecutorService loop;
   private final Runnable onLookup;
+  private volatile Consumer<StoreDescriptor> onStore = store -> {};
   // Written under the lock, read without it.
   private volatile RoutingTable table = RoutingTable.EMPTY;
   private volatile Map<StoreId, StoreDescriptor> stores = Map.of();
@@ -70,6 +72,11 @@ public final class RegionDirectory implements AutoCloseable {
     this.placement = placement;
     this.loop = loop;
     this.onLookup = onLookup;
+  }
+
+  /** Sets the listener for stores that are new or have changed. Called before the first lookup. */
+  public void onStore(Consumer<StoreDescriptor> listener) {
+    onStore = listener;
   }
 
   public RoutingTable table() {
@@ -149,6 +156,7 @@ public final class RegionDirectory implements AutoCloseable {
         Map<StoreId, StoreDescriptor> next = new HashMap<>(stores);
         listing.stores().forEach(store -> next.put(store.id(), store));
         stores = Map.copyOf(next);
+        listing.stores().forEach(onStore);
       }
       table = table.with(fresh);
     }

@@ -1,9 +1,9 @@
 package io.quorate.client.store;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
 import io.quorate.client.retry.Decision;
 import io.quorate.client.retry.Failure;
+import io.quorate.concurrent.TokenBucket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -15,18 +15,12 @@ import java.util.concurrent.atomic.LongAdder;
  */
 @Internal
 public final class RetryBudget {
-  private static final long RETRY_NANOS = 1_000_000;
-  private static final long SUCCESS_NANOS = RETRY_NANOS / 10;
-  private static final long BURST_NANOS = 1_000 * RETRY_NANOS;
+  private static final int RETRIES_PER_SECOND = 1_000;
+  private static final double RETRIES_PER_SUCCESS = 0.1;
 
   private final LongAdder successes = new LongAdder();
 
-  @GuardedBy("this")
-  private long freeAt;
-
-  public RetryBudget(long now) {
-    this.freeAt = now - BURST_NANOS;
-  }
+  private final TokenBucket retries = new TokenBucket(RETRIES_PER_SECOND, RETRIES_PER_SECOND);
 
   public void succeeded() {
     successes.increment();
@@ -49,8 +43,11 @@ public final class RetryBudget {
 
   /** Returns the nanoseconds until the next retry may start. Its turn is reserved only if it lies before the deadline. */
   synchronized long reserve(long now, long deadline) {
-    long wait = Math.max(-BURST_NANOS, freeAt - now - successes.sumThenReset() * SUCCESS_NANOS);
-    freeAt = now + wait + (wait < deadline - now ? RETRY_NANOS : 0);
-    return Math.max(0, wait);
+    retries.add(successes.sumThenReset() * RETRIES_PER_SUCCESS);
+    long wait = retries.delay(now);
+    if (wait < deadline - now) {
+      retries.take(1, now);
+    }
+    return wait;
   }
 }

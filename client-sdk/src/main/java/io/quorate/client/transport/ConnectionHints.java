@@ -25,6 +25,11 @@ final class ConnectionHints {
     if (status.getCode() != Status.Code.UNAVAILABLE) {
       return message;
     }
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateChains.DefectException) {
+        return message + " (in the server's chain, " + cause.getMessage() + ")";
+      }
+    }
     String hint = tls ? ofTls(reasons(status)) : ofPlain(reasons(status));
     return hint.isEmpty() ? message : message + " (" + hint + ")";
   }
@@ -74,7 +79,7 @@ final class ConnectionHints {
     if (reasons.contains("alert") || reasons.contains("handshake_failure")) {
       return "the server requires a client certificate signed by its authorities: set --cert and --key"
           + "; if they are set, check the server's revocation lists, --peer-cert-allowed-cn and --cipher-suites"
-          + "; if only one side has an Ed25519 key, start the other with -D"
+          + "; if only one side has an Ed25519 or P-521 key, start the other with -D"
           + SslContexts.JDK_PROPERTY
           + "=true";
     }

@@ -1,11 +1,16 @@
 package io.quorate.client.transport;
 
+import io.grpc.HttpConnectProxiedSocketAddress;
+import io.grpc.ProxyDetector;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
@@ -13,6 +18,8 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.api.Internal;
+import io.quorate.model.KeepAlive;
+import java.net.InetSocketAddress;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -31,6 +38,7 @@ public final class IoThreads implements AutoCloseable {
 
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup group;
+  private volatile @Nullable ProxyDetector proxies;
 
   /**
    * Starts the event loops.
@@ -53,12 +61,44 @@ public final class IoThreads implements AutoCloseable {
     return new IoThreads((Runtime.getRuntime().availableProcessors() + 1) / 2, name);
   }
 
+  /** Makes all later channels on these loops connect through an HTTP proxy, whatever the proxy settings of the JVM are. */
+  public IoThreads connectThrough(InetSocketAddress proxy) {
+    proxies = target -> {
+      InetSocketAddress address = (InetSocketAddress) target;
+      return HttpConnectProxiedSocketAddress.newBuilder()
+          .setProxyAddress(proxy)
+          .setTargetAddress(address)
+          .build();
+    };
+    return this;
+  }
+
   /** Configures a server to use these loops for new connections and their requests. */
   public NettyServerBuilder serve(NettyServerBuilder builder) {
     return builder
         .bossEventLoopGroup(group)
         .workerEventLoopGroup(group)
         .channelType(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+  }
+
+  /** Like {@link #serve(NettyServerBuilder)}, and closes the connections of clients that do not respond to pings. */
+  public NettyServerBuilder serve(NettyServerBuilder builder, KeepAlive keepAlive) {
+    return serve(builder)
+        .channelFactory(() -> withKeepAlive(
+            epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel(), keepAlive));
+  }
+
+  /** Lets a new port close the connections of clients that do not respond to pings. */
+  public static ServerChannel withKeepAlive(ServerChannel port, KeepAlive keepAlive) {
+    SilenceRule rule = SilenceRule.of(keepAlive.interval(), keepAlive.clientTimeout());
+    port.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+      @Override
+      public void channelRead(ChannelHandlerContext context, Object connection) {
+        SilenceHandler.addTo((Channel) connection, rule);
+        context.fireChannelRead(connection);
+      }
+    });
+    return port;
   }
 
   /**
@@ -69,6 +109,9 @@ public final class IoThreads implements AutoCloseable {
   NettyChannelBuilder connect(
       NettyChannelBuilder builder, EventLoop loop, @Nullable Supplier<ChannelHandler> first) {
     builder.eventLoopGroup(loop);
+    if (proxies != null) {
+      builder.proxyDetector(proxies);
+    }
     if (first == null) {
       return builder.channelType(epoll ? EpollSocketChannel.class : NioSocketChannel.class);
     }

@@ -2,14 +2,16 @@ package io.quorate.client.transport;
 
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
-import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.quorate.api.Internal;
+import io.quorate.auth.ConnectionAccess;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -19,9 +21,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param trusted PEM file with the authorities of client certificates; absent: those of the JVM
  * @param demanding whether clients must have a certificate
  * @param namesUsers whether the common name of a client certificate is the user of calls without a token
- * @param alsoTrusted PEM file with further authorities, for a cluster whose clients and peers have different ones; ignored
- *     if {@code trusted} is absent or contains one of them
+ * @param alsoTrusted PEM file with the authorities of cluster processes, if they use this port beside clients. A certificate that is
+ *     valid only by these is no client's: see {@link ConnectionAccess}
  * @param policy further restrictions of connections
+ * @param peers rules for the certificates of {@code alsoTrusted}
  *
  * @hidden
  */
@@ -32,7 +35,34 @@ public record ListenerTls(
     boolean demanding,
     boolean namesUsers,
     Optional<Path> alsoTrusted,
-    TlsPolicy policy) {
+    TlsPolicy policy,
+    Peers peers) {
+  /**
+   * Rules for cluster processes at a port for clients.
+   *
+   * @param policy restrictions of their certificates
+   * @param identified whether the port asks for their certificates even if clients need none
+   */
+  public record Peers(TlsPolicy policy, boolean identified) {}
+
+  /** Restricts cluster processes like clients. */
+  public ListenerTls(
+      TlsConfig.Identity identity,
+      Optional<Path> trusted,
+      boolean demanding,
+      boolean namesUsers,
+      Optional<Path> alsoTrusted,
+      TlsPolicy policy) {
+    this(
+        identity,
+        trusted,
+        demanding,
+        namesUsers,
+        alsoTrusted,
+        policy,
+        new Peers(policy, /* identified= */ false));
+  }
+
   /** Uses the default policy. */
   public ListenerTls(
       TlsConfig.Identity identity,
@@ -54,7 +84,8 @@ public record ListenerTls(
   }
 
   public ListenerTls withPolicy(TlsPolicy restrictions) {
-    return new ListenerTls(identity, trusted, demanding, namesUsers, alsoTrusted, restrictions);
+    return new ListenerTls(
+        identity, trusted, demanding, namesUsers, alsoTrusted, restrictions, peers);
   }
 
   /**
@@ -63,10 +94,7 @@ public record ListenerTls(
    * @throws IllegalArgumentException if a file cannot be read or used
    */
   public ServerCredentials credentials() {
-    SslContext context = context(UnaryOperator.identity());
-    return policy.revocationLists().isEmpty()
-        ? NettySslContextServerCredentials.create(context)
-        : ResumptionCheckingTls.credentials(context);
+    return GrpcPortTls.credentials(new PortTls(this, UnaryOperator.identity()));
   }
 
   /**
@@ -74,13 +102,11 @@ public record ListenerTls(
    *
    * @param changes of the settings for gRPC
    * @throws IllegalArgumentException if a file cannot be read or used
+   * @deprecated use {@link PortTls}, which also checks addresses and resumed sessions
    */
+  @Deprecated
   public SslContext context(UnaryOperator<SslContextBuilder> changes) {
-    try {
-      return changes.apply(SslContexts.forServer(this)).build();
-    } catch (SSLException e) {
-      throw TlsConfig.unusable(this, e);
-    }
+    return new PortTls(this, changes).context();
   }
 
   /**
@@ -90,10 +116,49 @@ public record ListenerTls(
    * @throws IllegalArgumentException if the file cannot be read or used
    */
   public Optional<X509ExtendedTrustManager> trustManager() {
-    return SslContexts.trustManager(trusted, alsoTrusted, policy);
+    return trusted.isPresent() || demanding
+        ? Optional.of(SslContexts.trustManager(trusted, Optional.empty(), policy))
+        : Optional.empty();
   }
 
-  /** Returns whether the port must use the JDK's TLS instead of BoringSSL, which does not negotiate Ed25519. Reads the files. */
+  /**
+   * Returns whether an authority of cluster processes can issue certificates that clients have, too. Reads the files.
+   *
+   * @throws IllegalArgumentException if a file cannot be read or used
+   */
+  public boolean sharesAuthority() {
+    if (trusted.isEmpty() || alsoTrusted.isEmpty()) {
+      return false;
+    }
+    List<X509Certificate> ofPeers =
+        RenewedTrust.of(alsoTrusted, Optional.empty()).authorities();
+    return RenewedTrust.of(trusted, Optional.empty()).authorities().stream()
+        .anyMatch(client -> ofPeers.stream().anyMatch(peer -> isRelated(client, peer)));
+  }
+
+  /** A renewed authority keeps its key, and a client may send an intermediate one in its chain. */
+  private static boolean isRelated(X509Certificate client, X509Certificate peer) {
+    if (client.getPublicKey().equals(peer.getPublicKey())) {
+      return true;
+    }
+    try {
+      client.verify(peer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException otherIssuer) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns why the port refuses a caller with the port's own certificate; empty if it does not. Reads the files.
+   *
+   * @throws IllegalArgumentException if a file cannot be read or used
+   */
+  public Optional<String> refusalOfOwnCertificate() {
+    return new CallerTrust(this).refusalAsClient(RenewedIdentity.of(identity).chain());
+  }
+
+  /** Returns whether the port must use the JDK's TLS instead of BoringSSL, which negotiates neither Ed25519 nor P-521. Reads the files. */
   public boolean needsJdkProvider() {
     return SslContexts.needsJdk(Optional.of(identity.chain()), trusted, alsoTrusted);
   }

@@ -43,6 +43,30 @@ final class RenewedIdentity extends X509ExtendedKeyManager {
     this.renewed = new RenewedFiles(List.of(files.chain(), files.key()), nanos, this::read);
   }
 
+  /**
+   * Reads the files.
+   *
+   * @throws IllegalArgumentException if a file cannot be read or used
+   */
+  static RenewedIdentity of(TlsConfig.Identity files) {
+    try {
+      return new RenewedIdentity(files, System::nanoTime);
+    } catch (IOException unreadable) {
+      throw TlsConfig.unreadable(unreadable);
+    } catch (GeneralSecurityException | RuntimeException unusable) {
+      throw TlsConfig.unusable("certificate " + files.chain() + ", key " + files.key(), unusable);
+    }
+  }
+
+  X509Certificate[] chain() {
+    return loaded.get(0).chain().toArray(X509Certificate[]::new);
+  }
+
+  /** Returns whether this is the current certificate or the one before. */
+  boolean isOwn(X509Certificate certificate) {
+    return loaded.stream().anyMatch(each -> each.chain().get(0).equals(certificate));
+  }
+
   private void read() throws IOException, GeneralSecurityException {
     List<X509Certificate> chain = PemFiles.certificates(files.chain());
     PublicKey certified = chain.get(0).getPublicKey();

@@ -1,20 +1,24 @@
 package io.quorate.client.transport;
 
 import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.quorate.client.transport.CertificateChains.Purpose;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -22,10 +26,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * restart. Existing connections stay open. Server names are verified as usual. Owned by its credentials. Thread-safe.
  */
 final class RenewedTrust extends X509ExtendedTrustManager {
-  /** Type of a subject alternative name (RFC 5280). */
-  private static final int DNS_NAME = 2;
-
-  private final Path file;
+  private final Optional<Path> file;
   private final Optional<Path> alsoTrusted;
   private final AdvancedTlsX509TrustManager current =
       AdvancedTlsX509TrustManager.newBuilder().build();
@@ -33,24 +34,50 @@ final class RenewedTrust extends X509ExtendedTrustManager {
       .setVerification(AdvancedTlsX509TrustManager.Verification.CERTIFICATE_ONLY_VERIFICATION)
       .build();
   private final RenewedFiles renewed;
+  private volatile List<X509Certificate> trusted = List.of();
 
   /**
    * Reads the file.
    *
+   * @param file absent: the authorities of the JVM
    * @param alsoTrusted file whose authorities count, too, if the first file contains none of them
    * @param nanos monotonic clock
    */
-  RenewedTrust(Path file, Optional<Path> alsoTrusted, LongSupplier nanos)
+  RenewedTrust(Optional<Path> file, Optional<Path> alsoTrusted, LongSupplier nanos)
       throws IOException, GeneralSecurityException {
     this.file = file;
     this.alsoTrusted = alsoTrusted;
     this.renewed = new RenewedFiles(
-        Stream.concat(Stream.of(file), alsoTrusted.stream()).toList(), nanos, this::read);
+        Stream.concat(file.stream(), alsoTrusted.stream()).toList(), nanos, this::read);
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @throws IllegalArgumentException if a file cannot be read or used
+   */
+  static RenewedTrust of(Optional<Path> file, Optional<Path> alsoTrusted) {
+    try {
+      return new RenewedTrust(file, alsoTrusted, System::nanoTime);
+    } catch (IOException unreadable) {
+      throw TlsConfig.unreadable(unreadable);
+    } catch (GeneralSecurityException | RuntimeException unusable) {
+      throw TlsConfig.unusable(
+          file.map(path -> "authorities " + path).orElse("the JVM's authorities"), unusable);
+    }
+  }
+
+  private static List<X509Certificate> authoritiesOfJvm() throws GeneralSecurityException {
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init((KeyStore) null);
+    return List.of(((X509ExtendedTrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers());
   }
 
   private void read() throws IOException, GeneralSecurityException {
-    List<X509Certificate> authorities = new ArrayList<>(PemFiles.certificates(file));
-    if (alsoTrusted.isPresent()) {
+    List<X509Certificate> authorities =
+        new ArrayList<>(file.isPresent() ? PemFiles.certificates(file.get()) : authoritiesOfJvm());
+    if (file.isPresent() && alsoTrusted.isPresent()) {
       List<X509Certificate> others = PemFiles.certificates(alsoTrusted.get());
       if (Collections.disjoint(authorities, others)) {
         authorities.addAll(others);
@@ -58,13 +85,21 @@ final class RenewedTrust extends X509ExtendedTrustManager {
     }
     current.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
     withoutName.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
+    trusted = List.copyOf(authorities);
+  }
+
+  List<X509Certificate> authorities() {
+    return trusted;
+  }
+
+  private void verify(X509Certificate[] chain, Purpose purpose) throws CertificateException {
+    CertificateChains.verify(List.of(chain), trusted, purpose, Instant.now());
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    renewed.check();
-    current.checkClientTrusted(chain, authType, engine);
+    checkClientTrusted(chain, authType);
   }
 
   @Override
@@ -79,15 +114,12 @@ final class RenewedTrust extends X509ExtendedTrustManager {
     } else {
       current.checkServerTrusted(chain, authType, engine);
     }
+    verify(chain, Purpose.SERVER);
   }
 
   private static void requireName(X509Certificate certificate, String host)
       throws CertificateException {
-    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-    if (names == null
-        || names.stream()
-            .noneMatch(name -> name.get(0).equals(DNS_NAME)
-                && host.equalsIgnoreCase(name.get(1).toString()))) {
+    if (!CertificateHosts.of(certificate).names().contains(host.toLowerCase(Locale.ROOT))) {
       throw new CertificateException("No subject alternative DNS name matching " + host + " found");
     }
   }
@@ -95,8 +127,7 @@ final class RenewedTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    renewed.check();
-    current.checkClientTrusted(chain, authType, socket);
+    checkClientTrusted(chain, authType);
   }
 
   @Override
@@ -104,13 +135,14 @@ final class RenewedTrust extends X509ExtendedTrustManager {
       throws CertificateException {
     renewed.check();
     current.checkServerTrusted(chain, authType, socket);
+    verify(chain, Purpose.SERVER);
   }
 
-  /** Always fails, since the name cannot be verified without the connection. */
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    current.checkClientTrusted(chain, authType);
+    renewed.check();
+    verify(chain, Purpose.CLIENT);
   }
 
   /** Always fails, since the name cannot be verified without the connection. */

@@ -1,40 +1,41 @@
 package io.quorate.client.transport;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import io.quorate.auth.CertificateNames;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
+import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trust manager that refuses trusted certificates if they are revoked or have another common name than the policy
- * allows. It also checks resumed sessions, whose certificate may have been revoked since their first handshake. Owned
- * by its credentials. Thread-safe.
+ * Trust manager that refuses trusted certificates if they are revoked or have other names than the policy allows. Owned by its
+ * credentials. Thread-safe.
  */
-final class RestrictedTrust extends X509ExtendedTrustManager
-    implements ResumableX509ExtendedTrustManager {
+final class RestrictedTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authorities;
-  private final Set<String> allowedNames;
+  private final TlsPolicy policy;
   private final RenewedFiles renewed;
   private volatile List<X509CRL> revocations = List.of();
+  private volatile Set<BigInteger> revokedSerials = Set.of();
 
   private RestrictedTrust(
       X509ExtendedTrustManager authorities, TlsPolicy policy, LongSupplier nanos)
       throws IOException, GeneralSecurityException {
     this.authorities = authorities;
-    this.allowedNames = policy.allowedCommonNames();
-    List<Path> files = policy.revocationLists();
-    this.renewed = new RenewedFiles(files, nanos, () -> read(files));
+    this.policy = policy;
+    this.renewed = new RenewedFiles(policy.revocationFiles(), nanos, this::read);
   }
 
   /**
@@ -50,27 +51,40 @@ final class RestrictedTrust extends X509ExtendedTrustManager
     } catch (IOException unreadable) {
       throw TlsConfig.unreadable(unreadable);
     } catch (GeneralSecurityException unusable) {
-      throw TlsConfig.unusable("revocation lists " + policy.revocationLists(), unusable);
+      throw TlsConfig.unusable("revocation lists " + policy.revocationFiles(), unusable);
     }
   }
 
-  private void read(List<Path> files) throws IOException, GeneralSecurityException {
+  private void read() throws IOException, GeneralSecurityException {
+    List<X509CRL> byIssuer = lists(policy.revocationLists());
+    revokedSerials = lists(policy.revokedSerials()).stream()
+        .flatMap(list -> Stream.ofNullable(list.getRevokedCertificates()))
+        .flatMap(Set::stream)
+        .map(X509CRLEntry::getSerialNumber)
+        .collect(Collectors.toUnmodifiableSet());
+    revocations = byIssuer;
+  }
+
+  private static List<X509CRL> lists(List<Path> files)
+      throws IOException, GeneralSecurityException {
     List<X509CRL> lists = new ArrayList<>();
     for (Path file : files) {
       lists.addAll(PemFiles.revocationLists(file));
     }
-    revocations = List.copyOf(lists);
+    return List.copyOf(lists);
   }
 
   private void requireAllowed(X509Certificate[] chain) throws CertificateException {
     renewed.check();
     for (X509Certificate certificate : chain) {
-      if (revocations.stream().anyMatch(list -> list.isRevoked(certificate))) {
+      if (revokedSerials.contains(certificate.getSerialNumber())
+          || revocations.stream().anyMatch(list -> list.isRevoked(certificate))) {
         throw new CertificateException("certificate is revoked: subject="
             + certificate.getSubjectX500Principal() + " serial="
             + certificate.getSerialNumber().toString(16));
       }
     }
+    Set<String> allowedNames = policy.allowedCommonNames();
     if (!allowedNames.isEmpty()
         && CertificateNames.commonName(chain[0].getSubjectX500Principal())
             .filter(allowedNames::contains)
@@ -78,18 +92,11 @@ final class RestrictedTrust extends X509ExtendedTrustManager
       throw new CertificateException(
           "common name is not allowed: subject=" + chain[0].getSubjectX500Principal());
     }
-  }
-
-  @Override
-  public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine)
-      throws CertificateException {
-    requireAllowed(chain);
-  }
-
-  @Override
-  public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine)
-      throws CertificateException {
-    requireAllowed(chain);
+    if (!policy.allowedHosts().isEmpty()
+        && policy.allowedHosts().stream().noneMatch(CertificateHosts.of(chain[0])::matches)) {
+      throw new CertificateException(
+          "certificate is for no allowed host name: subject=" + chain[0].getSubjectX500Principal());
+    }
   }
 
   @Override

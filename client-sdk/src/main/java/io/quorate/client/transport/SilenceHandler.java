@@ -1,11 +1,12 @@
 package io.quorate.client.transport;
 
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.quorate.concurrent.TaskScheduler;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * reset, and the next call opens a new connection. Confined to the connection's event loop.
  */
 /*
- * gRPC's own client keep-alive does the same, but only after 10 s or more: KeepAliveManager raises every shorter time.
+ * gRPC's own keep-alive does the same, but only after 10 s or more: KeepAliveManager raises every shorter time.
  * The probe is an HTTP/2 PING like gRPC's, which every server acknowledges on its I/O thread. Every received byte
  * counts as a response, also a window update. So a large message on a slow network does not count as silence.
  */
@@ -23,13 +24,15 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceHandler.class);
 
   /**
-   * gRPC's client ignores the acknowledgement of a ping with this content. For any other ping that it did not send
+   * gRPC ignores the acknowledgement of a ping with this content. For any other ping that it did not send
    * itself it logs a warning.
    */
   private static final long PING_CONTENT = 1234;
 
   private final SilenceRule rule;
-  private final Endpoint endpoint;
+  private final String remote;
+  private final boolean accepted;
+  private final Runnable onOverdue;
   private final Runnable onSilence;
   private boolean received;
   private int silentTicks;
@@ -38,21 +41,55 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
   /**
    * Creates a handler for one connection. It must be the first of the pipeline.
    *
+   * @param onOverdue called when the response to a ping is late
    * @param onSilence called when the connection is closed because the other side does not respond
    */
-  SilenceHandler(SilenceRule rule, Endpoint endpoint, Runnable onSilence) {
+  SilenceHandler(SilenceRule rule, Endpoint endpoint, Runnable onOverdue, Runnable onSilence) {
+    this(rule, endpoint.toString(), /* accepted= */ false, onOverdue, onSilence);
+  }
+
+  private SilenceHandler(
+      SilenceRule rule, String remote, boolean accepted, Runnable onOverdue, Runnable onSilence) {
+    this.onOverdue = onOverdue;
     this.rule = rule;
-    this.endpoint = endpoint;
+    this.remote = remote;
+    this.accepted = accepted;
     this.onSilence = onSilence;
+  }
+
+  /** Adds a handler to a connection that a port has accepted. It acts only while the connection reads HTTP/2. */
+  static void addTo(Channel connection, SilenceRule rule) {
+    String remote = String.valueOf(connection.remoteAddress());
+    connection
+        .pipeline()
+        .addFirst(new SilenceHandler(rule, remote, /* accepted= */ true, () -> {}, () -> {}));
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    long tick = rule.tick().toMillis();
-    timer = context
-        .executor()
-        .scheduleWithFixedDelay(() -> tick(context), tick, tick, TimeUnit.MILLISECONDS);
+    start(context);
     context.fireChannelActive();
+  }
+
+  /** A connection may move to another event loop. */
+  @Override
+  public void channelRegistered(ChannelHandlerContext context) {
+    if (context.channel().isActive()) {
+      start(context);
+    }
+    context.fireChannelRegistered();
+  }
+
+  @Override
+  public void channelUnregistered(ChannelHandlerContext context) {
+    stop();
+    context.fireChannelUnregistered();
+  }
+
+  private void start(ChannelHandlerContext context) {
+    stop();
+    timer = TaskScheduler.every(
+        context.executor(), rule.tick(), "check for a silent connection", () -> tick(context));
   }
 
   @Override
@@ -84,13 +121,23 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
     if (timer == null) {
       return;
     }
-    silentTicks = received ? 0 : silentTicks + 1;
+    silentTicks = received || isExempt(context) ? 0 : silentTicks + 1;
     received = false;
+    if (rule.isOverdue(silentTicks)) {
+      onOverdue.run();
+    }
     switch (rule.at(silentTicks)) {
       case PROBE -> probe(context);
       case CLOSE -> close(context);
       case NOTHING -> {}
     }
+  }
+
+  /** HTTP/1.1 has no pings, and a port has its own timeouts for it and for handshakes. */
+  private boolean isExempt(ChannelHandlerContext context) {
+    return accepted
+        && (!context.channel().config().isAutoRead()
+            || context.pipeline().context(Http2ConnectionHandler.class) == null);
   }
 
   private static void probe(ChannelHandlerContext context) {
@@ -110,13 +157,15 @@ final class SilenceHandler extends ChannelInboundHandlerAdapter {
     long silence = rule.tick().toMillis() * silentTicks;
     LOG.warn(
         "connection closed, the other side does not respond: remote={} silent_ms={}",
-        endpoint,
+        remote,
         silence);
     onSilence.run();
-    // The exception passes the reason to the calls. The close alone would not.
-    context.fireExceptionCaught(Status.UNAVAILABLE
-        .withDescription("no response from " + endpoint + " for " + silence + " ms")
-        .asException());
+    if (!accepted) {
+      // The exception passes the reason to the calls. The close alone would not.
+      context.fireExceptionCaught(Status.UNAVAILABLE
+          .withDescription("no response from " + remote + " for " + silence + " ms")
+          .asException());
+    }
     var unused = context.close();
   }
 }

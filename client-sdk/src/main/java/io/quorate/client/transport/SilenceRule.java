@@ -41,6 +41,11 @@ record SilenceRule(Duration tick, int probeTicks, int closeTicks) {
     return (total + part - 1) / part;
   }
 
+  /** Returns whether this is the first tick at which the probe has no response. */
+  boolean isOverdue(int silentTicks) {
+    return silentTicks == probeTicks + 1;
+  }
+
   /**
    * Decides the action of one tick.
    *

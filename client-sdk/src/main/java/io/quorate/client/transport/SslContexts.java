@@ -10,38 +10,43 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
 import java.security.interfaces.EdECKey;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Configures Netty's TLS. It uses BoringSSL, or the JDK for Ed25519 keys, which BoringSSL does not negotiate. Stateless.
+ * Configures Netty's TLS. It uses BoringSSL, or the JDK for Ed25519 and P-521 keys, which BoringSSL does not negotiate. Stateless.
  * Blocks on disk I/O.
  */
 final class SslContexts {
-  /** System property that selects the JDK if only the other side has an Ed25519 key. */
+  /** System property that selects the JDK if only the other side has such a key. */
   static final String JDK_PROPERTY = "quorate.tls.jdk";
+
+  private static final int P521_BITS = 521;
 
   private SslContexts() {}
 
-  /** Returns whether the property is set, or the own certificate or one of the authorities has an Ed25519 key. */
+  /** Returns whether the property is set, or the own certificate or one of the authorities has such a key. */
   static boolean needsJdk(
       Optional<Path> chain, Optional<Path> trusted, Optional<Path> alsoTrusted) {
     return Boolean.getBoolean(JDK_PROPERTY)
         || Stream.of(chain, trusted, alsoTrusted)
             .flatMap(Optional::stream)
-            .anyMatch(SslContexts::hasEdwardsKey);
+            .anyMatch(SslContexts::hasKeyOfJdk);
   }
 
-  private static boolean hasEdwardsKey(Path file) {
+  private static boolean hasKeyOfJdk(Path file) {
     try {
       return PemFiles.certificates(file).stream()
-          .anyMatch(each -> each.getPublicKey() instanceof EdECKey);
+          .map(X509Certificate::getPublicKey)
+          .anyMatch(key -> key instanceof EdECKey
+              || (key instanceof ECKey curve
+                  && curve.getParams().getCurve().getField().getFieldSize() == P521_BITS));
     } catch (IOException | GeneralSecurityException e) {
       // The key manager or trust manager reports it.
       return false;
@@ -51,9 +56,9 @@ final class SslContexts {
   static SslContext forClient(TlsConfig tls, TlsPolicy policy) throws SSLException {
     SslContextBuilder builder = SslContextBuilder.forClient();
     tls.identity().ifPresent(own -> builder.keyManager(own.keyManager()));
-    trustManager(tls.trusted(), tls.alsoTrusted(), policy).ifPresent(builder::trustManager);
+    builder.trustManager(trustManager(tls.trusted(), tls.alsoTrusted(), policy));
     SslContext context = configure(builder, tls.needsJdkProvider(), policy).build();
-    if (!policy.revocationLists().isEmpty()) {
+    if (policy.restrictsCertificates()) {
       preventResumption(context.sessionContext());
     }
     return context;
@@ -68,10 +73,11 @@ final class SslContexts {
     }
   }
 
-  static SslContextBuilder forServer(ListenerTls tls) {
-    SslContextBuilder builder = SslContextBuilder.forServer(tls.identity().keyManager())
-        .clientAuth(tls.demanding() ? ClientAuth.REQUIRE : ClientAuth.NONE);
-    tls.trustManager().ifPresent(builder::trustManager);
+  static SslContextBuilder forServer(ListenerTls tls, RenewedIdentity identity, CallerTrust trust) {
+    ClientAuth optional = tls.peers().identified() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
+    SslContextBuilder builder = SslContextBuilder.forServer(identity)
+        .clientAuth(tls.demanding() ? ClientAuth.REQUIRE : optional)
+        .trustManager(trust);
     return configure(builder, tls.needsJdkProvider(), tls.policy());
   }
 
@@ -86,25 +92,16 @@ final class SslContexts {
     return configured.protocols(policy.protocols());
   }
 
-  /** Returns the trust manager for the other side's certificates; empty if the JVM's default is sufficient. */
-  static Optional<X509ExtendedTrustManager> trustManager(
+  /**
+   * Returns the trust manager for the other side's certificates.
+   *
+   * @param trusted absent: the JVM's authorities
+   */
+  static X509ExtendedTrustManager trustManager(
       Optional<Path> trusted, Optional<Path> alsoTrusted, TlsPolicy policy) {
-    Optional<X509ExtendedTrustManager> authorities =
-        trusted.map(file -> TlsConfig.trustManager(file, alsoTrusted));
+    X509ExtendedTrustManager authorities = RenewedTrust.of(trusted, alsoTrusted);
     return policy.restrictsCertificates()
-        ? Optional.of(RestrictedTrust.of(
-            authorities.orElseGet(SslContexts::trustOfJvm), policy, System::nanoTime))
+        ? RestrictedTrust.of(authorities, policy, System::nanoTime)
         : authorities;
-  }
-
-  private static X509ExtendedTrustManager trustOfJvm() {
-    try {
-      TrustManagerFactory factory =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init((KeyStore) null);
-      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-    } catch (GeneralSecurityException e) {
-      throw TlsConfig.unusable("the JVM's authorities", e);
-    }
   }
 }

@@ -8,7 +8,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.quorate.api.Api;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -42,13 +41,7 @@ public record TlsConfig(
      * @throws IllegalArgumentException if a file cannot be read or used
      */
     public X509ExtendedKeyManager keyManager() {
-      try {
-        return new RenewedIdentity(this, System::nanoTime);
-      } catch (IOException unreadable) {
-        throw unreadable(unreadable);
-      } catch (GeneralSecurityException | RuntimeException unusable) {
-        throw unusable("certificate " + chain + ", key " + key, unusable);
-      }
+      return RenewedIdentity.of(this);
     }
   }
 
@@ -58,17 +51,7 @@ public record TlsConfig(
    * @throws IllegalArgumentException if the file cannot be read or used
    */
   public static X509ExtendedTrustManager trustManager(Path authorities) {
-    return trustManager(authorities, Optional.empty());
-  }
-
-  static X509ExtendedTrustManager trustManager(Path authorities, Optional<Path> alsoTrusted) {
-    try {
-      return new RenewedTrust(authorities, alsoTrusted, System::nanoTime);
-    } catch (IOException unreadable) {
-      throw unreadable(unreadable);
-    } catch (GeneralSecurityException | RuntimeException unusable) {
-      throw unusable("authorities " + authorities, unusable);
-    }
+    return RenewedTrust.of(Optional.of(authorities), Optional.empty());
   }
 
   /**
@@ -90,7 +73,9 @@ public record TlsConfig(
     }
     // These credentials work with every transport of gRPC.
     TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
-    trusted.ifPresent(authorities -> builder.trustManager(trustManager(authorities, alsoTrusted)));
+    if (trusted.isPresent()) {
+      builder.trustManager(RenewedTrust.of(trusted, alsoTrusted));
+    }
     identity.ifPresent(own -> builder.keyManager(own.keyManager()));
     ChannelCredentials credentials = builder.build();
     try {

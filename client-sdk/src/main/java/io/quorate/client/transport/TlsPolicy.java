@@ -4,9 +4,9 @@ import io.quorate.api.Internal;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,10 @@ public final class TlsPolicy {
   private final List<String> protocols;
   private final List<String> cipherSuites;
   private final List<Path> revocationLists;
+  private final List<Path> revokedSerials;
   private final Set<String> allowedCommonNames;
+  private final Set<String> allowedHosts;
+  private final boolean checksAddress;
 
   private TlsPolicy(Builder builder) {
     boolean restricted = !builder.cipherSuites.isEmpty();
@@ -46,7 +49,10 @@ public final class TlsPolicy {
         tls12 && tls13 ? List.of(TLS_1_3, TLS_1_2) : List.of(tls12 ? TLS_1_2 : TLS_1_3);
     this.cipherSuites = ofTls12.isEmpty() ? List.of() : CipherSuites.withTls13(ofTls12);
     this.revocationLists = builder.revocationLists;
+    this.revokedSerials = builder.revokedSerials;
     this.allowedCommonNames = builder.allowedCommonNames;
+    this.allowedHosts = builder.allowedHosts;
+    this.checksAddress = builder.checksAddress;
   }
 
   /** Returns the policy that allows TLS 1.2 and 1.3, the default suites, and every trusted certificate. */
@@ -76,22 +82,45 @@ public final class TlsPolicy {
     return allowedCommonNames;
   }
 
+  List<Path> revokedSerials() {
+    return revokedSerials;
+  }
+
+  List<Path> revocationFiles() {
+    return Stream.concat(revokedSerials.stream(), revocationLists.stream()).toList();
+  }
+
+  Set<String> allowedHosts() {
+    return allowedHosts;
+  }
+
+  boolean checksAddress() {
+    return checksAddress;
+  }
+
   boolean restrictsCertificates() {
-    return !revocationLists.isEmpty() || !allowedCommonNames.isEmpty();
+    return !revocationFiles().isEmpty() || !allowedCommonNames.isEmpty() || !allowedHosts.isEmpty();
+  }
+
+  private List<Object> settings() {
+    return List.of(
+        protocols,
+        cipherSuites,
+        revocationLists,
+        revokedSerials,
+        allowedCommonNames,
+        allowedHosts,
+        checksAddress);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof TlsPolicy policy
-        && protocols.equals(policy.protocols)
-        && cipherSuites.equals(policy.cipherSuites)
-        && revocationLists.equals(policy.revocationLists)
-        && allowedCommonNames.equals(policy.allowedCommonNames);
+    return other instanceof TlsPolicy policy && settings().equals(policy.settings());
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(protocols, cipherSuites, revocationLists, allowedCommonNames);
+    return settings().hashCode();
   }
 
   /** Collects the settings. Not thread-safe. */
@@ -100,7 +129,10 @@ public final class TlsPolicy {
     private String max = TLS_1_3;
     private List<String> cipherSuites = List.of();
     private List<Path> revocationLists = List.of();
+    private List<Path> revokedSerials = List.of();
     private Set<String> allowedCommonNames = Set.of();
+    private Set<String> allowedHosts = Set.of();
+    private boolean checksAddress;
 
     private Builder() {}
 
@@ -125,6 +157,24 @@ public final class TlsPolicy {
     /** Sets files with certificate revocation lists, in PEM or DER. They are read again after each change. */
     public Builder revocationLists(Collection<Path> files) {
       revocationLists = List.copyOf(files);
+      return this;
+    }
+
+    /** Like {@link #revocationLists}, but a listed serial number is refused whatever its issuer is, as in etcd. */
+    public Builder revokedSerials(Collection<Path> files) {
+      revokedSerials = List.copyOf(files);
+      return this;
+    }
+
+    /** Sets the names and IP addresses for one of which the other side's certificate must be valid; empty: any. */
+    public Builder allowedHosts(Collection<String> hosts) {
+      allowedHosts = Set.copyOf(withoutBlanks(hosts));
+      return this;
+    }
+
+    /** Sets whether a caller must come from one of the hosts in its certificate, if that lists any. */
+    public Builder checksAddress(boolean checking) {
+      checksAddress = checking;
       return this;
     }
 

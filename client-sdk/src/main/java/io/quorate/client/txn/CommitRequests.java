@@ -38,6 +38,11 @@ public interface CommitRequests {
   /** Returns PD's newest revision, requested after this call. */
   CompletableFuture<Long> current(long deadlineNanos);
 
+  /** Returns the newest revision of any response so far, or 0. Sends no request. */
+  default long newestKnown() {
+    return 0;
+  }
+
   /** Returns whether the cluster is known to accept blind writes, updates, appends and times to live. */
   default boolean hasKeyOperations() {
     return false;

@@ -30,6 +30,11 @@ public interface LockRequests {
     return unsupported();
   }
 
+  /** Rolls a live transaction back at its primary. Fails if it is committed. Needs root. */
+  default CompletableFuture<Void> abort(TransactionId id, long deadlineNanos) {
+    return unsupported();
+  }
+
   /** Resolves all locks of a decided transaction in the region of a key. Returns their number. */
   default CompletableFuture<Integer> resolveInRegion(
       TransactionId id, PrimaryState state, Bytes key, long deadlineNanos) {

@@ -258,6 +258,17 @@ public final class LockResolver {
     });
   }
 
+  /** Like {@link #clear}, and first rolls a live transaction back. */
+  public CompletableFuture<Boolean> preempt(
+      TransactionId id, List<KeyRange> known, long deadlineNanos) {
+    // A transaction that has committed meanwhile refuses the rollback, and is resolved as
+    // committed.
+    return requests
+        .abort(id, deadlineNanos)
+        .handle((done, failure) -> id)
+        .thenCompose(same -> clear(same, known, /* old= */ false, deadlineNanos));
+  }
+
   /**
    * Returns the state of a transaction for a user who has met its locks. If it is decided, resolves all its locks in their region.
    *

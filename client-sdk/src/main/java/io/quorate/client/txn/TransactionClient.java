@@ -158,7 +158,11 @@ public final class TransactionClient {
   }
 
   private CompletableFuture<Long> startRevision(Attempt attempt, long deadlineNanos) {
-    return requests.current(deadlineNanos).whenComplete((start, failure) -> {
+    return endOnFailure(requests.current(deadlineNanos), attempt);
+  }
+
+  private CompletableFuture<Long> endOnFailure(CompletableFuture<Long> revision, Attempt attempt) {
+    return revision.whenComplete((start, failure) -> {
       if (failure != null) {
         retryBackoff.end(attempt);
       }
@@ -251,16 +255,66 @@ public final class TransactionClient {
           return refused.isPresent()
               ? CompletableFuture.failedFuture(refused.get())
               : admit(deadlineNanos)
-                  .thenCompose(first -> attempt(txn, first, deadlineNanos, memory));
+                  .thenCompose(first -> firstAttempt(txn, first, deadlineNanos, memory));
         });
+  }
+
+  /**
+   * Starts a conditional write at the newest known revision, without waiting for PD (docs/protocols/round-trips.md). PD's revision is
+   * requested meanwhile, so compares that fail take no longer than without this.
+   */
+  private CompletableFuture<TxnResult> firstAttempt(
+      Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
+    long known = requests.newestKnown();
+    if (known == 0 || limits.attempts() == 1 || !isConditionalWrite(txn)) {
+      return attempt(txn, attempt, deadlineNanos, memory);
+    }
+    CompletableFuture<Long> current = requests.current(deadlineNanos);
+    return AttemptPlan.speculate(txn, reads(known, /* yields= */ true, deadlineNanos, memory))
+        .thenCompose(plan -> {
+          if (plan.isEmpty()) {
+            return attemptAt(current, txn, attempt, deadlineNanos, memory);
+          }
+          Attempt started = attempt.at(known);
+          return execute(plan.get(), started)
+              .exceptionallyCompose(failure -> again(
+                  started,
+                  refusalAsConflict(failure),
+                  deadlineNanos,
+                  next -> attempt(txn, next, deadlineNanos, memory)));
+        });
+  }
+
+  /** Compares of whole ranges do not count: they are too expensive to read twice. */
+  private static boolean isConditionalWrite(Txn txn) {
+    return !txn.compares().isEmpty()
+        && txn.compares().stream().allMatch(compare -> compare.range().isSingle())
+        && txn.success().stream().anyMatch(TxnOp::writes);
+  }
+
+  /** A refusal may concern a branch that the current state would not choose. */
+  private static Throwable refusalAsConflict(Throwable failure) {
+    return Futures.cause(failure) instanceof RefusedException refused
+        ? new ConflictException(new Conflict(String.valueOf(refused.getMessage()), List.of()))
+        : failure;
   }
 
   private CompletableFuture<TxnResult> attempt(
       Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
-    return startRevision(attempt, deadlineNanos).thenCompose(start -> {
+    return attemptAt(requests.current(deadlineNanos), txn, attempt, deadlineNanos, memory);
+  }
+
+  private CompletableFuture<TxnResult> attemptAt(
+      CompletableFuture<Long> current,
+      Txn txn,
+      Attempt attempt,
+      long deadlineNanos,
+      AnswerMemory memory) {
+    return endOnFailure(current, attempt).thenCompose(start -> {
       Attempt started = attempt.at(start);
       boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
-      return branch(txn, started, reads(start, yields, deadlineNanos, memory))
+      return AttemptPlan.of(txn, reads(start, yields, deadlineNanos, memory))
+          .thenCompose(plan -> execute(plan, started))
           .exceptionallyCompose(failure -> again(
               started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, memory)));
     });
@@ -292,44 +346,20 @@ public final class TransactionClient {
                 next -> deleteAll(range, next, deadlineNanos))));
   }
 
-  private CompletableFuture<TxnResult> branch(Txn txn, Attempt attempt, StartReads reads) {
-    StartState state = new StartState();
-    TxnReads compared = TxnReads.ofCompares(txn);
-    return ConflictException.accessing(
-            reads.fetch(compared, state), () -> List.copyOf(compared.whole().keySet()))
-        .thenCompose(none -> {
-          TxnPath path = TxnPath.of(txn, state::meets);
-          TxnReads needed = TxnReads.ofPath(path);
-          return ConflictException.accessing(reads.fetch(needed, state), needed::readSet)
-              .thenCompose(direct -> {
-                Optional<RefusedException> refused = TxnRun.check(path, state);
-                if (refused.isPresent()) {
-                  return CompletableFuture.failedFuture(refused.get());
-                }
-                TxnRun.Ran ran =
-                    TxnRun.run(path, state, direct, reads.start(), Map.of(), requests::newId);
-                if (ran.writes().isEmpty()) {
-                  retryBackoff.end(attempt);
-                  return CompletableFuture.completedFuture(ran.result());
-                }
-                ReadSet read = new ReadSet(needed.readSet());
-                List<KeyWrite> writes = ran.writes().stream()
-                    .map(write -> write.evaluated() != null && !read.contains(write.key())
-                        ? write.asBlind()
-                        : write)
-                    .toList();
-                return committer
-                    .check(writes)
-                    .<CompletableFuture<TxnResult>>map(CompletableFuture::failedFuture)
-                    .orElseGet(() -> committer
-                        .commit(
-                            attempt, reads.start(), writes, needed.readSet(), reads.deadlineNanos())
-                        .thenCompose(revision -> readUpdated(attempt, reads, writes, revision)
-                            .thenApply(updated -> TxnRun.run(
-                                    path, state, direct, revision, updated, () -> Bytes.EMPTY)
-                                .result())));
-              });
-        });
+  private CompletableFuture<TxnResult> execute(AttemptPlan plan, Attempt attempt) {
+    StartReads reads = plan.reads();
+    if (plan.writes().isEmpty()) {
+      retryBackoff.end(attempt);
+      return CompletableFuture.completedFuture(plan.result(reads.start(), Map.of()));
+    }
+    Optional<RefusedException> tooMuch = committer.check(plan.writes());
+    if (tooMuch.isPresent()) {
+      return CompletableFuture.failedFuture(tooMuch.get());
+    }
+    return committer
+        .commit(attempt, reads.start(), plan.writes(), plan.readSet(), reads.deadlineNanos())
+        .thenCompose(revision -> readUpdated(attempt, reads, plan.writes(), revision)
+            .thenApply(updated -> plan.result(revision, updated)));
   }
 
   /** Reads the numbers that the blind updates of a committed transaction have written. */

@@ -1,16 +1,22 @@
 package io.quorate.client.typed;
 
+import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NumberOptions;
 import io.quorate.client.PutOptions;
 import io.quorate.client.call.CallResults;
+import io.quorate.client.kv.BaseClient;
 import io.quorate.client.txn.Committed;
+import io.quorate.client.txn.Transaction;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link TypedView} whose methods return futures. They complete, and functions run, on the client's callback threads. Thread-safe. */
 public final class AsyncTypedView<K, V> {
@@ -55,17 +61,35 @@ public final class AsyncTypedView<K, V> {
   }
 
   public CompletableFuture<Boolean> compareAndSet(K key, V expected, V value) {
-    return operations.compareAndSet(key, expected, value).start(client);
+    return Futures.publish(
+        operations
+            .compareBytesAndSet(key, expected, value)
+            .start(client)
+            .thenCompose(decided -> decided
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> transact(
+                    key,
+                    (tx, found) ->
+                        operations.compareAndSet(key, found, expected, value, tx::write)))),
+        Runnable::run,
+        Futures::cause);
   }
 
-  public CompletableFuture<V> update(K key, Function<Optional<V>, V> function) {
+  /** See {@link TypedView#update}: the result null deletes the key. */
+  public CompletableFuture<@Nullable V> update(K key, Function<Optional<V>, @Nullable V> function) {
+    return CallResults.map(
+        transact(
+            key, (tx, found) -> operations.update(key, found, function, tx::write, tx::delete)),
+        value -> value.orElse(null));
+  }
+
+  /** Runs a transaction that reads one key. */
+  private <T> CompletableFuture<T> transact(
+      K key, BiFunction<Transaction, Optional<KeyValue>, T> body) {
     Bytes stored = operations.layout().key(key);
     return CallResults.map(
-        client.<V>transact(transaction -> transaction
-            .get(stored)
-            .thenApplyAsync(
-                found -> operations.update(key, found, function, transaction::write),
-                client.base().callbackExecutor())),
+        client.<T>transact(tx -> tx.get(stored)
+            .thenApplyAsync(found -> body.apply(tx, found), BaseClient.callbacks(client))),
         Committed::value);
   }
 

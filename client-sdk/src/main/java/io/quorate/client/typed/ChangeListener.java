@@ -10,6 +10,9 @@ public interface ChangeListener<K, V> {
   /** A codec cannot decode the key or the value of this event. The watch continues. */
   void onUndecodable(WatchEvent event, RuntimeException cause);
 
-  /** The watch ended with an error, see {@link WatchListener#onEnd}. */
-  default void onEnd(Throwable cause) {}
+  /** The watch ended with an error. By default it is logged, see {@link WatchListener#onEnd}. */
+  default void onEnd(Throwable cause) {
+    WatchListener logging = update -> {};
+    logging.onEnd(cause);
+  }
 }

@@ -12,7 +12,7 @@ public interface Codec<T> {
   /**
    * Returns the stored form of a value.
    *
-   * @throws IllegalArgumentException if the value cannot be encoded without loss
+   * @throws IllegalArgumentException if the value cannot be encoded without loss, or not be decoded again
    */
   Bytes encode(T value);
 

@@ -6,23 +6,26 @@ import com.google.protobuf.Parser;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Codecs for common types. See also {@link JacksonCodec}. */
 public final class Codecs {
-  public static final Codec<Bytes> BYTES = Codec.of(bytes -> bytes, bytes -> bytes);
+  public static final Codec<Bytes> BYTES =
+      Codec.of(bytes -> Objects.requireNonNull(bytes, "null cannot be stored"), bytes -> bytes);
 
   /** UTF-8. Keys are ordered by code point. Refuses invalid text instead of replacing characters. */
   public static final Codec<String> STRING = Codec.of(Utf8::encode, Utf8::decode);
 
-  /** Decimal text, as {@code add}, {@code min} and {@code max} use it. For values: it does not keep the order. */
+  /** Decimal text, as {@code add}, {@code min} and {@code max} use it. As keys, 10 is before 9: use {@link #ORDERED_LONG}. */
   public static final Codec<Long> LONG = Codec.of(
       NumberChange::format,
       bytes -> NumberChange.parse(bytes)
           .orElseThrow(
               () -> new IllegalArgumentException("the bytes are no decimal number of 64 bits")));
 
-  /** Decimal text. For values: it does not keep the order. */
+  /** Decimal text. As keys, 10.0 is before 9.0: use {@link #TUPLE}. */
   public static final Codec<Double> DOUBLE =
       Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Double.valueOf(bytes.toUtf8()));
 
@@ -56,13 +59,21 @@ public final class Codecs {
 
   /** Returns the codec of a protobuf message, for example {@code protobuf(Order.parser())}. For values. */
   public static <M extends MessageLite> Codec<M> protobuf(Parser<M> parser) {
-    return Codec.of(message -> Bytes.wrap(message.toByteArray()), bytes -> {
+    Function<Bytes, M> decoder = bytes -> {
       try {
         return parser.parseFrom(bytes.toByteString());
       } catch (InvalidProtocolBufferException e) {
         throw new IllegalArgumentException(
             "the bytes are no such protobuf message: " + e.getMessage(), e);
       }
-    });
+    };
+    return Codec.of(
+        message -> {
+          Bytes bytes = Bytes.wrap(message.toByteArray());
+          // A message may lack required fields, or be nested deeper than the parser allows.
+          var unused = decoder.apply(bytes);
+          return bytes;
+        },
+        decoder);
   }
 }

@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import io.quorate.model.Bytes;
 import java.io.IOException;
 
-/** Stores values as JSON. The application must have Jackson 2 ({@code jackson-databind}). */
+/**
+ * Stores values as JSON. It reads what it has written, and refuses a value that would make later reads fail. The application must have
+ * Jackson 2 ({@code jackson-databind}).
+ */
 public final class JacksonCodec<T> implements Codec<T> {
   private final ObjectReader reader;
   private final ObjectWriter writer;
@@ -30,10 +33,12 @@ public final class JacksonCodec<T> implements Codec<T> {
   @Override
   public Bytes encode(T value) {
     try {
-      return Bytes.wrap(writer.writeValueAsBytes(value));
-    } catch (IOException e) {
+      Bytes json = Bytes.wrap(writer.writeValueAsBytes(value));
+      var unused = decode(json);
+      return json;
+    } catch (IOException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "the value cannot be written as JSON: " + e.getMessage(), e);
+          "the value cannot be written as JSON and read again: " + e.getMessage(), e);
     }
   }
 

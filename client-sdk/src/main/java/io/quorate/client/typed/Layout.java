@@ -6,13 +6,19 @@ import io.quorate.client.watch.WatchEvent;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
 
 /**
- * Converts the keys and values of a view. Pure.
+ * Converts the keys and values of a view. Thread-safe.
  *
  * @param all starts at the prefix and contains all keys of the view
  */
 record Layout<K, V>(KeyRange all, Codec<K> keys, Codec<V> values) {
+  private static final String TEXT_ORDER =
+      "Codecs.LONG and Codecs.DOUBLE order keys as text, with 10 before 9; use Codecs.ORDERED_LONG or Codecs.TUPLE for keys";
+  private static final AtomicBoolean WARNED = new AtomicBoolean();
+
   Bytes key(K key) {
     Bytes stored = all.start().concat(keys.encode(key));
     if (!all.contains(stored)) {
@@ -24,13 +30,38 @@ record Layout<K, V>(KeyRange all, Codec<K> keys, Codec<V> values) {
   KeyRange range(K from, K to) {
     Bytes start = key(from);
     Bytes end = key(to);
+    // Numbers of one length, such as timestamps, are in the order of their text.
+    if (hasDecimalKeys() && (start.length() != end.length() || ((Number) from).doubleValue() < 0)) {
+      throw new IllegalArgumentException(
+          "the range from " + from + " to " + to + " would be wrong: " + TEXT_ORDER);
+    }
+    warnOfTextOrder();
     // An empty end would mean "no end".
     return start.compareTo(end) < 0
         ? KeyRange.of(start, end)
         : new KeyRange(start.next(), start.next());
   }
 
+  /** Returns {@link #all} for a read in key order. */
+  KeyRange inOrder() {
+    warnOfTextOrder();
+    return all;
+  }
+
+  private boolean hasDecimalKeys() {
+    return keys.equals(Codecs.LONG) || keys.equals(Codecs.DOUBLE);
+  }
+
+  /** Warns once in a process, since programs create views for single requests. */
+  private void warnOfTextOrder() {
+    if (hasDecimalKeys() && !WARNED.getAndSet(true)) {
+      LoggerFactory.getLogger(TypedView.class)
+          .warn("prefix={} is not read in numerical order: {}", all.start(), TEXT_ORDER);
+    }
+  }
+
   KeyRange startingWith(K key) {
+    warnOfTextOrder();
     return new KeyPrefix(all.start()).add(keys.startingWith(key)).intersect(all);
   }
 
@@ -44,6 +75,16 @@ record Layout<K, V>(KeyRange all, Codec<K> keys, Codec<V> values) {
 
   V valueOf(KeyValue kv) {
     return decode(values, kv.value(), "the value of key ", kv.key());
+  }
+
+  /** Returns whether the stored bytes are a form of the value, although another writer may have chosen other bytes. */
+  boolean holds(KeyValue stored, V value) {
+    try {
+      V found = values.decode(stored.value());
+      return found.equals(value) || values.encode(found).equals(values.encode(value));
+    } catch (IllegalArgumentException noValueOfThisView) {
+      return false;
+    }
   }
 
   Change<K, V> change(WatchEvent event) {

@@ -28,7 +28,7 @@ public final class Scan<K> {
 
   /** Selects all keys of the view. */
   public static <K> Scan<K> all() {
-    return new Scan<>(Layout::all);
+    return new Scan<>(Layout::inOrder);
   }
 
   /** Selects the keys from one on and before another one. */

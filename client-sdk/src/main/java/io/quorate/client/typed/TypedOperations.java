@@ -8,6 +8,7 @@ import io.quorate.client.NumberResult;
 import io.quorate.client.Operation;
 import io.quorate.client.PutOptions;
 import io.quorate.client.PutResult;
+import io.quorate.client.RangeResult;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the operations that the blocking and the asynchronous form of a view share. Pure. */
 record TypedOperations<K, V>(Layout<K, V> layout) {
@@ -52,27 +54,53 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
   }
 
   TypedOperation<?, Boolean> putIfAbsent(K key, V value, PutOptions options) {
-    return writeIf(Compare.absent(layout.key(key)), write(key, value, options));
+    Txn txn = new Txn(
+        List.of(Compare.absent(layout.key(key))), List.of(write(key, value, options)), List.of());
+    return new TypedOperation<>(new TxnOp.Nested(txn), TxnResult::succeeded);
   }
 
-  TypedOperation<?, Boolean> compareAndSet(K key, V expected, V value) {
-    return writeIf(
-        Compare.value(layout.key(key), Compare.Relation.EQUAL, layout.values().encode(expected)),
-        write(key, value, PutOptions.DEFAULT.keepingDeadline()));
+  /** Replaces the value if its bytes are those that this view would write. The result is empty if it is equal but has other bytes. */
+  TypedOperation<?, Optional<Boolean>> compareBytesAndSet(K key, V expected, V value) {
+    Bytes stored = layout.key(key);
+    Txn txn = new Txn(
+        List.of(Compare.value(stored, Compare.Relation.EQUAL, layout.values().encode(expected))),
+        List.of(write(key, value, PutOptions.DEFAULT.keepingDeadline())),
+        List.of(TxnOp.get(stored)));
+    return new TypedOperation<>(
+        new TxnOp.Nested(txn),
+        (TxnResult result) -> result.results().get(0) instanceof RangeResult found
+                && found.kvs().stream().anyMatch(kv -> layout.holds(kv, expected))
+            ? Optional.empty()
+            : Optional.of(result.succeeded()));
+  }
+
+  /** Writes the value if the version that a transaction has read equals the expected one. */
+  boolean compareAndSet(
+      K key, Optional<KeyValue> stored, V expected, V value, Consumer<TxnOp> transaction) {
+    boolean equal = stored.filter(kv -> layout.holds(kv, expected)).isPresent();
+    if (equal) {
+      transaction.accept(write(key, value, PutOptions.DEFAULT.keepingDeadline()));
+    }
+    return equal;
   }
 
   /** Writes the result of the function for the version that a transaction has read, and returns it. */
-  V update(
+  Optional<V> update(
       K key,
       Optional<KeyValue> stored,
-      Function<Optional<V>, V> function,
-      Consumer<TxnOp> transaction) {
-    V value = function.apply(stored.map(layout::valueOf));
-    transaction.accept(write(key, value, PutOptions.DEFAULT.keepingDeadline()));
+      Function<Optional<V>, @Nullable V> function,
+      Consumer<TxnOp> write,
+      Consumer<Bytes> delete) {
+    Optional<V> value = Optional.ofNullable(function.apply(stored.map(layout::valueOf)));
+    value.ifPresentOrElse(
+        next -> write.accept(write(key, next, PutOptions.DEFAULT.keepingDeadline())),
+        () -> stored.map(KeyValue::key).ifPresent(delete));
     return value;
   }
 
   TypedOperation<?, Long> add(K key, long delta, NumberOptions options) {
+    // Fail before the write if the view could not read a number.
+    var unused = layout.valueOf(new KeyValue(layout.key(key), NumberChange.format(0), 0, 0, 0, 0));
     return new TypedOperation<>(
         new Operation.TimedUpdate(
             layout.key(key), new NumberChange(NumberChange.Kind.ADD, delta), options),
@@ -96,10 +124,5 @@ record TypedOperations<K, V>(Layout<K, V> layout) {
 
   private TxnOp.Put write(K key, V value, PutOptions options) {
     return new TxnOp.Put(layout.key(key), layout.values().encode(value), options);
-  }
-
-  private static TypedOperation<?, Boolean> writeIf(Compare condition, TxnOp.Put put) {
-    Txn txn = new Txn(List.of(condition), List.of(put), List.of());
-    return new TypedOperation<>(new TxnOp.Nested(txn), TxnResult::succeeded);
   }
 }

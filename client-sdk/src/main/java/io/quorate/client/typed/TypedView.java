@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -146,23 +147,30 @@ public final class TypedView<K, V> {
   }
 
   /**
-   * Replaces a value if its stored form equals that of the expected one, and returns whether it did. The key keeps its lease or
-   * deadline. Needs feature level 8.
+   * Replaces a value if it is the expected one, and returns whether it did. It is if {@code equals} says so, or if the codec gives both
+   * the same bytes. The key keeps its lease or deadline. Needs feature level 8.
    */
   public boolean compareAndSet(K key, V expected, V value) {
-    return operations.compareAndSet(key, expected, value).await(blocking);
+    return operations
+        .compareBytesAndSet(key, expected, value)
+        .await(blocking)
+        .orElseGet(() -> blocking
+            .transact(
+                tx -> operations.compareAndSet(key, tx.get(key(key)), expected, value, tx::write))
+            .value());
   }
 
   /**
-   * Replaces a value atomically by the result of a function, and returns that. The key keeps its lease or deadline.
+   * Replaces a value atomically by the result of a function, and returns that. The key keeps its lease or deadline. The result null
+   * deletes the key, as in {@link Map#compute}.
    *
    * @param function receives the current value; runs again if the key has changed meanwhile
    */
-  public V update(K key, Function<Optional<V>, V> function) {
+  public @Nullable V update(K key, Function<Optional<V>, @Nullable V> function) {
     return blocking
-        .transact(transaction ->
-            operations.update(key, transaction.get(key(key)), function, transaction::write))
-        .value();
+        .transact(tx -> operations.update(key, tx.get(key(key)), function, tx::write, tx::delete))
+        .value()
+        .orElse(null);
   }
 
   /** Adds to the number at a key like {@link KvClient#add}, and returns the sum. For values of {@link Codecs#LONG}. */
@@ -191,10 +199,14 @@ public final class TypedView<K, V> {
 
   /** Returns all entries in key order, at one revision. The stream reads them page by page. */
   public Stream<Entry<K, V>> all() {
-    return stream(layout.all());
+    return stream(layout.inOrder());
   }
 
-  /** Same as {@link #all}, from a key on and before another one. */
+  /**
+   * Same as {@link #all}, from a key on and before another one.
+   *
+   * @throws IllegalArgumentException if keys are decimal text, and the bounds are negative or differ in length
+   */
   public Stream<Entry<K, V>> range(K from, K to) {
     return stream(layout.range(from, to));
   }

@@ -6,7 +6,6 @@ import io.quorate.client.placement.PlacementClient;
 import io.quorate.client.retry.RetryPolicy;
 import io.quorate.client.route.RegionDirectory;
 import io.quorate.client.transport.ChannelFactory;
-import io.quorate.client.transport.Endpoint;
 import io.quorate.model.KeyRange;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
@@ -59,6 +58,7 @@ public final class WatchClient implements AutoCloseable {
   private final ScheduledExecutorService loop;
   private final Map<StoreId, WatchStream> streams = new HashMap<>();
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
+  private final EventDecoder decoder = new EventDecoder();
   private final Set<WatchSession> touched = new LinkedHashSet<>();
   private final WatchStarts<WatchSession> starts = new WatchStarts<>(this::onLoop);
 
@@ -196,6 +196,10 @@ public final class WatchClient implements AutoCloseable {
     return context.callbacks();
   }
 
+  EventDecoder decoder() {
+    return decoder;
+  }
+
   RegionDirectory directory() {
     return context.directory();
   }
@@ -266,7 +270,10 @@ public final class WatchClient implements AutoCloseable {
     WatchStream known = streams.get(store.id());
     if (known != null
         && known.store().incarnation() == store.incarnation()
-        && known.store().clientAddress().equals(store.clientAddress())) {
+        && context
+            .channels()
+            .addressOf(known.store())
+            .equals(context.channels().addressOf(store))) {
       return known;
     }
     Envelope envelope =
@@ -275,11 +282,8 @@ public final class WatchClient implements AutoCloseable {
             .setToIncarnation(store.incarnation())
             .setUser(context.user())
             .build();
-    WatchStream fresh = new WatchStream(
-        store,
-        context.channels().open(Endpoint.parse(store.clientAddress()), loop),
-        envelope,
-        () -> {});
+    WatchStream fresh =
+        new WatchStream(store, context.channels().openToStore(store, loop), envelope, () -> {});
     streams.put(store.id(), fresh);
     if (known != null) {
       known.close();

@@ -1,9 +1,7 @@
 package io.quorate.client.watch;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.client.ClientClosedException;
-import io.quorate.client.KeyValue;
 import io.quorate.client.RefusedException;
 import io.quorate.client.UnavailableException;
 import io.quorate.client.retry.Failure;
@@ -17,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * {@link WatchClient}. Confined to its loop, except for the methods of {@link Watch}.
  */
 final class WatchSession implements Watch {
-  /** Estimated bytes of an event in addition to its message. */
-  private static final int EVENT_OVERHEAD = 200;
-
   /** Size from which on revisions are divided with {@link WatchOptions#fragments}. */
   private static final long FRAGMENT_BYTES = 1 << 20;
 
@@ -199,7 +193,7 @@ final class WatchSession implements Watch {
       client.endTurn(this);
     }
     for (ByteString event : response.getEventsList()) {
-      WatchMerge.Entry entry = entry(event);
+      WatchMerge.Entry entry = client.decoder().decode(event);
       if (!regionWatch.isBeforeStart(entry.position())) {
         merge().event(regionWatch.part(), entry);
       }
@@ -218,21 +212,6 @@ final class WatchSession implements Watch {
   /** Returns the group of the region watches on each store; 0 if they need none because they do not wait for each other. */
   long group() {
     return options.immediate() || range.isSingle() ? 0 : number;
-  }
-
-  private static WatchMerge.Entry entry(ByteString bytes) {
-    try {
-      io.quorate.proto.WatchEvent message = io.quorate.proto.WatchEvent.parseFrom(bytes);
-      WatchEvent event = new WatchEvent(
-          message.getDelete() ? WatchEvent.Type.DELETE : WatchEvent.Type.PUT,
-          KeyValue.of(message.getKv()),
-          message.hasPrevious()
-              ? Optional.of(KeyValue.of(message.getPrevious()))
-              : Optional.empty());
-      return new WatchMerge.Entry(event, message.getSub(), bytes.size() + EVENT_OVERHEAD);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a store sent an event that cannot be decoded", e);
-    }
   }
 
   void refused(Refusal refusal) {
@@ -273,7 +252,7 @@ final class WatchSession implements Watch {
 
   private void reportProgress(long frontier) {
     progress.poll(frontier).ifPresent(revision -> {
-      delivery.add(new WatchUpdate(List.of(), revision), EVENT_OVERHEAD);
+      delivery.add(new WatchUpdate(List.of(), revision), EventDecoder.EVENT_OVERHEAD);
       lastUpdateNanos = System.nanoTime();
       // Events may have waited for this update.
       client.touch(this);

@@ -46,6 +46,7 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   private volatile boolean silentOracle;
   private volatile boolean silentHeartbeats;
   private volatile boolean pushes;
+  private final AtomicInteger responsesBeforeFounding = new AtomicInteger();
   private volatile @Nullable PlacementError lookupRefusal;
   private final AtomicLong idBound = new AtomicLong();
   private volatile List<Integer> memberPorts = List.of();
@@ -106,6 +107,11 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
         .build();
   }
 
+  /** Reports no cluster id in this many responses to Members, like a new leader that has not created its cluster yet. */
+  public void foundAfter(int responses) {
+    responsesBeforeFounding.set(responses);
+  }
+
   public void enablePush() {
     pushes = true;
   }
@@ -140,6 +146,9 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   public void members(MembersRequest request, StreamObserver<MembersResponse> observer) {
     MembersResponse.Builder response =
         MembersResponse.newBuilder().setEnvelope(envelope()).setTerm(term).setBootstrapped(true);
+    if (responsesBeforeFounding.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      response.getEnvelopeBuilder().clearClusterId();
+    }
     for (int member : memberPorts) {
       response.addMembers(PlacementMember.newBuilder()
           .setMemberId(member)
@@ -162,7 +171,12 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
       return;
     }
     LookupRegionsResponse.Builder response = LookupRegionsResponse.newBuilder().setError(error());
-    if (leads()) {
+    if (request.getEnvelope().getClusterId() == 0) {
+      response
+          .getErrorBuilder()
+          .setCode(PlacementError.Code.WRONG_CLUSTER)
+          .setMessage("the request has no cluster id");
+    } else if (leads()) {
       KeyRange range = switch (request.getByCase()) {
         case KEY -> KeyRange.single(Bytes.of(request.getKey()));
         case RANGE -> Wire.range(request.getRange());

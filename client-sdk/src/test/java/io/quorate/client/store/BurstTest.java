@@ -193,7 +193,7 @@ class BurstTest {
 
   @Test
   void retriesAreFreeAtFirstAndThenPaidByTimeOrSuccesses() {
-    RetryBudget budget = new RetryBudget(0);
+    RetryBudget budget = new RetryBudget();
     for (int i = 0; i <= 1_000; i++) {
       assertThat(budget.reserve(0, SECOND)).isZero();
     }

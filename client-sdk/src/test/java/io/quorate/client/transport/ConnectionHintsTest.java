@@ -20,6 +20,12 @@ class ConnectionHintsTest {
   }
 
   @Test
+  void aDefectOfTheChainIsNamed() {
+    Exception defect = new CertificateChains.DefectException("certificate 'CN=ca' has expired");
+    assertThat(explain(new IOException("handshake", defect), true)).contains("'CN=ca' has expired");
+  }
+
+  @Test
   void aRefusedConnectionHasNoHint() {
     assertThat(explain(new IOException("Connection refused"), false))
         .isEqualTo("UNAVAILABLE io exception");

@@ -89,21 +89,34 @@ public final class ConsoleApi implements ApiHandler {
                 client.namespaces().list().join().stream()
                     .map(NamespaceJson::of)
                     .toList())),
-        route("GET", "/keys", keys::browse),
-        route("GET", "/key", keys::get),
-        route("GET", "/key/history", keys::history),
-        route("POST", "/key/put", keys::put),
-        route("POST", "/key/delete", keys::delete),
-        route("POST", "/txn", keys::transact),
-        route("GET", "/watch", watches::next),
-        route("GET", "/leases", leases::list),
-        route("POST", "/leases/{lease}/revoke", leases::revoke),
-        route("GET", "/holders", leases::holders),
-        route("GET", "/locks", leases::locks));
+        inNamespace("GET", "/keys", keys::browse),
+        inNamespace("GET", "/key", keys::get),
+        inNamespace("GET", "/key/history", keys::history),
+        inNamespace("POST", "/key/put", keys::put),
+        inNamespace("POST", "/key/delete", keys::delete),
+        inNamespace("POST", "/txn", keys::transact),
+        inNamespace("GET", "/watch", watches::next),
+        inNamespace("GET", "/leases", leases::list),
+        inNamespace("POST", "/leases/{lease}/revoke", leases::revoke),
+        inNamespace("GET", "/holders", leases::holders),
+        inNamespace("GET", "/locks", leases::locks));
   }
 
   private static Route route(String method, String path, Endpoint endpoint) {
     return new Route(method, parts(path), /* open= */ false, endpoint);
+  }
+
+  /** A route that takes the parameter {@code namespace}. Its client is not kept, since the name may pass to another namespace. */
+  private static Route inNamespace(String method, String path, Endpoint endpoint) {
+    return route(method, path, (request, client) -> {
+      Optional<String> name = request.text("namespace");
+      if (name.isEmpty()) {
+        return endpoint.respond(request, client);
+      }
+      try (QuorateClient own = client.namespace(name.get())) {
+        return endpoint.respond(request, own);
+      }
+    });
   }
 
   private static Route open(String method, String path, Endpoint endpoint) {

@@ -1,23 +1,24 @@
 package io.quorate.console.api;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.placement.HealthQuery;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.console.cluster.ClusterHealth;
-import io.quorate.console.cluster.Problem;
 import io.quorate.console.http.ApiRequest;
 import io.quorate.console.json.OperatorJson;
 import io.quorate.console.json.RequestsJson;
 import io.quorate.console.json.StoreJson;
+import io.quorate.health.ClusterHealth;
+import io.quorate.health.Problem;
 import io.quorate.model.StoreId;
-import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.StoreStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** The cluster as a whole. Thread-safe. */
@@ -30,7 +31,7 @@ final class OverviewService {
     MembersResponse members = placement.members().join();
     boolean ready = members.getBootstrapped();
     CompletableFuture<List<StoreStatus>> stores = placement.listStores();
-    CompletableFuture<List<MemberDisk>> disks = placement.listMemberDisks();
+
     CompletableFuture<List<Located>> regions =
         ready ? placement.listAllRegions() : CompletableFuture.completedFuture(List.of());
     OracleState oracle = ready ? placement.oracle().current().join() : OracleState.NONE;
@@ -39,8 +40,7 @@ final class OverviewService {
     json.put("feature_level", members.getFeatureLevel());
     json.put("revision", oracle.revision());
     json.put("compacted", oracle.compacted());
-    json.put(
-        "health", health(ClusterHealth.of(members, disks.join(), stores.join(), regions.join())));
+    json.put("health", health(HealthQuery.request(placement, members, regions.join())));
     json.put("pds", pds(members));
     json.put(
         "stores",
@@ -66,6 +66,7 @@ final class OverviewService {
     json.put("read_keys_per_second", reads);
     json.put("written_keys_per_second", writes);
     json.put("uptime_ms", store.getStats().getUptimeMs());
+    json.put("round_trip_micros", new TreeMap<>(store.getStats().getRoundTripMicrosMap()));
     json.put("requests", RequestsJson.of(store.getStats().getRequests()));
     return json;
   }
@@ -87,6 +88,7 @@ final class OverviewService {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("state", health.state());
     json.put("summary", health.summary());
+    json.put("failures_survived", health.majorities().failuresSurvived());
     json.put(
         "problems", health.problems().stream().map(OverviewService::problem).toList());
     return json;

@@ -9,6 +9,8 @@ import io.quorate.console.access.Login;
 import io.quorate.console.access.SessionTokens;
 import io.quorate.console.http.ApiRequest;
 import io.quorate.model.Bytes;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.Selection;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.etcd.AuthRoleGetRequest;
 import io.quorate.proto.etcd.AuthStatusRequest;
@@ -52,9 +54,17 @@ final class SessionService {
     }
     if (enabled && login.isPresent()) {
       json.put("user", login.get().name());
-      addRights(json, auth, login.get().name());
+      addRights(json, auth, plainName(login.get().name(), client));
     }
     return json;
+  }
+
+  /** Returns the name of a user within its namespace. A user of {@code default} may have a slash in its name, too. */
+  private static String plainName(String login, QuorateClient client) {
+    boolean ofTenant = login.contains("/")
+        && client.namespaces().list().join().stream()
+            .noneMatch(own -> own.getInfo().getId() == NamespaceKeys.DEFAULT);
+    return ofTenant ? Selection.userOf(login) : login;
   }
 
   private static void addRights(Map<String, Object> json, AuthClient auth, String user) {

@@ -33,6 +33,7 @@ public final class PageFiles {
       "keys.js",
       "leases.js",
       "login.js",
+      "namespace.js",
       "namespaces.js",
       "overview.js",
       "region.js",

@@ -1,5 +1,6 @@
 package io.quorate.console.json;
 
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceStatus;
@@ -18,15 +19,24 @@ public final class NamespaceJson {
     json.put("id", info.getId());
     json.put(
         "state",
-        info.getOpening() || info.getRestoring()
-            ? "restoring"
-            : info.getNoSpace() ? "no_space" : "ok");
+        info.getSettings().getSuspended()
+            ? "suspended"
+            : info.getOpening() || info.getRestoring()
+                ? "restoring"
+                : info.getNoSpace() ? "no_space" : "ok");
     json.put("port", info.getSettings().getPort());
     if (status.getMeasured()) {
       json.put("bytes", status.getLiveBytes());
+      json.put("history_bytes", status.getHistoryBytes());
       json.put("keys", status.getKeys());
     }
     json.put("quota_bytes", NamespaceTable.quota(info));
+    json.put("storage_quota_bytes", info.getSettings().getStorageQuotaBytes());
+    json.put("auth_bytes", status.getAuthBytes());
+    json.put(
+        "auth_quota_bytes",
+        info.getId() == NamespaceKeys.DEFAULT ? 0 : NamespaceTable.authQuota(info));
+    json.put("barriers", status.getBarriers());
     json.put("regions", status.getRegions());
     json.put("requests_per_second", Math.round(status.getRequestsPerSecond()));
     json.put("rate_limit", info.getSettings().getRate());

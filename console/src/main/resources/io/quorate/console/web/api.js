@@ -1,6 +1,11 @@
 // Calls the JSON API. The session token travels in a header, never in a cookie or an address.
 
+import { chosen } from './namespace.js';
+
 const SESSION = 'quorate.session';
+
+/** The requests that concern the data of one namespace. */
+const IN_NAMESPACE = /^\/(keys?|txn|watch|leases|holders|locks)(\/|$)/;
 
 export class ApiError extends Error {
   constructor(status, code, message) {
@@ -19,7 +24,8 @@ export function remember(token) {
 }
 
 async function call(method, path, parameters, body, signal) {
-  const query = new URLSearchParams(Object.entries(parameters ?? {}).filter(([, value]) => value !== undefined));
+  const all = { namespace: IN_NAMESPACE.test(path) ? chosen() : undefined, ...parameters };
+  const query = new URLSearchParams(Object.entries(all).filter(([, value]) => value !== undefined));
   const headers = {};
   const token = sessionStorage.getItem(SESSION);
   if (token) headers.Authorization = `Bearer ${token}`;

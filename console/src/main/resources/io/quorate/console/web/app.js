@@ -4,6 +4,7 @@ import { get, poll, remember, session } from './api.js';
 import { el, fill } from './dom.js';
 import { ask } from './dialog.js';
 import { login } from './login.js';
+import { choose, chosen, learn } from './namespace.js';
 import * as overview from './overview.js';
 import * as heat from './heat.js';
 import * as regions from './regions.js';
@@ -17,8 +18,8 @@ const PAGES = [
   { path: 'overview', title: 'Overview', page: overview },
   { path: 'heat', title: 'Heat map', page: heat },
   { path: 'regions', title: 'Regions', page: regions },
-  { path: 'keys', title: 'Keys', page: keys },
-  { path: 'leases', title: 'Leases and locks', page: leases },
+  { path: 'keys', title: 'Keys', page: keys, inNamespace: true },
+  { path: 'leases', title: 'Leases and locks', page: leases, inNamespace: true },
   { path: 'namespaces', title: 'Namespaces', page: namespaces },
 ];
 const DETAILS = new Map([['regions', region], ['stores', store]]);
@@ -29,10 +30,12 @@ const nav = el('nav', { 'aria-label': 'Pages' });
 const trouble = el('span.trouble', { role: 'status' });
 const health = el('a.health', { href: '#/overview' });
 const user = el('span.user');
+const namespace = el('select', { 'aria-label': 'Namespace', onchange: switchNamespace });
 const main = el('main');
 const theme = el('button.quiet', { type: 'button', title: 'Theme: as the system, light or dark', onclick: nextTheme });
 let open;
 let identity = {};
+let visible = [];
 
 function applyTheme(name) {
   document.documentElement.style.colorScheme = name;
@@ -53,6 +56,32 @@ function route() {
   return { name: name || 'overview', id, parameters: new URLSearchParams(query) };
 }
 
+function drawSwitch() {
+  const selected = chosen() ?? 'default';
+  // A namespace that was dropped stays selected, so that no edit meant for it goes to another one.
+  const names = new Set([...visible, selected]);
+  const offered = PAGES.find(page => page.path === route().name)?.inNamespace && visible.includes('default') && names.size > 1;
+  if (!offered) namespace.remove();
+  else if (!namespace.isConnected) health.before(namespace);
+  fill(namespace, [...names].map(name => el('option', {}, name)));
+  namespace.value = selected;
+}
+
+function switchNamespace() {
+  choose(namespace.value);
+  open?.close();
+  open = undefined;
+  history.replaceState(null, '', `#/${route().name}`);
+  show();
+}
+
+async function readNamespaces(signal) {
+  const all = (await get('/namespaces', {}, signal)).namespaces;
+  learn(all);
+  visible = all.map(({ name }) => name);
+  drawSwitch();
+}
+
 function show() {
   const at = route();
   const found = PAGES.find(page => page.path === at.name) ?? PAGES[0];
@@ -60,6 +89,7 @@ function show() {
     href: `#/${path}`, 'aria-current': path === found.path && 'page', title: `${title} (${i + 1})`,
   }, title)));
   document.title = `${found.title} · Quorate`;
+  drawSwitch();
   if (open?.stay?.(at)) return;
   open?.close();
   main.className = found.path;
@@ -68,13 +98,16 @@ function show() {
   open = page.open(main, at, { identity, drawHealth, failed, recovered });
 }
 
-/** Shows a failure without taking away what was read before. */
+/** Shows a failure. What was read before stays, and is marked as old. */
 function failed(failure) {
-  if (failure.code !== 'login_required') trouble.textContent = failure.message;
+  if (failure.code === 'login_required') return;
+  trouble.textContent = `${failure.message} · not current`;
+  document.body.classList.add('stale');
 }
 
 function recovered() {
   trouble.textContent = '';
+  document.body.classList.remove('stale');
 }
 
 function drawHealth({ health: { state, summary } }) {
@@ -92,6 +125,8 @@ async function start(message) {
   open = undefined;
   watching?.close();
   fill(user);
+  namespace.remove();
+  visible = [];
   try {
     identity = await get('/session');
   } catch (failure) {
@@ -101,6 +136,7 @@ async function start(message) {
     return;
   }
   if (identity.login_required) {
+    choose();
     nav.replaceChildren();
     main.className = '';
     login(main, identity.message ?? message, () => start());
@@ -110,7 +146,10 @@ async function start(message) {
     fill(user, identity.user, el('button.quiet', { type: 'button', onclick: () => { remember(); start(); } }, 'Log out'));
   }
   watching = poll(async signal => {
-    if (route().name !== 'overview') drawHealth(await get('/overview', {}, signal)); // That page reads it itself.
+    await Promise.all([
+      readNamespaces(signal),
+      route().name !== 'overview' && get('/overview', {}, signal).then(drawHealth), // That page reads it itself.
+    ]);
   }, 15000, failed);
   show();
 }
@@ -135,7 +174,7 @@ document.addEventListener('keydown', event => {
     }
   }
   if (event.key === '?') ask({ title: 'Keyboard', action: 'Close', run: () => true, text: el('dl.facts', {},
-    [['1 to 5', 'open a page'], ['/', 'search'], ['Arrows, Enter', 'move in a table or tree, open'],
+    [['1 to 6', 'open a page'], ['/', 'search'], ['Arrows, Enter', 'move in a table or tree, open'],
       ['Esc', 'close a dialog, reset the zoom'], ['?', 'this list']].map(([keys, what]) => [el('dt', {}, keys), el('dd', {}, what)])) });
 });
 addEventListener('hashchange', () => { if (!identity.login_required) show(); });

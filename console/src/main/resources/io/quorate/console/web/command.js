@@ -1,5 +1,7 @@
 // The command line that does the same as a button.
 
+import { chosen } from './namespace.js';
+
 /** Quotes a word for a POSIX shell where it needs it. */
 export function quote(word) {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
@@ -10,7 +12,8 @@ export function command(...words) {
   const all = words.flat().filter(word => word !== undefined && word !== null && word !== '');
   const hex = all.some(word => word.hex !== undefined);
   const texts = all.map(word => typeof word === 'object' ? quote(hex ? toHex(word) : word.text) : quote(String(word)));
-  return ['quorate', ...texts, ...(hex ? ['--hex'] : [])].join(' ');
+  const namespace = chosen() && all[0] !== 'region' ? ['--namespace', chosen()] : [];
+  return ['quorate', ...texts, ...(hex ? ['--hex'] : []), ...namespace].join(' ');
 }
 
 export function toHex(bytes) {

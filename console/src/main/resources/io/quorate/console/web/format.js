@@ -1,6 +1,7 @@
 // Numbers, times and keys as people read them.
 
 import { el } from './dom.js';
+import { locate } from './namespace.js';
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
@@ -44,6 +45,9 @@ export function clock(millis, seconds) {
   return new Date(millis).toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit', second: seconds ? '2-digit' : undefined });
 }
 
+/** The time ranges of charts. The placement driver keeps a day. */
+export const SPANS = { 'Last hour': 3600_000, 'Last 6 hours': 6 * 3600_000, 'Last day': 24 * 3600_000 };
+
 const SHORTEST = 5 * 60_000;
 
 /** Where a time axis starts: with the first record, so that a young history does not hide in a corner. */
@@ -69,6 +73,21 @@ export function key(bytes, absent = '') {
 /** The keys of a region. */
 export function range(start, end) {
   return el('span.range', {}, key(start, '−∞'), el('span.dim', {}, ' … '), key(end, '+∞'));
+}
+
+/** A boundary of a region as one line of text, with the name of its namespace. */
+export function boundary(stored) {
+  const { namespace, key: own } = locate(stored);
+  return namespace ? `${namespace}: ${plain(own)}` : plain(own);
+}
+
+/** The stored keys of one region or of neighbours, with the names of their namespaces. */
+export function storedRange(start, end, regions = 1) {
+  const [from, to] = [locate(start), locate(end)];
+  const name = ({ namespace }) => namespace && el('span.namespace', {}, `${namespace}: `);
+  // A single region ends with its namespace if the next one begins there.
+  const crosses = regions > 1 && to.namespace !== from.namespace;
+  return el('span.range', {}, name(from), key(from.key, '−∞'), el('span.dim', {}, ' … '), crosses && name(to), key(to.key, crosses && to.namespace ? '−∞' : '+∞'));
 }
 
 const STATES = {

@@ -2,7 +2,7 @@
 
 import { bytes, field, get, poll } from './api.js';
 import { el, fill } from './dom.js';
-import { amount, axisStart, clock, range, size } from './format.js';
+import { SPANS, amount, axisStart, boundary, clock, size, storedRange } from './format.js';
 import { HeatMap } from './heatmap.js';
 import { table } from './table.js';
 
@@ -12,7 +12,6 @@ const METRICS = {
   read_bytes: { title: 'Bytes read', write: value => `${size(value)}/s` },
   written_bytes: { title: 'Bytes written', write: value => `${size(value)}/s` },
 };
-const SPANS = { 'Last hour': 3600_000, 'Last 6 hours': 6 * 3600_000, 'Last day': 24 * 3600_000 };
 const BUSIEST = 8;
 
 /** Which region it is and who leads it. */
@@ -39,7 +38,7 @@ export function open(main, at, { failed, recovered }) {
       const row = data.rows[cell.row];
       const { from, to, loads } = data.columns[cell.column];
       fill(tip, el('strong', {}, METRICS[metric].write(loads[cell.row]), row.regions > 1 && ' in each region'),
-        el('div', {}, range(row.start, row.end)),
+        el('div', {}, storedRange(row.start, row.end, row.regions)),
         el('div', {}, owner(row)), el('div.dim', {}, `${clock(from, true)} to ${clock(to, true)}`));
       tip.style.left = `${Math.min(event.clientX + 14, innerWidth - tip.offsetWidth - 8)}px`;
       tip.style.top = `${Math.min(event.clientY + 14, innerHeight - tip.offsetHeight - 8)}px`;
@@ -49,7 +48,7 @@ export function open(main, at, { failed, recovered }) {
     },
     open({ row }) {
       const { region, start } = data.rows[row];
-      location.hash = region === undefined ? `#/regions?${new URLSearchParams({ search: start?.text ?? '' })}` : `#/regions/${region}`;
+      location.hash = region === undefined ? `#/regions?${new URLSearchParams({ search: boundary(start) })}` : `#/regions/${region}`;
     },
   });
 
@@ -107,7 +106,7 @@ export function open(main, at, { failed, recovered }) {
     const rows = data.rows.map((row, i) => ({ ...row, load: last[i] })).filter(({ load }) => load > 0)
       .sort((a, b) => b.load - a.load).slice(0, BUSIEST);
     fill(busiest, table([
-      { title: 'Keys', cell: row => range(row.start, row.end) },
+      { title: 'Keys', cell: row => storedRange(row.start, row.end, row.regions) },
       { title: METRICS[metric].title, align: 'right', cell: row => write(row.load) },
       { title: 'Region', cell: row => row.region === undefined ? owner(row) : el('a', { href: `#/regions/${row.region}` }, owner(row)) },
     ], rows, data.columns.length ? 'Nothing is read or written now.' : 'The first values appear half a minute after the placement driver has started to lead.'));

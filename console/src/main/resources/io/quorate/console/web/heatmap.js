@@ -1,7 +1,7 @@
 // Draws load by key and time on a canvas, and finds the cell under the pointer.
 
 import { color, el } from './dom.js';
-import { clock, plain } from './format.js';
+import { clock, boundary } from './format.js';
 
 const LEFT = 190;
 const BOTTOM = 20;
@@ -101,7 +101,7 @@ export class HeatMap {
     const each = Math.max(1, Math.ceil((LABEL + 7) * rows.length / this.height));
     const letters = Math.floor((LEFT - 12) / context.measureText('m').width);
     for (let i = 0; i < rows.length; i += each) {
-      const text = plain(rows[i].start) || 'first key';
+      const text = boundary(rows[i].start) || 'first key';
       // The end of a key tells neighbours apart better than its start.
       context.fillText(text.length > letters ? `…${text.slice(1 - letters)}` : text, 0, i * this.height / rows.length);
     }

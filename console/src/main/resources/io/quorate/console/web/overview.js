@@ -4,7 +4,7 @@ import { get, poll } from './api.js';
 import { LineChart } from './chart.js';
 import { commandLine } from './dialog.js';
 import { el, fill } from './dom.js';
-import { amount, axisStart, count, duration, size, state } from './format.js';
+import { SPANS, amount, axisStart, count, duration, size, state } from './format.js';
 import { operations, slowRequests, storeLink } from './requests.js';
 import { table } from './table.js';
 
@@ -15,7 +15,9 @@ const CHARTS = [
   { title: 'Bytes written', of: total => total.written_bytes, show: value => `${size(value)}/s` },
   { title: 'Commit latency', of: total => total.commit_millis, show: value => duration(value) },
 ];
-const HOUR = 3600_000;
+
+/** The placement driver records the load every 30 seconds. */
+const CURRENT_MILLIS = 75_000;
 
 function problems(all) {
   return all.map(({ severity, message, command }) => el(`li.${severity}`, {}, el('span', {}, message), commandLine(command)));
@@ -78,12 +80,13 @@ export function open(main, at, { drawHealth, failed, recovered }) {
   const facts = el('p.dim');
   const warnings = el('ul.problems');
   const charts = CHARTS.map(chart => new LineChart(chart));
-  const strip = el('section.strip', { 'aria-label': 'Traffic in the last hour' }, charts.map(chart => chart.element));
+  const strip = el('section.strip', { 'aria-label': 'Traffic' }, charts.map(chart => chart.element));
+  const span = el('select', { 'aria-label': 'Time', onchange: () => traffic.now() }, Object.keys(SPANS).map(name => el('option', {}, name)));
   const stores = el('div.wide');
   const requests = el('div.wide.requests');
   const slow = el('div.wide');
   const moves = el('div.wide');
-  main.append(summary, facts, warnings, strip,
+  main.append(summary, facts, warnings, el('div.bar.traffic', {}, el('h2', {}, 'Traffic'), span), strip,
     el('section', {}, el('h2', {}, 'Stores'), stores),
     el('section', {}, el('h2', {}, 'Requests in the last minute', el('span.dim', {}, ' · percentiles of the slowest store')), requests),
     el('section', {}, el('h2', {}, 'Slow requests'), slow),
@@ -105,12 +108,20 @@ export function open(main, at, { drawHealth, failed, recovered }) {
     await operators(moves, { ended: 15 }, signal);
     recovered();
   }, 3000, failed);
-  const traffic = poll(async signal => {
-    const { columns } = await get('/load', { rows: 0, age_ms: HOUR }, signal);
+  let loads = [];
+
+  function drawTraffic() {
     const now = Date.now();
-    const from = axisStart(columns[0] && now - columns[0].age_ms, now - HOUR, now);
-    charts.forEach(chart => chart.show(columns.map(column => [now - column.age_ms, chart.of(column.total)]), from, now));
-  }, 10000, () => {}); // The other readings report what is wrong; an older placement driver has no history.
+    const from = axisStart(loads[0]?.time, now - SPANS[span.value], now);
+    const shown = loads.filter(({ time }) => time >= from);
+    charts.forEach(chart => chart.show(shown.map(({ time, total }) => [time, chart.of(total)]), from, now, now - CURRENT_MILLIS));
+  }
+
+  const traffic = poll(async signal => {
+    const { columns } = await get('/load', { rows: 0, age_ms: SPANS[span.value] }, signal);
+    loads = columns.map(({ age_ms: age, total }) => ({ time: Date.now() - age, total }));
+    drawTraffic();
+  }, 10000, drawTraffic); // The other readings report what is wrong; an older placement driver has no history.
   return {
     redraw: () => charts.forEach(chart => chart.draw()),
     close() {

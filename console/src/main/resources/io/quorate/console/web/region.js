@@ -4,7 +4,8 @@ import { bytes, get, poll, post } from './api.js';
 import { command } from './command.js';
 import { ask, notice } from './dialog.js';
 import { el, fill } from './dom.js';
-import { count, range, size, state } from './format.js';
+import { count, storedRange, size, state } from './format.js';
+import { choose, locate } from './namespace.js';
 import { locks } from './leases.js';
 import { OPERATORS } from './overview.js';
 import { table } from './table.js';
@@ -109,8 +110,9 @@ export function open(main, at, { failed, recovered }) {
     ({ stores } = await get('/stores', {}, signal));
     const led = region.available;
     fill(status, state(led ? (region.read_only ? 'read_only' : 'ok') : 'leaderless'));
-    fill(keys, range(bytes(region, 'start'), bytes(region, 'end')),
-      el('a', { href: `#/keys?${new URLSearchParams({ from: region.start ?? '' })}` }, 'Show keys'));
+    const { namespace, exists = true, key: first } = locate(bytes(region, 'start'));
+    fill(keys, storedRange(bytes(region, 'start'), bytes(region, 'end')),
+      exists && el('a', { href: `#/keys?${new URLSearchParams({ from: first?.text ?? '' })}`, onclick: () => choose(namespace) }, 'Show keys'));
     fill(copies, replicas(region));
     fill(details, facts(region));
     const root = region.operators !== undefined;
@@ -118,7 +120,7 @@ export function open(main, at, { failed, recovered }) {
     fill(moves, root && table(OPERATORS, region.operators, 'None since the placement driver started to lead.'));
     actions.forEach(button => { button.disabled = !root; });
     recovered();
-    if (led) await locks(held, { region: id }, signal);
+    if (led && exists) await locks(held, { region: id, namespace }, signal);
   }, 3000, failure => {
     if (failure.status === 400) fill(keys, `${failure.message}.`);
     actions.forEach(button => { button.disabled = true; });

@@ -2,13 +2,14 @@
 
 import { bytes, get, poll } from './api.js';
 import { el } from './dom.js';
-import { amount, count, plain, range, size, state } from './format.js';
+import { amount, boundary, count, plain, size, state, storedRange } from './format.js';
+import { locate } from './namespace.js';
 import { LongTable } from './table.js';
 
 const SEVERITY = ['leaderless', 'read_only', 'replica_down', 'replica_behind', 'ok'];
 
 const COLUMNS = [
-  { title: 'Range', width: 'minmax(16rem, 1fr)', by: row => row.order, cell: row => range(bytes(row, 'start'), bytes(row, 'end')) },
+  { title: 'Range', width: 'minmax(16rem, 1fr)', by: row => row.order, cell: row => storedRange(bytes(row, 'start'), bytes(row, 'end')) },
   { title: 'Region', width: '5rem', align: 'right', by: row => row.region, cell: row => String(row.region) },
   { title: 'State', width: '7.5rem', by: row => SEVERITY.indexOf(row.state), cell: row => state(row.state) },
   { title: 'Leader', width: '4.5rem', align: 'right', by: row => row.leader_store ?? 0, cell: row => row.leader_store ? `s${row.leader_store}` : '–' },
@@ -21,7 +22,7 @@ const COLUMNS = [
 
 /** Both ends of a region's range. Made only when it is searched for. */
 function text(row) {
-  row.text ??= `${plain(bytes(row, 'start'))}\n${plain(bytes(row, 'end'))}`.toLowerCase();
+  row.text ??= `${boundary(bytes(row, 'start'))}\n${plain(locate(bytes(row, 'end')).key)}`.toLowerCase();
   return row.text;
 }
 
@@ -37,7 +38,7 @@ export function open(main, at, { failed, recovered }) {
   });
   const found = el('span.dim');
   const search = el('input', {
-    type: 'search', title: 'A number, a part of a key, s2 for leaders on store 2, or a state', placeholder: 'Number, key, store or state', 'aria-label': 'Search regions', spellcheck: 'false',
+    type: 'search', title: 'A number, a namespace, a part of a key, s2 for leaders on store 2, or a state', placeholder: 'Number, key, store or state', 'aria-label': 'Search regions', spellcheck: 'false',
     oninput: () => filter(),
   });
   search.value = at.parameters.get('search') ?? '';

@@ -2,6 +2,7 @@
 
 import { el } from './dom.js';
 import { amount, count, duration, size } from './format.js';
+import { nameOf } from './namespace.js';
 import { table } from './table.js';
 
 export const storeLink = id => el('a', { href: `#/stores/${id}` }, String(id));
@@ -27,7 +28,7 @@ const SLOW = [
 ];
 
 const TENANTS = [
-  { title: 'User or client', cell: row => row.name },
+  { title: 'User or client', cell: row => row.name.replace(/^namespace (\d+)$/, (all, id) => `namespace ${nameOf(Number(id))}`) },
   { title: 'API', cell: row => row.api },
   { title: 'Load', align: 'right', cell: row => `${size(row.bytes_per_second)}/s` },
   { title: 'Waiting', align: 'right', cell: row => count(row.waiting) },

@@ -6,6 +6,10 @@ import { count, duration, size } from './format.js';
 import { labels, storeState } from './overview.js';
 import { busiestClients, operations, slowRequests } from './requests.js';
 
+function roundTrips(store) {
+  return Object.entries(store.round_trip_micros ?? {}).map(([to, micros]) => `${(micros / 1000).toFixed(1)} ms to store ${to}`).join(', ');
+}
+
 function facts(store) {
   return [
     ['State', storeState(store)],
@@ -14,6 +18,7 @@ function facts(store) {
     ['Regions', `${count(store.regions)} replicas, ${count(store.leaders)} leaders`],
     ['Data', `${size(store.used_bytes)}, ${size(store.available_bytes)} free`],
     store.uptime_ms > 0 && ['Up for', duration(store.uptime_ms)],
+    roundTrips(store) && ['Round trips', roundTrips(store)],
     ['Last heartbeat', `${duration(store.silence_ms)} ago`],
   ].filter(Boolean).map(([name, text]) => [el('dt', {}, name), el('dd', {}, text)]);
 }

@@ -2,8 +2,8 @@ package io.quorate.datamove.archive;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
-import io.quorate.datamove.transfer.Batcher;
-import java.util.ArrayList;
+import io.quorate.datamove.transfer.KeyBatches;
+import io.quorate.model.Batcher;
 import java.util.List;
 
 /** Writes the changes of a running archive. Not thread-safe. Blocks on I/O. */
@@ -31,14 +31,8 @@ interface ChangeWriter extends AutoCloseable {
 
   /** Returns records as blocks of a limited size. */
   static List<byte[]> blocks(List<KeyValue> records) {
-    List<byte[]> blocks = new ArrayList<>();
-    Batcher<KeyValue> batcher = new Batcher<>(
-        Integer.MAX_VALUE,
-        BLOCK_BYTES,
-        Batcher::bytes,
-        block -> blocks.add(BackupBlock.encode(block)));
-    records.forEach(batcher::add);
-    batcher.flush();
-    return blocks;
+    return Batcher.divide(records, Integer.MAX_VALUE, BLOCK_BYTES, KeyBatches::bytes).stream()
+        .map(BackupBlock::encode)
+        .toList();
   }
 }

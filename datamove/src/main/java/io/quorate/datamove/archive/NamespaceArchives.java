@@ -11,18 +11,19 @@ import io.quorate.datamove.storage.FileStorage.WriterLock;
 import io.quorate.datamove.storage.LockLostException;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.datamove.transfer.EachNamespace;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NamespaceInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The archive of all namespaces: an ordinary archive for each in a folder of its own, and their list. Not thread-safe. Blocks on I/O.
@@ -131,24 +132,31 @@ public final class NamespaceArchives {
   }
 
   /**
-   * Returns the last revision that the archives of all existing namespaces have reached.
+   * Returns the last revision that the archives of the existing namespaces have reached. An archive of a tenant does not count if it
+   * is incomplete or ends long before another one: the restore would lose the later changes of all.
    *
-   * @throws BackupException if one archive ends long before another, whose later changes a restore would lose
+   * @throws BackupException if that is so for the archive of {@code default}
    */
   public long lastRevision() {
-    NavigableMap<Long, String> folders = new TreeMap<>();
-    read().archives().stream()
-        .filter(one -> !one.dropped())
-        .forEach(one -> folders.put(completeEnd(one), one.folder()));
-    String behind = folders.firstEntry().getValue();
-    String ahead = folders.lastEntry().getValue();
-    if (lastTime(behind).plus(LAG_MAX).isBefore(lastTime(ahead))) {
+    List<Archived> existing =
+        read().archives().stream().filter(one -> !one.dropped()).toList();
+    Archived ofDefault = existing.get(0);
+    if (!isComplete(ofDefault)) {
+      throw new BackupException("the archive " + ofDefault.folder()
+          + " lacks a file or a base backup: complete it, or choose an earlier --to-revision");
+    }
+    Map<Archived, Instant> times = existing.stream()
+        .filter(this::isComplete)
+        .collect(Collectors.toMap(one -> one, one -> lastTime(one.folder())));
+    Instant earliest = Collections.max(times.values()).minus(LAG_MAX);
+    times.values().removeIf(earliest::isAfter);
+    if (!times.containsKey(ofDefault)) {
       throw new BackupException(
-          "the archive " + behind + " ends long before " + ahead + ": set --to-revision "
-              + folders.firstKey()
+          "the archive " + ofDefault.folder() + " ends long before another: set --to-revision "
+              + end(timeline(ofDefault))
               + " to accept the loss of later changes in all namespaces, or restore each folder by itself");
     }
-    return folders.firstKey();
+    return times.keySet().stream().mapToLong(one -> end(timeline(one))).min().orElseThrow();
   }
 
   /** An archive without a time counts as far behind. */
@@ -156,45 +164,65 @@ public final class NamespaceArchives {
     return ArchiveSource.lastTime(storage.folder(folder)).orElse(Instant.EPOCH);
   }
 
-  private long completeEnd(Archived one) {
+  private boolean isComplete(Archived one) {
     Timeline timeline = timeline(one);
-    if (end(timeline) == 0 || timeline.hasLooseEnd()) {
-      throw new BackupException("the archive " + one.folder()
-          + " lacks a file or a base backup: complete it, or choose an earlier --to-revision");
-    }
-    return end(timeline);
+    return end(timeline) > 0 && !timeline.hasLooseEnd();
   }
 
   /**
-   * Returns the archives of the namespaces that existed at a revision, by name. That of {@code default} is the first.
+   * The archives of the namespaces that existed at a revision, by name.
    *
-   * @param leftOut receives a line for each other archive
-   * @throws BackupException if one of them does not contain the revision
+   * @param restorable that of {@code default} is the first
+   * @param lacking why the others cannot restore it
    */
-  public Map<String, Archived> at(long revision, Consumer<String> leftOut) {
-    Map<String, Archived> selected = new LinkedHashMap<>();
+  public record AtRevision(Map<String, Archived> restorable, Map<String, String> lacking) {}
+
+  /**
+   * Finds the archives for a revision.
+   *
+   * @param leftOut receives a line for each namespace that did not exist then, or had no keys
+   * @throws BackupException if that of {@code default} does not contain the revision
+   */
+  public AtRevision at(long revision, Consumer<String> leftOut) {
     Catalog catalog = read();
     catalog
         .waiting()
         .forEach(name -> leftOut.accept(
             "left out " + name + ": it was still empty or being filled, and has no archive"));
-    for (Archived one : catalog.archives()) {
-      Timeline timeline = timeline(one);
-      if (timeline.baseFor(revision).isPresent()) {
-        selected.put(one.namespace().name(), one);
-      } else if (revision <= one.createdRevision()
-          || selected.containsKey(one.namespace().name())) {
-        leftOut.accept("left out " + one.folder() + ": it was created later");
-      } else if (one.dropped() && revision > end(timeline)) {
-        leftOut.accept(
-            "left out " + one.folder() + ": it was dropped, and its archive ends earlier");
-      } else {
-        throw new BackupException("the archive " + one.folder() + " cannot restore revision "
-            + revision + "; it has [" + ArchiveSource.text(timeline.restorable())
-            + "]: choose another revision, or restore each folder by itself");
+    // A renamed namespace has one archive for each name.
+    Map<String, Archived> byId = new LinkedHashMap<>();
+    catalog.archives().stream()
+        .filter(one -> timeline(one).baseFor(revision).isPresent())
+        .forEach(one -> byId.put(id(one), one));
+    AtRevision found = new AtRevision(new LinkedHashMap<>(), new LinkedHashMap<>());
+    byId.values().forEach(one -> found.restorable().put(one.namespace().name(), one));
+    catalog.archives().stream()
+        .filter(one -> !byId.containsKey(id(one)))
+        .forEach(one -> explain(one, revision, found, leftOut));
+    return found;
+  }
+
+  private void explain(Archived one, long revision, AtRevision found, Consumer<String> leftOut) {
+    String name = one.namespace().name();
+    Timeline timeline = timeline(one);
+    if (revision <= one.createdRevision() || found.restorable().containsKey(name)) {
+      leftOut.accept("left out " + one.folder() + ": it was created later");
+    } else if (one.dropped() && revision > end(timeline)) {
+      leftOut.accept(
+          "left out " + one.folder() + ": it was dropped or renamed, and its archive ends earlier");
+    } else {
+      String why = "the archive " + one.folder() + " cannot restore revision " + revision
+          + "; it has [" + ArchiveSource.text(timeline.restorable()) + "]";
+      if (name.equals(NamespaceKeys.DEFAULT_NAME)) {
+        throw new BackupException(
+            why + ": choose another revision, or restore each folder by itself");
       }
+      found.lacking().put(name, why + ": restore its folder by itself");
     }
-    return selected;
+  }
+
+  private static String id(Archived one) {
+    return one.folder().substring(one.folder().lastIndexOf('-') + 1);
   }
 
   private Timeline timeline(Archived one) {

@@ -37,6 +37,6 @@ public final class BackupCheck {
           source.verify(file);
           return file.name();
         }));
-    var unused = ParallelJobs.run(parallel, checks, () -> progress.accept("verifying checksums"));
+    var unused = BackupJobs.run(parallel, checks, () -> progress.accept("verifying checksums"));
   }
 }

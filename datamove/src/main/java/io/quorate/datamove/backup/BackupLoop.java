@@ -13,7 +13,7 @@ import io.quorate.client.backup.LeaseListing;
 import io.quorate.client.call.Priority;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.RegionListing;
-import io.quorate.concurrent.ByteRate;
+import io.quorate.concurrent.TokenBucket;
 import io.quorate.datamove.auth.AuthExport;
 import io.quorate.datamove.storage.DirectoryStorage;
 import io.quorate.datamove.storage.FileStorage;
@@ -47,7 +47,7 @@ public final class BackupLoop {
   private final KvClient client;
   private final BackupStore store;
   private final int parallel;
-  private final ByteRate rate;
+  private final TokenBucket rate;
   private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
@@ -99,7 +99,7 @@ public final class BackupLoop {
     this.client = client;
     this.store = BackupStore.create(storage);
     this.parallel = parallel;
-    this.rate = new ByteRate(bytesPerSecond);
+    this.rate = TokenBucket.pacing(bytesPerSecond);
     this.listener = listener;
     this.progress = listener::onLine;
     this.retries = new Retries(progress);
@@ -127,8 +127,8 @@ public final class BackupLoop {
       }
       Progress done = new Progress(() ->
           client.range(KeyRange.ALL, atRevision.withCountOnly()).thenApply(RangeResult::count));
-      List<Manifest.BackupFile> files = new ArrayList<>(
-          ParallelJobs.run(parallel, jobs, () -> done.report(keys.get(), listener)));
+      List<Manifest.BackupFile> files =
+          new ArrayList<>(BackupJobs.run(parallel, jobs, () -> done.report(keys.get(), listener)));
       files.add(store.writeAuth(auth));
       barrier.check();
       // The time to live of a lease that ended meanwhile is unknown.
@@ -214,7 +214,7 @@ public final class BackupLoop {
         kvs.stream().map(KeyValue::lease).filter(lease -> lease != 0).forEach(named::add);
         keys.addAndGet(kvs.size());
         bytes.addAndGet(written);
-        LockSupport.parkNanos(rate.take(written, System.nanoTime()));
+        LockSupport.parkNanos(rate.reserve(written, System.nanoTime()));
       }
     }
   }

@@ -7,7 +7,8 @@ import io.quorate.auth.User;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.backup.SnapshotFile;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
+import io.quorate.model.Batcher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ public final class EtcdSnapshotSource implements BackupSource {
   /** Applies all changes, and returns the revision of the snapshot. */
   private long readKeys(BoltFile bolt, Path file) throws IOException {
     LongAccumulator last = new LongAccumulator(Math::max, FIRST_REVISION);
-    Batcher<KeyValue> changes = Batcher.ofRequests(kv -> kv, keys::add);
+    Batcher<KeyValue> changes = KeyBatches.ofRequests(kv -> kv, keys::add);
     boolean found = bolt.forEach("key", (revision, value) -> {
       last.accumulate(EtcdRecords.revision(revision));
       changes.add(EtcdRecords.change(revision, value));

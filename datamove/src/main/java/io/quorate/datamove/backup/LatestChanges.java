@@ -4,12 +4,13 @@ import io.quorate.api.Internal;
 import io.quorate.client.KeyValue;
 import io.quorate.client.backup.BackupBlock;
 import io.quorate.client.backup.BackupException;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
 import io.quorate.memory.ExternalSort;
-import io.quorate.memory.PairFormat;
 import io.quorate.memory.SortCursor;
 import io.quorate.memory.Spool;
+import io.quorate.model.Batcher;
 import io.quorate.model.Bytes;
+import io.quorate.model.PairFormat;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ public final class LatestChanges implements AutoCloseable {
 
   /** Passes on the keys whose last change is a put. */
   public void puts(Consumer<List<KeyValue>> each) {
-    Batcher<KeyValue> pages = Batcher.ofRequests(kv -> kv, each);
+    Batcher<KeyValue> pages = KeyBatches.ofRequests(kv -> kv, each);
     try {
       from(Bytes.EMPTY).lastOfEachKey().forEachRemaining(entry -> {
         KeyValue change = BackupBlock.decode(entry.getValue().unsafeArray()).get(0);

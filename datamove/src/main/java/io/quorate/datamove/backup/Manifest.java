@@ -6,6 +6,7 @@ import io.quorate.api.Api;
 import io.quorate.client.backup.BackupException;
 import io.quorate.file.Checksums;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Description of a backup. It is written last: a backup without a manifest, or with a wrong checksum, is invalid. Pure.
@@ -33,6 +34,8 @@ public record Manifest(
 
   /** Format of a backup with users or roles. Older versions refuse it, since they would restore it without them. */
   static final int FORMAT_WITH_AUTH = 3;
+
+  private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -85,7 +88,13 @@ public record Manifest(
         throw new BackupException("the backup has format " + format + ", this version reads "
             + FORMAT + " and " + FORMAT_WITH_AUTH + ": use the version that wrote it");
       }
-      return MAPPER.readValue(lines[0], Manifest.class);
+      Manifest manifest = MAPPER.readValue(lines[0], Manifest.class);
+      // A path could name a file in the backup of another tenant.
+      if (manifest.files().stream()
+          .anyMatch(file -> !FILE_NAME.matcher(String.valueOf(file.name())).matches())) {
+        throw new BackupException("the manifest is corrupt: it names a file outside its directory");
+      }
+      return manifest;
     } catch (JsonProcessingException e) {
       throw new BackupException("the manifest is corrupt: " + e.getOriginalMessage(), e);
     }

@@ -1,5 +1,6 @@
 package io.quorate.datamove.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -7,10 +8,13 @@ import io.quorate.api.Internal;
 import io.quorate.client.Namespaces;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.backup.BackupException;
+import io.quorate.concurrent.Futures;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.FileStorage;
+import io.quorate.datamove.storage.StorageException;
 import io.quorate.datamove.transfer.EachNamespace;
 import io.quorate.datamove.transfer.ProgressListener;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceSettings;
@@ -19,9 +23,11 @@ import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +41,9 @@ public final class NamespaceCopies {
   /** No namespace has this name. */
   private static final String LIST = "_namespaces.json";
 
+  /** Why namespaces are not in the list, by their names. Absent if all are. */
+  private static final String LEFT_OUT = "_left-out.json";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final QuorateClient client;
@@ -42,7 +51,14 @@ public final class NamespaceCopies {
 
   /** An entry of the list. The names of its components are a stored format. */
   public record Listed(
-      String name, long quotaBytes, int port, @Nullable Long retentionMs, long rate) {
+      String name,
+      long quotaBytes,
+      int port,
+      @Nullable Long retentionMs,
+      long rate,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long storageQuotaBytes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long authQuotaBytes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean suspended) {
     public static Listed of(NamespaceInfo info) {
       NamespaceSettings set = info.getSettings();
       return new Listed(
@@ -50,16 +66,55 @@ public final class NamespaceCopies {
           set.getQuotaBytes(),
           set.getPort(),
           set.hasRetentionMs() ? set.getRetentionMs() : null,
-          set.getRate());
+          set.getRate(),
+          set.getStorageQuotaBytes(),
+          set.getAuthQuotaBytes(),
+          set.getSuspended());
     }
 
     NamespaceSettings settings() {
       NamespaceSettings.Builder settings = NamespaceSettings.newBuilder().setQuotaBytes(quotaBytes);
       Optional.ofNullable(retentionMs).ifPresent(settings::setRetentionMs);
+      // These need a higher feature level.
+      if (storageQuotaBytes > 0) {
+        settings.setStorageQuotaBytes(storageQuotaBytes);
+      }
+      if (authQuotaBytes > 0) {
+        settings.setAuthQuotaBytes(authQuotaBytes);
+      }
+      if (suspended) {
+        settings.setSuspended(true);
+      }
       return (name.equals(NamespaceKeys.DEFAULT_NAME)
               ? settings
               : settings.setPort(port).setRate(rate))
           .build();
+    }
+  }
+
+  /**
+   * The outcome of a copy of all namespaces. A failure in {@code default} ends the copy instead.
+   *
+   * @param copied results by name
+   * @param leftOut reasons by name
+   */
+  public record Copies<T>(Map<String, T> copied, Map<String, String> leftOut) {
+    private Copies() {
+      this(new LinkedHashMap<>(), new LinkedHashMap<>());
+    }
+
+    private void attempt(String name, Supplier<T> copy) {
+      try {
+        copied.put(name, copy.get());
+      } catch (RuntimeException e) {
+        // Catch all exceptions: whatever one tenant's data or barriers cause must not end the copy
+        // of the others.
+        if (name.equals(NamespaceKeys.DEFAULT_NAME) || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        Throwable cause = Futures.cause(e);
+        leftOut.put(name, Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+      }
     }
   }
 
@@ -79,8 +134,8 @@ public final class NamespaceCopies {
     }
   }
 
-  /** Runs a backup for each namespace, one after the other. Returns the results by name. */
-  public <T> Map<String, T> backUpAll(
+  /** Runs a backup for each namespace, one after the other. */
+  public <T> Copies<T> backUpAll(
       FileStorage target, BiFunction<QuorateClient, FileStorage, T> backup) {
     if (!target.list().isEmpty()) {
       throw new BackupException(target + " is not empty: choose a new place for the backup");
@@ -91,11 +146,18 @@ public final class NamespaceCopies {
     if (all.stream().noneMatch(one -> one.name().equals(NamespaceKeys.DEFAULT_NAME))) {
       throw new BackupException("only root of the namespace default can back up all namespaces");
     }
-    Map<String, T> results = new LinkedHashMap<>();
-    all.forEach(one -> results.put(
-        one.name(), in(one.name(), own -> backup.apply(own, target.folder(one.name())))));
+    Copies<T> results = new Copies<>();
+    all.forEach(one -> results.attempt(
+        one.name(), () -> in(one.name(), own -> backup.apply(own, target.folder(one.name())))));
     try {
-      target.put(LIST, JSON.writeValueAsBytes(all));
+      if (!results.leftOut().isEmpty()) {
+        target.put(LEFT_OUT, JSON.writeValueAsBytes(results.leftOut()));
+      }
+      target.put(
+          LIST,
+          JSON.writeValueAsBytes(all.stream()
+              .filter(one -> results.copied().containsKey(one.name()))
+              .toList()));
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }
@@ -103,26 +165,68 @@ public final class NamespaceCopies {
     return results;
   }
 
-  /** Runs a restore for each namespace of a backup of all, and restores their settings. Returns the results by name. */
-  public <T> Map<String, T> restoreAll(
+  /** Runs a restore for each namespace of a backup of all, and restores their settings. */
+  public <T> Copies<T> restoreAll(
       FileStorage backup, BiFunction<QuorateClient, FileStorage, T> restore) {
-    return restoreAll(read(backup), (own, name) -> restore.apply(own, backup.folder(name)));
+    Map<String, String> missing = readLeftOut(backup);
+    Copies<T> results =
+        restoreAll(read(backup), (own, name) -> restore.apply(own, backup.folder(name)));
+    missing.forEach((name, why) -> results.leftOut().put(name, "the backup lacks it: " + why));
+    return results;
   }
 
   /** Same, for any source. The restore receives the name of its namespace. */
-  public <T> Map<String, T> restoreAll(
-      List<Listed> all, BiFunction<QuorateClient, String, T> restore) {
-    Map<String, T> results = new LinkedHashMap<>();
+  public <T> Copies<T> restoreAll(List<Listed> all, BiFunction<QuorateClient, String, T> restore) {
+    Copies<T> results = new Copies<>();
     // `default` is listed first and restored last, since it may enable authentication.
     for (Listed one : all.subList(1, all.size())) {
-      results.put(one.name(), fill(one.name(), own -> restore.apply(own, one.name())));
-      // Its port opens only when it has its users.
-      namespaces.set(one.name(), one.settings()).join();
+      results.attempt(one.name(), () -> restore(one, own -> restore.apply(own, one.name())));
     }
     Listed last = all.get(0);
     namespaces.set(last.name(), last.settings()).join();
-    results.put(last.name(), restore.apply(client, last.name()));
+    results.attempt(last.name(), () -> restore.apply(client, last.name()));
     return results;
+  }
+
+  private <T> T restore(Listed one, Function<QuorateClient, T> restore) {
+    createIfMissing(one.name());
+    T result = withoutAuthQuota(one.name(), one.authQuotaBytes(), restore);
+    // Its port opens only when it has its users.
+    namespaces.set(one.name(), one.settings()).join();
+    return result;
+  }
+
+  /** Copies a namespace of the operator's own cluster, whose users may be from before its quota. */
+  private <T> T withoutAuthQuota(
+      String name, long quotaAfterwards, Function<QuorateClient, T> copy) {
+    if (client.placement().oracle().current().join().featureLevel()
+        < Protocol.NAMESPACE_ISOLATION) {
+      return in(name, copy);
+    }
+    setAuthQuota(name, Long.MAX_VALUE);
+    try {
+      return in(name, copy);
+    } finally {
+      setAuthQuota(name, quotaAfterwards);
+    }
+  }
+
+  private void setAuthQuota(String name, long bytes) {
+    namespaces
+        .set(name, NamespaceSettings.newBuilder().setAuthQuotaBytes(bytes).build())
+        .join();
+  }
+
+  private static Map<String, String> readLeftOut(FileStorage backup) {
+    try (InputStream in = backup.read(LEFT_OUT)) {
+      return Objects.requireNonNullElse(
+          JSON.readValue(in, new TypeReference<Map<String, String>>() {}), Map.of());
+    } catch (StorageException.Missing complete) {
+      return Map.of();
+    } catch (IOException e) {
+      throw new BackupException(
+          "cannot read " + LEFT_OUT + " in " + backup + ": " + e.getMessage(), e);
+    }
   }
 
   private static List<Listed> read(FileStorage backup) {
@@ -174,7 +278,12 @@ public final class NamespaceCopies {
       throw new BackupException("namespace " + staging
           + " is left from another restore: continue that with --resume, or drop it");
     }
-    T result = fill(staging, restore);
+    createIfMissing(staging);
+    long authQuota = namespaces.show(name).join().getInfo().getSettings().getAuthQuotaBytes();
+    if (authQuota > 0) {
+      setAuthQuota(staging, authQuota);
+    }
+    T result = in(staging, restore);
     if (closed && !withoutAuth && !in(staging, filled -> new AuthTarget(filled).isEnabled())) {
       throw new BackupException(
           "namespace " + name + " requires authentication and the backup does not: enable it in "
@@ -195,8 +304,9 @@ public final class NamespaceCopies {
     namespaces.create(to).join();
     listener.onWriting();
     var unused = in(from, source -> new BackupLoop(source, scratch, parallel, 0, listener).run());
-    RestoreLoop.Restored restored = in(
+    RestoreLoop.Restored restored = withoutAuthQuota(
         to,
+        settings.getAuthQuotaBytes(),
         target -> new RestoreLoop(
                 target,
                 BackupStore.open(scratch),

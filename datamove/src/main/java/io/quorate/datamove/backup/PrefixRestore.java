@@ -7,13 +7,14 @@ import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.backup.BackupException;
-import io.quorate.concurrent.ByteRate;
 import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.TokenBucket;
 import io.quorate.datamove.auth.AuthTarget;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
+import io.quorate.model.Batcher;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
@@ -47,7 +48,7 @@ public final class PrefixRestore {
   private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
-  private final ByteRate rate;
+  private final TokenBucket rate;
   private final AtomicLong keys = new AtomicLong();
 
   /** Time to live of the backup's leases that no restored key has named yet. */
@@ -96,7 +97,7 @@ public final class PrefixRestore {
     this.listener = listener;
     this.progress = listener::onLine;
     this.retries = new Retries(progress);
-    this.rate = new ByteRate(options.bytesPerSecond());
+    this.rate = TokenBucket.pacing(options.bytesPerSecond());
   }
 
   /** Returns the number of restored keys. Throws {@link BackupException} if the target prefix already has keys. */
@@ -115,7 +116,7 @@ public final class PrefixRestore {
     source.manifest().leases().forEach(lease -> unnamed.put(lease.id(), lease.ttlSeconds()));
     // The number of keys with the prefix is not known in advance.
     Progress done = new Progress(() -> CompletableFuture.completedFuture(0L));
-    ParallelJobs.run(
+    BackupJobs.run(
         1, List.<Callable<Long>>of(this::putAll), () -> done.report(keys.get(), listener));
     retries.run(() -> LeaseGrants.forEach(
         held.entrySet(),
@@ -124,7 +125,8 @@ public final class PrefixRestore {
   }
 
   private Long putAll() {
-    Batcher<KeyValue> puts = new Batcher<>(PUTS_AT_ONCE, BYTES_AT_ONCE, Batcher::bytes, this::put);
+    Batcher<KeyValue> puts =
+        new Batcher<>(PUTS_AT_ONCE, BYTES_AT_ONCE, KeyBatches::bytes, this::put);
     for (Manifest.BackupFile file : source.manifest().files()) {
       source.read(
           file,
@@ -147,7 +149,7 @@ public final class PrefixRestore {
     retries.run(() -> kvs.stream().map(this::put).toList().forEach(CompletableFuture::join));
     keys.addAndGet(kvs.size());
     LockSupport.parkNanos(
-        rate.take(kvs.stream().mapToLong(Batcher::bytes).sum(), System.nanoTime()));
+        rate.reserve(kvs.stream().mapToLong(KeyBatches::bytes).sum(), System.nanoTime()));
   }
 
   /** Grants a lease again, unless its owner still keeps it alive. */
@@ -170,7 +172,7 @@ public final class PrefixRestore {
               && refused.code() == RefusalCode.LEASE_NOT_FOUND)) {
         return true;
       }
-      throw Batcher.explained(new CompletionException(Futures.cause(failure)), key);
+      throw KeyBatches.explained(new CompletionException(Futures.cause(failure)), key);
     });
   }
 }

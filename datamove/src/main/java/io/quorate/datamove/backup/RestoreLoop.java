@@ -2,19 +2,21 @@ package io.quorate.datamove.backup;
 
 import io.quorate.api.Api;
 import io.quorate.auth.AuthImage;
+import io.quorate.auth.PasswordHashes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.backup.BackupException;
 import io.quorate.client.placement.RegionSpread;
-import io.quorate.concurrent.ByteRate;
+import io.quorate.concurrent.TokenBucket;
 import io.quorate.datamove.auth.AuthTarget;
 import io.quorate.datamove.storage.DirectoryStorage;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.datamove.transfer.Retries;
+import io.quorate.model.Batcher;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.nio.file.Files;
@@ -50,7 +52,7 @@ public final class RestoreLoop {
   private final RegionSpread spread;
   private final BackupSource source;
   private final RestoreOptions options;
-  private final ByteRate rate;
+  private final TokenBucket rate;
   private final ProgressListener listener;
   private final Consumer<String> progress;
   private final Retries retries;
@@ -105,7 +107,7 @@ public final class RestoreLoop {
     this.spread = new RegionSpread(client.placement());
     this.source = from;
     this.options = options;
-    this.rate = new ByteRate(options.bytesPerSecond());
+    this.rate = TokenBucket.pacing(options.bytesPerSecond());
     this.listener = listener;
     this.progress = listener::onLine;
     this.retries = new Retries(progress);
@@ -134,9 +136,16 @@ public final class RestoreLoop {
     AuthImage auth = auth();
     target.requireRestorable(auth);
     try (BackupBarrier barrier = BackupBarrier.ofRestore(client)) {
-      listener.onWriting();
-      retries.run(() -> target.copy(auth));
-      restore(barrier, manifest);
+      try {
+        restore(barrier, manifest, auth);
+      } catch (RuntimeException e) {
+        // Without keys there is nothing to continue, and the barrier would refuse backups for a
+        // day.
+        if (!options.resume() && isCertainlyEmpty()) {
+          barrier.complete();
+        }
+        throw e;
+      }
       barrier.complete();
     }
     if (auth.enabled()) {
@@ -145,6 +154,14 @@ public final class RestoreLoop {
       progress.accept("authentication is enabled, as in the source");
     }
     return new Restored(manifest.revision(), manifest.keys(), manifest.leases().size());
+  }
+
+  private boolean isCertainlyEmpty() {
+    try {
+      return !hasKeys(client, KeyRange.ALL);
+    } catch (CompletionException unknown) {
+      return false;
+    }
   }
 
   private AuthImage auth() {
@@ -167,15 +184,22 @@ public final class RestoreLoop {
         .isEmpty();
   }
 
-  private void restore(BackupBarrier barrier, Manifest manifest) {
+  private void restore(BackupBarrier barrier, Manifest manifest, AuthImage auth) {
     long first = manifest.revision() + 1 + options.bumpRevision();
     var unused = retries.join(() -> client.placement().history().raiseRevision(first));
+    listener.onWriting();
+    retries.run(() -> target.copy(auth));
+    auth.users().values().stream()
+        .filter(user -> PasswordHashes.isTooCostly(user.passwordHash()))
+        .forEach(user -> progress.accept("warning: the password of user " + user.name()
+            + " has a bcrypt cost above " + PasswordHashes.TENANT_COST_MAX
+            + ". Outside the namespace default it must be set again"));
     retries.run(() -> LeaseGrants.forEach(
         manifest.leases(), lease -> LeaseGrants.hold(client, lease.id(), lease.ttlSeconds())));
     List<Callable<Long>> jobs = new ArrayList<>();
     manifest.files().forEach(file -> jobs.add(() -> restore(barrier, file)));
     Progress done = new Progress(() -> CompletableFuture.completedFuture(manifest.keys()));
-    ParallelJobs.run(options.parallel(), jobs, () -> done.report(keys.get(), listener));
+    BackupJobs.run(options.parallel(), jobs, () -> done.report(keys.get(), listener));
     long here = retries.join(() -> client.count(KeyRange.ALL));
     if (here != manifest.keys()) {
       throw new BackupException("the backup has " + manifest.keys() + " keys, the cluster has "
@@ -191,12 +215,13 @@ public final class RestoreLoop {
 
   private Long restore(BackupBarrier barrier, Manifest.BackupFile file) {
     AtomicBoolean needsRegion = new AtomicBoolean(file.bytes() >= OWN_REGION_BYTES);
-    Batcher<KeyValue> requests = new Batcher<>(BATCH_KEYS, BATCH_BYTES, Batcher::bytes, batch -> {
-      if (needsRegion.getAndSet(false)) {
-        splitAt(batch.get(0).key());
-      }
-      write(barrier, batch);
-    });
+    Batcher<KeyValue> requests =
+        new Batcher<>(BATCH_KEYS, BATCH_BYTES, KeyBatches::bytes, batch -> {
+          if (needsRegion.getAndSet(false)) {
+            splitAt(batch.get(0).key());
+          }
+          write(barrier, batch);
+        });
     source.read(file, kvs -> kvs.forEach(requests::add));
     requests.flush();
     return file.keys();
@@ -216,10 +241,10 @@ public final class RestoreLoop {
     try {
       retries.run(() -> client.restore(batch).join());
     } catch (CompletionException e) {
-      throw Batcher.explained(e, batch.get(0).key());
+      throw KeyBatches.explained(e, batch.get(0).key());
     }
     keys.addAndGet(batch.size());
     LockSupport.parkNanos(
-        rate.take(batch.stream().mapToLong(Batcher::bytes).sum(), System.nanoTime()));
+        rate.reserve(batch.stream().mapToLong(KeyBatches::bytes).sum(), System.nanoTime()));
   }
 }

@@ -6,7 +6,8 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.RefusedException;
 import io.quorate.client.migration.MigrationKeys;
 import io.quorate.concurrent.Futures;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
+import io.quorate.model.Batcher;
 import io.quorate.proto.RefusalCode;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -33,7 +34,7 @@ final class CopyTarget {
 
   /** Writes changes of the source in their order. May be repeated. */
   void write(List<CopiedChange> changes) {
-    Batcher<CopiedChange> requests = Batcher.ofRequests(CopiedChange::kv, this::send);
+    Batcher<CopiedChange> requests = KeyBatches.ofRequests(CopiedChange::kv, this::send);
     changes.stream()
         .filter(change -> !change.kv().key().startsWith(MigrationKeys.PREFIX))
         .forEach(requests::add);
@@ -47,7 +48,7 @@ final class CopyTarget {
     } catch (CompletionException e) {
       if (!(Futures.cause(e) instanceof RefusedException refused
           && refused.code() == RefusalCode.LEASE_NOT_FOUND)) {
-        throw Batcher.explained(e, batch.get(0).kv().key());
+        throw KeyBatches.explained(e, batch.get(0).kv().key());
       }
       // A lease has ended since it was looked up. The second lookup finds that.
       client.copyChanges(batch.stream().map(this::withLease).toList()).join();

@@ -8,7 +8,7 @@ import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
 import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.Futures;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
 import io.quorate.datamove.transfer.Progress;
 import io.quorate.datamove.transfer.ProgressListener;
 import io.quorate.model.Bytes;
@@ -83,7 +83,7 @@ final class KeyCopy implements AutoCloseable {
         EtcdSource.Page page = source.page(from, pageKeys);
         total.complete(page.left());
         pageKeys = PageSize.after(
-            page.kvs().size(), page.kvs().stream().mapToLong(Batcher::bytes).sum());
+            page.kvs().size(), page.kvs().stream().mapToLong(KeyBatches::bytes).sum());
         boolean again = state.again();
         writing.add(
             new Written(page, CompletableFuture.runAsync(() -> write(from, page, again), threads)));

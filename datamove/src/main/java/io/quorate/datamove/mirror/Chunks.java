@@ -1,10 +1,9 @@
 package io.quorate.datamove.mirror;
 
 import io.quorate.client.backup.BackupException;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.model.Batcher;
 import io.quorate.model.Bytes;
 import io.quorate.model.RequestLimits;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,15 +21,11 @@ final class Chunks {
   /** Returns the writes in chunks of limited size. One write that exceeds the limit alone is a chunk of its own. */
   static List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> of(
       Map<Bytes, Optional<MirrorTarget.Value>> writes, RequestLimits target) {
-    List<List<Map.Entry<Bytes, Optional<MirrorTarget.Value>>>> chunks = new ArrayList<>();
-    Batcher<Map.Entry<Bytes, Optional<MirrorTarget.Value>>> batcher = new Batcher<>(
+    return Batcher.divide(
+        writes.entrySet(),
         Math.min(MAX_WRITES, target.txnOperations()),
         Math.min(MAX_BYTES, target.bytes() / 2),
-        Chunks::bytes,
-        chunks::add);
-    writes.entrySet().forEach(batcher::add);
-    batcher.flush();
-    return chunks;
+        Chunks::bytes);
   }
 
   /** Returns the size of a write in bytes, with a margin for the message around it. A deletion names its key twice. */

@@ -13,7 +13,7 @@ import io.quorate.client.recipe.Held;
 import io.quorate.client.recipe.LostException;
 import io.quorate.concurrent.Futures;
 import io.quorate.datamove.auth.AuthTarget;
-import io.quorate.datamove.transfer.Batcher;
+import io.quorate.datamove.transfer.KeyBatches;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
@@ -131,7 +131,7 @@ public final class ClusterTarget implements MirrorTarget {
     try {
       client.put(key, value.bytes(), options(value)).join();
     } catch (CompletionException e) {
-      throw Batcher.explained(e, key);
+      throw KeyBatches.explained(e, key);
     }
     if (!commit(List.of()).join().succeeded()) {
       throw Chunks.unfenced(key);

@@ -5,7 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.client.backup.BackupException;
-import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.datamove.etcd.EtcdClient;
 import io.quorate.datamove.etcd.EtcdFailures;
 import io.quorate.datamove.etcd.EtcdUnavailableException;
@@ -25,11 +25,10 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** An etcd cluster as target. Its lock is a key under a lease, which each write requires to exist. Not thread-safe. */
@@ -41,8 +40,7 @@ public final class EtcdTarget implements MirrorTarget {
   private static final long OWN_KEYS_MAX = 1_000;
 
   private final EtcdClient etcd;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("etcd-lease"));
+  private final TaskScheduler thread = new TaskScheduler("etcd-lease");
   private ByteString lock = ByteString.EMPTY;
   private volatile long lease;
   private long owned;
@@ -54,8 +52,9 @@ public final class EtcdTarget implements MirrorTarget {
    */
   public EtcdTarget(EtcdClient etcd) {
     this.etcd = etcd;
-    var unused = thread.scheduleWithFixedDelay(
-        this::keepAlive, LEASE_SECONDS / 4, LEASE_SECONDS / 4, TimeUnit.SECONDS);
+    thread
+        .task("keep-alive of the mirror's lease", this::keepAlive)
+        .every(Duration.ofSeconds(LEASE_SECONDS / 4));
   }
 
   @Override
@@ -251,7 +250,7 @@ public final class EtcdTarget implements MirrorTarget {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.interrupt(Duration.ZERO);
     release();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.datamove.storage;
 
 import io.quorate.file.DurableFile;
 import io.quorate.file.FileStatus;
+import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -191,7 +192,7 @@ public final class DirectoryStorage implements AppendableStorage {
     try {
       createParent(file);
       FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          OwnerOnly.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       if (tryLock(channel) == null) {
         channel.close();
         throw new StorageException(directory + " is in use by another process: stop it first");
@@ -204,9 +205,8 @@ public final class DirectoryStorage implements AppendableStorage {
 
   private static void createParent(Path file) throws IOException {
     Path parent = file.getParent();
-    // Before Java 20, createDirectories fails for a link to a directory.
-    if (parent != null && !FileStatus.isDirectory(parent)) {
-      Files.createDirectories(parent);
+    if (parent != null) {
+      OwnerOnly.createDirectories(parent);
     }
   }
 
@@ -264,7 +264,7 @@ public final class DirectoryStorage implements AppendableStorage {
       try {
         createParent(file);
         this.channel =
-            FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            OwnerOnly.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       } catch (IOException e) {
         throw failed("create", file, e);
       }

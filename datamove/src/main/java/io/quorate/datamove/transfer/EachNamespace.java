@@ -64,7 +64,9 @@ public final class EachNamespace {
   private final QuorateClient operator;
   private final Transfer transfer;
   private final Consumer<String> lines;
-  private final Map<Integer, Future<?>> running = new ConcurrentHashMap<>();
+  /** By label, so that a renamed namespace begins a new transfer. */
+  private final Map<String, Future<?>> running = new ConcurrentHashMap<>();
+
   private final BlockingQueue<RuntimeException> failureOfDefault = new ArrayBlockingQueue<>(1);
   private final ExecutorService threads =
       Executors.newCachedThreadPool(DaemonThreads.named("namespace-transfer"));
@@ -155,18 +157,19 @@ public final class EachNamespace {
   private void follow(List<NamespaceInfo> covered) {
     Set<Integer> ids = covered.stream().map(NamespaceInfo::getId).collect(Collectors.toSet());
     failedAtNanos.keySet().retainAll(ids);
-    running.forEach((id, job) -> {
-      if (!ids.contains(id)) {
-        running.remove(id);
+    Set<String> labels = covered.stream().map(EachNamespace::label).collect(Collectors.toSet());
+    running.forEach((label, job) -> {
+      if (!labels.contains(label)) {
+        running.remove(label);
         job.cancel(true);
       }
     });
     for (NamespaceInfo info : covered.stream()
-        .filter(one -> !running.containsKey(one.getId()))
+        .filter(one -> !running.containsKey(label(one)))
         .limit(STARTS_PER_POLL)
         .toList()) {
       FutureTask<Boolean> job = new FutureTask<>(() -> repeat(info), true);
-      running.put(info.getId(), job);
+      running.put(label(info), job);
       threads.execute(job);
     }
   }
@@ -174,7 +177,7 @@ public final class EachNamespace {
   private void repeat(NamespaceInfo info) {
     Consumer<String> own = line -> lines.accept(info.getName() + ": " + line);
     try {
-      for (long pause = 0; running.containsKey(info.getId()); pause = RETRY_MILLIS) {
+      for (long pause = 0; running.containsKey(label(info)); pause = RETRY_MILLIS) {
         Thread.sleep(pause);
         runOnce(info, own);
       }

@@ -26,7 +26,9 @@ class NamespaceArchivesTest {
 
   private long lastRevision() throws IOException {
     Files.writeString(directory.resolve("_archives.json"), """
-        {"clusterId": 1, "archives": [{"folder": "default-0"}, {"folder": "shop-1"}]}
+        {"clusterId": 1, "archives": [
+          {"folder": "default-0", "namespace": {"name": "default"}},
+          {"folder": "shop-1", "namespace": {"name": "shop"}}]}
         """);
     return new NamespaceArchives(new DirectoryStorage(directory)).lastRevision();
   }
@@ -40,11 +42,23 @@ class NamespaceArchivesTest {
   }
 
   @Test
-  void oneStuckArchiveDoesNotRollTheOthersBack() {
+  void oneStuckArchiveDoesNotRollTheOthersBack() throws IOException {
     archive("default-0", 90, 90_000);
     archive("shop-1", 20, 1_000);
 
+    assertThat(lastRevision()).isEqualTo(90);
+    NamespaceArchives.AtRevision found =
+        new NamespaceArchives(new DirectoryStorage(directory)).at(90, line -> {});
+    assertThat(found.restorable()).containsOnlyKeys("default");
+    assertThat(found.lacking()).containsOnlyKeys("shop");
+  }
+
+  @Test
+  void aStuckArchiveOfDefaultNeedsADecision() {
+    archive("default-0", 20, 1_000);
+    archive("shop-1", 90, 90_000);
+
     assertThatThrownBy(this::lastRevision)
-        .hasMessageContainingAll("shop-1 ends long before", "--to-revision 20");
+        .hasMessageContainingAll("default-0 ends long before", "--to-revision 20");
   }
 }

@@ -6,6 +6,8 @@ import io.quorate.client.placement.AdminClient;
 import io.quorate.client.placement.Located;
 import io.quorate.datamove.Background;
 import io.quorate.embedded.EmbeddedCluster;
+import io.quorate.embedded.network.FaultyNetwork;
+import io.quorate.embedded.network.LinkFault;
 import io.quorate.failure.DiskFailedException;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +70,7 @@ final class Disturbances {
     all.put(Feature.ABSENCES, () -> stop(anyStore(), Coverage.Path.STORE_ABSENCE));
     all.put(Feature.CRASHES, () -> stop(anyStore(), Coverage.Path.STORE_CRASH));
     all.put(Feature.PD_RESTARTS, this::restartPd);
+    all.put(Feature.LINK_FAULTS, this::harmLinks);
     all.put(Feature.CORRUPT_FILES, () -> {
       if (random.nextBoolean()) {
         // Otherwise a write usually finds the corruption before a get does.
@@ -93,8 +97,12 @@ final class Disturbances {
   }
 
   private static boolean awaitOrGiveUp(Callable<Boolean> condition) {
+    return awaitOrGiveUp(MAX_WAIT, condition);
+  }
+
+  private static boolean awaitOrGiveUp(Duration timeout, Callable<Boolean> condition) {
     try {
-      Run.eventually("progress").atMost(MAX_WAIT).until(condition);
+      Run.eventually("progress").atMost(timeout).until(condition);
       return true;
     } catch (ConditionTimeoutException e) {
       return false;
@@ -158,6 +166,31 @@ final class Disturbances {
     awaitRequests();
     processes.startStore(store);
     run.coverage().reached(how);
+  }
+
+  /** Harms one to three links at once. */
+  private void harmLinks() {
+    FaultyNetwork network = run.cluster().network();
+    boolean cut = false;
+    try {
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        List<String> ends = new ArrayList<>(ModelCluster.NAMES);
+        Collections.shuffle(ends, random);
+        LinkFault fault =
+            List.of(LinkFault.values()).get(random.nextInt(LinkFault.values().length));
+        run.history().note(fault + " of the link from " + ends.get(0) + " to " + ends.get(1));
+        fault.inject(network, ends.get(0), ends.get(1));
+        run.coverage().reached(fault.isCut() ? Coverage.Path.CUT_LINK : Coverage.Path.SLOW_LINK);
+        cut |= fault.isCut();
+      }
+      // A cut is noticed after about four seconds.
+      if (cut && awaitOrGiveUp(MAX_WAIT.multipliedBy(2), run.cluster()::relaysCalls)) {
+        run.coverage().reached(Coverage.Path.RELAY);
+      }
+      awaitRequests();
+    } finally {
+      network.heal();
+    }
   }
 
   private void restartPd() {

@@ -2,8 +2,6 @@ package io.quorate.datamove.model;
 
 import static io.quorate.datamove.model.ModelCluster.oneOf;
 
-import io.quorate.embedded.EmbeddedCluster;
-import io.quorate.embedded.LimitedClusters;
 import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.history.CleaningLimits;
 import io.quorate.region.serve.call.RegionHostConfig;
@@ -16,36 +14,34 @@ import java.util.Random;
 final class EngineLimits {
   private EngineLimits() {}
 
-  static EmbeddedCluster.Builder draw(
-      EmbeddedCluster.Builder cluster, int txnOperations, Random random) {
+  static StoreEngineConfig draw(int txnOperations, Random random) {
     StoreEngineConfig usual = StoreEngineConfig.defaults().withMaxTxnOperations(txnOperations);
-    return LimitedClusters.with(
-        cluster,
-        new StoreEngineConfig(
-            region(usual.region(), random),
-            usual.regionThreads(),
-            usual.readerThreads(),
-            usual.maxQueuedReads(),
-            usual
-                .store()
-                .withCountedBlockKeys(oneOf(random, 2, 16, 256))
-                .withLayout(new LayoutLimits(
-                    oneOf(random, 0, 16, 2_048, 2_048),
-                    oneOf(random, 2_049, 8_192),
-                    oneOf(random, 1, 1, 8)))
-                .withIngestBytes(oneOf(random, 1, 512 << 10)),
-            usual.tick(),
-            usual.moves(),
-            new CleaningLimits(
-                100_000,
-                oneOf(random, 3, 50, 4_096),
-                200,
-                usual.cleaning().tick(),
-                oneOf(random, 50, 50_000)),
-            usual.merges(),
-            usual.leases(),
-            watch(usual.watch(), random),
-            Duration.ofMillis(oneOf(random, 200, 1_000))));
+    return new StoreEngineConfig(
+        region(usual.region(), random),
+        usual.regionThreads(),
+        usual.readerThreads(),
+        usual.maxQueuedReads(),
+        usual
+            .store()
+            .withCountedBlockKeys(oneOf(random, 2, 16, 256))
+            .withLayout(new LayoutLimits(
+                oneOf(random, 0, 16, 2_048, 2_048),
+                oneOf(random, 2_049, 8_192),
+                oneOf(random, 1, 1, 8)))
+            .withIngestBytes(oneOf(random, 1, 512 << 10))
+            .withApplyBytes(oneOf(random, 0, 600, 16 << 10, 8 << 20)),
+        usual.tick(),
+        usual.moves(),
+        new CleaningLimits(
+            100_000,
+            oneOf(random, 3, 50, 4_096),
+            200,
+            usual.cleaning().tick(),
+            oneOf(random, 50, 50_000)),
+        usual.merges(),
+        usual.leases(),
+        watch(usual.watch(), random),
+        Duration.ofMillis(oneOf(random, 200, 1_000)));
   }
 
   private static RegionHostConfig region(RegionHostConfig usual, Random random) {

@@ -32,7 +32,9 @@ enum Feature {
   CORRUPT_FILES,
   FAILING_WRITES,
   /** The run has a namespace of its own, beside {@link Neighbours}. */
-  NAMESPACES;
+  NAMESPACES,
+  /** Cut links, one-way links, delay and loss between the stores, PD and the client. */
+  LINK_FAULTS;
 
   static Set<Feature> draw(long seed, Random random) {
     Set<Feature> on = EnumSet.allOf(Feature.class);

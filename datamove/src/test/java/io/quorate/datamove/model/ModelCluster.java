@@ -12,6 +12,9 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.RegionSpread;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.embedded.FreePorts;
+import io.quorate.embedded.LimitedClusters;
+import io.quorate.embedded.network.FaultyNetwork;
+import io.quorate.embedded.network.LocalProcesses;
 import io.quorate.model.Bytes;
 import io.quorate.model.Protocol;
 import io.quorate.model.RequestLimits;
@@ -19,6 +22,7 @@ import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
 import io.quorate.proto.NamespaceSettings;
 import io.quorate.region.engine.StoreEngine;
+import io.quorate.region.engine.StoreEngineConfig;
 import io.quorate.region.split.SplitLimits;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
@@ -37,10 +41,16 @@ import java.util.stream.IntStream;
 final class ModelCluster implements AutoCloseable {
   static final int STORES = 4;
 
+  /** The names of all processes in the network. */
+  static final List<String> NAMES =
+      List.of("store-1", "store-2", "store-3", "store-4", "pd", "client");
+
   private final Path directory;
   private final EmbeddedCluster processes;
+  private final LocalProcesses network = new LocalProcesses();
   private final Map<Integer, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Map<Integer, QuorateClient> nearClients = new ConcurrentHashMap<>();
+  private final QuorateClient operator;
   private final QuorateClient client;
 
   /** Name and port of the run's namespace; empty and 0 for {@code default}. */
@@ -91,10 +101,21 @@ final class ModelCluster implements AutoCloseable {
                 .database()
                 .withWalBypassAfterBytes(bypassBytes)
                 .withWriteBufferBytes(bufferBytes, bufferBytes / 4)));
-    this.processes = EngineLimits.draw(builder, limits.txnOperations(), random).start();
+    StoreEngineConfig engine = EngineLimits.draw(limits.txnOperations(), random);
+    boolean linkFaults = features.contains(Feature.LINK_FAULTS);
+    this.processes = (linkFaults
+            ? LimitedClusters.with(builder, engine, network)
+            : LimitedClusters.with(builder, engine))
+        .start();
+    this.operator = linkFaults ? clientInNetwork() : processes.client();
     this.namespace = features.contains(Feature.NAMESPACES) ? "model" : "";
     this.port = namespace.isEmpty() ? 0 : FreePorts.take(1).get(0);
-    this.client = namespace.isEmpty() ? processes.client() : createNamespace();
+    this.client = namespace.isEmpty() ? operator : createNamespace();
+  }
+
+  private QuorateClient clientInNetwork() {
+    network.listen("pd", processes.pdAddresses());
+    return QuorateClient.open(network.client("client", ClientConfig.of(processes.pdAddresses())));
   }
 
   /** Creates the namespace with the split keys of {@code default}. */
@@ -117,7 +138,7 @@ final class ModelCluster implements AutoCloseable {
       });
     }
     IntStream.rangeClosed(1, STORES).forEach(this::clientNear);
-    return processes.client().namespace(namespace);
+    return this.operator.namespace(namespace);
   }
 
   private static HistoryLimits shortRetention(Random random) {
@@ -181,9 +202,21 @@ final class ModelCluster implements AutoCloseable {
     return client.placement().history().show().join().getCompacted();
   }
 
+  FaultyNetwork network() {
+    return network.network();
+  }
+
   boolean hasSleepingReplicas() {
+    return isAboveZero("quorate.raft.sleeping");
+  }
+
+  boolean relaysCalls() {
+    return isAboveZero("quorate.store.relay.calls");
+  }
+
+  private boolean isAboveZero(String metric) {
     return meters.stream()
-        .flatMap(registry -> registry.find("quorate.raft.sleeping").gauges().stream())
+        .flatMap(registry -> registry.find(metric).gauges().stream())
         .anyMatch(gauge -> gauge.value() > 0);
   }
 
@@ -208,7 +241,9 @@ final class ModelCluster implements AutoCloseable {
   public void close() {
     channels.values().forEach(ManagedChannel::shutdownNow);
     nearClients.values().forEach(QuorateClient::close);
+    operator.close();
     processes.close();
+    network.close();
   }
 
   @SuppressWarnings("deprecation")

@@ -22,6 +22,7 @@ class ModelSoak {
         seed++) {
       Path files = directory.resolve(Long.toString(seed));
       Scenario.run(seed, files, coverage);
+      TenantScenario.run(seed, files.resolve("tenants"));
       Directories.delete(files);
       System.out.println("seed " + seed + " passed: " + coverage);
     }

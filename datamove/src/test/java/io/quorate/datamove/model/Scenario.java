@@ -113,7 +113,9 @@ final class Scenario {
       }
     }
     recover();
-    long end = awaitExpiries();
+    awaitExpiries();
+    new EveryOperation(run, workload).run();
+    long end = touch();
     observeViews(end);
     copies.observe(end, random);
     copies.end();
@@ -195,8 +197,8 @@ final class Scenario {
     }
   }
 
-  /** Returns a revision after which no key changes by itself. */
-  private long awaitExpiries() {
+  /** Returns when no key changes by itself any more. */
+  private void awaitExpiries() {
     for (long lease : run.history().endingLeases) {
       // A revocation may not have arrived.
       run.cluster().client().leases().revoke(lease).exceptionally(ended -> null).join();
@@ -206,7 +208,6 @@ final class Scenario {
         .until(() -> client.range(KeyRange.prefix(Bytes.utf8("k/"))).kvs().stream()
             .noneMatch(
                 kv -> kv.ttlMillis() > 0 || run.history().endingLeases.contains(kv.lease())));
-    return touch();
   }
 
   private long touch() {

@@ -6,6 +6,7 @@ import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.KeyValue;
+import io.quorate.client.NumberOptions;
 import io.quorate.client.NumberResult;
 import io.quorate.client.OpResult;
 import io.quorate.client.OutcomeUnknownException;
@@ -67,7 +68,10 @@ record SdkDriver(BlockingClient client) implements Driver {
       return client.put(update.key(), update.value(), options(update).withTimeout(timeout));
     }
     if (step instanceof Add add) {
-      return client.add(add.key(), add.delta());
+      // Counters have no deadline, so both forms have the same effect.
+      return add.delta() % 2 == 0
+          ? client.add(add.key(), add.delta())
+          : client.add(add.key(), add.delta(), NumberOptions.DEFAULT.keepingDeadline());
     }
     if (step instanceof Append append) {
       return client.append(append.prefix(), append.value());

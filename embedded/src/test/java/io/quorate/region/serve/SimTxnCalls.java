@@ -63,6 +63,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   private final long clientId;
   private final LockResolver resolver;
   private long lastTxn;
+  private long newestKnown;
 
   SimTxnCalls(SimWire wire, SimOracle.Port oracle, long clientId) {
     this.wire = wire;
@@ -85,6 +86,16 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   @Override
   public CompletableFuture<Long> current(long deadlineNanos) {
     return onMessage(oracle.current()).thenApply(OracleState::revision);
+  }
+
+  /** Simulates a client whose last response had this revision. */
+  void setNewestKnown(long revision) {
+    newestKnown = revision;
+  }
+
+  @Override
+  public long newestKnown() {
+    return newestKnown;
   }
 
   @Override

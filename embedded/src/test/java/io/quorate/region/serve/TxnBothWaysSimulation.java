@@ -17,9 +17,9 @@ import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.client.call.Messages;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
+import io.quorate.client.wire.Messages;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.Request;
@@ -35,9 +35,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +49,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Goal: clients cannot detect the boundaries of regions. Method: the same random etcd transactions with all their
  * options run on keys of one region and on keys of two. One region evaluates them when it applies them. For two
  * regions, the client evaluates them and uses locks. After each transaction, the results, errors and all keys must be
- * equal. Revisions are compared by the transaction that created them, because their values differ.
+ * equal. Revisions are compared by the transaction that created them, because their values differ. The client knows
+ * only a random earlier revision when a transaction starts.
  */
 class TxnBothWaysSimulation {
   private static final long SECOND = 1_000_000_000;
@@ -72,6 +75,23 @@ class TxnBothWaysSimulation {
   @Seeds(60)
   void inOneRegionAsOverTwo(long seed) {
     new Run(seed).play();
+  }
+
+  @Seeds(8)
+  void anOutdatedCompareDecidesNothing(long seed) {
+    Bytes tooLarge =
+        Bytes.wrap(new byte[Math.toIntExact(TransactionLimits.defaults().maxBytes())]);
+    Map<String, Function<Bytes, TxnOp>> operations = Map.of(
+        "writes", key -> TxnOp.put(key, Bytes.EMPTY, PutOptions.DEFAULT),
+        "writes nothing", key -> TxnOp.delete(KeyRange.single(key), DeleteOptions.DEFAULT),
+        "cannot be executed",
+            key -> TxnOp.put(key, Bytes.EMPTY, PutOptions.DEFAULT.ignoringLease()),
+        "is refused at its commit", key -> TxnOp.put(key, tooLarge, PutOptions.DEFAULT));
+    operations.forEach((name, operation) -> assertThat(
+            new Run(seed).afterOutdatedCompare(operation))
+        .as("a branch that %s", name)
+        .isInstanceOfSatisfying(
+            TxnResult.class, result -> assertThat(result.succeeded()).isFalse()));
   }
 
   /** One of the two sets of keys, with the revision of each transaction there. */
@@ -124,6 +144,32 @@ class TxnBothWaysSimulation {
     }
 
     void play() {
+      splitInTwo();
+      for (int number = 0; number < TXNS; number++) {
+        step(number);
+      }
+    }
+
+    /** Runs an operation in one region under a compare in the other, which held at the known revision and no longer does. */
+    Object afterOutdatedCompare(Function<Bytes, TxnOp> operation) {
+      splitInTwo();
+      Bytes compared = two.keys.get(0);
+      Txn put = new Txn(
+          List.of(), List.of(TxnOp.put(compared, Bytes.EMPTY, PutOptions.DEFAULT)), List.of());
+      long known = ((TxnResult) await(overRegions(put))).revision();
+      await(overRegions(put));
+      calls.setNewestKnown(known);
+      Compare unchanged = new Compare(
+          KeyRange.single(compared),
+          Compare.Target.MOD_REVISION,
+          Compare.Relation.EQUAL,
+          known,
+          Bytes.EMPTY);
+      return await(overRegions(new Txn(
+          List.of(unchanged), List.of(operation.apply(two.keys.get(KEYS - 1))), List.of())));
+    }
+
+    private void splitInTwo() {
       cluster.electMissing();
       scheduler.runFor(SECOND / 10);
       for (int i = 0; cluster.groups.size() < 2 && i < 50; i++) {
@@ -132,14 +178,12 @@ class TxnBothWaysSimulation {
         cluster.electMissing();
         scheduler.runFor(SECOND / 20);
       }
-      for (int number = 0; number < TXNS; number++) {
-        step(number);
-      }
     }
 
     private void step(int number) {
       Txn here = new Draw(new Random(seed * 1_000 + number), one).txn(2);
       Txn there = new Draw(new Random(seed * 1_000 + number), two).txn(2);
+      calls.setNewestKnown(two.revisions.get(scheduler.random().nextInt(two.revisions.size())));
       Object byRegion = await(inRegion(here));
       Object byClient = await(overRegions(there));
       RangeResult left = range(one);

@@ -2,19 +2,26 @@ package io.quorate.gateway.auth;
 
 import com.google.protobuf.Message;
 import io.quorate.auth.AuthError;
+import io.quorate.auth.AuthImage;
 import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.auth.StreamRights;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeaseClient;
 import io.quorate.client.placement.AuthView;
+import io.quorate.client.placement.OracleState;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
+import io.quorate.proto.etcd.RangeRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +30,22 @@ import org.jspecify.annotations.Nullable;
  * never blocks.
  */
 public final class Access {
+  private static final Duration PLACEMENT_WAIT = Duration.ofSeconds(1);
+
   private final QuorateClient client;
+  private final boolean polled;
   /**
    * Null if the gateway has no cluster key. It then cannot authenticate callers, and the stores restrict its requests.
    */
   private final @Nullable AuthView view;
 
-  public Access(QuorateClient client, boolean keyed) {
+  /**
+   * Creates the checks of one namespace.
+   *
+   * @param polled whether the client asks PD regularly, so that it knows soon when users are added
+   */
+  public Access(QuorateClient client, boolean keyed, boolean polled) {
+    this.polled = polled;
     this.client = client;
     this.view = keyed ? new AuthView(client.placement(), System::nanoTime) : null;
   }
@@ -43,6 +59,25 @@ public final class Access {
     return rules.valid().map(CompletableFuture::completedFuture).orElseGet(rules::fresh);
   }
 
+  /** In a cluster that has never had a user or a role, a serializable range does not wait for a silent PD. */
+  private CompletableFuture<PermissionChecker> withPermissions(AuthView rules, Message request) {
+    CompletableFuture<PermissionChecker> current = withPermissions(rules);
+    OracleState known = client.placement().oracle().newestKnown();
+    if (current.isDone()
+        || !polled
+        || known.term() == 0
+        || known.authRevision() > 0
+        || !(request instanceof RangeRequest range && range.getSerializable())) {
+      return current;
+    }
+    return current
+        .copy()
+        .completeOnTimeout(
+            new PermissionChecker(AuthImage.EMPTY),
+            PLACEMENT_WAIT.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+
   /** Applies a rule. The result is available immediately while the cached users and roles are valid. */
   CompletableFuture<Optional<AuthError>> refusal(
       Function<PermissionChecker, Optional<AuthError>> rule) {
@@ -52,18 +87,29 @@ public final class Access {
         : withPermissions(rules).thenApply(rule);
   }
 
-  /** Returns the error if the caller may not watch the keys; otherwise an empty value. */
-  public CompletableFuture<Optional<AuthError>> refusalToWatch(Principal principal, KeyRange keys) {
-    return refusal(permissionChecker -> permissionChecker.refusalToRead(principal, keys));
+  /** Returns the check for the watches of the current call. It returns the error if the caller may not watch the keys. */
+  public Function<KeyRange, CompletableFuture<Optional<AuthError>>> ofWatches() {
+    StreamRights rights = AccessGate.currentRights();
+    return keys -> refusal(permissions -> {
+      rights.areKeptBy(permissions);
+      return permissions.refusalToRead(rights.caller(), keys);
+    });
+  }
+
+  /** Returns whether a stream may send what it has read so far. Only for a gateway that authenticates callers. */
+  CompletableFuture<Boolean> areKept(StreamRights rights) {
+    return withPermissions(Objects.requireNonNull(view)).thenApply(rights::areKeptBy);
   }
 
   /** Returns the error if the caller may not send the request; otherwise an empty value. */
-  CompletableFuture<Optional<AuthError>> refusal(Principal principal, Message request) {
+  CompletableFuture<Optional<AuthError>> refusal(StreamRights rights, Message request) {
+    Principal principal = rights.caller();
     AuthView rules = view;
     if (rules == null) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    return withPermissions(rules).thenCompose(permissions -> {
+    return withPermissions(rules, request).thenCompose(permissions -> {
+      rights.areKeptBy(permissions);
       Optional<AuthError> refusal = new EtcdRules(permissions, principal).refusal(request);
       return refusal.isPresent() || permissions.refusalToAdminister(principal).isEmpty()
           ? CompletableFuture.completedFuture(refusal)

@@ -3,6 +3,7 @@ package io.quorate.gateway.auth;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -10,21 +11,25 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
-import io.quorate.auth.Principal;
+import io.quorate.auth.StreamRights;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.proto.etcd.AuthGrpc;
+import io.quorate.proto.etcd.LeaseGrpc;
 import io.quorate.proto.etcd.WatchGrpc;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Passes a request to its service after a check of the caller's permissions. Two services are excluded: a watch stream
- * checks each watch itself, since a refusal does not end the stream, and PD checks the calls of the Auth service. Owned
- * by a gateway. Thread-safe.
+ * checks each watch itself, since a refusal does not end the stream, and PD checks the calls of the Auth service. A stream ends
+ * when its caller loses a permission. Owned by a gateway. Thread-safe.
  */
 public final class AccessGate implements ServerInterceptor {
+  private static final Context.Key<StreamRights> RIGHTS = Context.key("quorate-stream-rights");
+
   private final Access access;
 
   public AccessGate(Access access) {
@@ -35,16 +40,33 @@ public final class AccessGate implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-    if (service.equals(WatchGrpc.SERVICE_NAME) || service.equals(AuthGrpc.SERVICE_NAME)) {
+    if (service.equals(AuthGrpc.SERVICE_NAME)) {
       return next.startCall(call, headers);
     }
-    return new CheckedCall<>(call, Callers.current(), next.startCall(call, headers));
+    StreamRights rights = new StreamRights(Callers.current());
+    // Each response to a keep-alive follows a check of its request.
+    if (call.getMethodDescriptor().getType().serverSendsOneMessage()
+        || service.equals(LeaseGrpc.SERVICE_NAME)) {
+      return new CheckedCall<>(call, rights, next.startCall(call, headers));
+    }
+    RecheckedStream<Q, A> stream = new RecheckedStream<>(call, () -> access.areKept(rights));
+    ServerCall.Listener<Q> listener =
+        Contexts.interceptCall(Context.current().withValue(RIGHTS, rights), stream, headers, next);
+    return stream.listen(
+        service.equals(WatchGrpc.SERVICE_NAME)
+            ? listener
+            : new CheckedCall<>(stream, rights, listener));
+  }
+
+  /** Returns the rights of the stream that the current thread serves. */
+  static StreamRights currentRights() {
+    return Objects.requireNonNullElseGet(RIGHTS.get(), () -> new StreamRights(Callers.current()));
   }
 
   /** One call. Events that arrive during a check wait in their order. Thread-safe. */
   private final class CheckedCall<Q, A> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, A> call;
-    private final Principal principal;
+    private final StreamRights rights;
     private final ServerCall.Listener<Q> service;
     private final Context context = Context.current();
 
@@ -56,9 +78,9 @@ public final class AccessGate implements ServerInterceptor {
     @GuardedBy("this")
     private boolean over;
 
-    CheckedCall(ServerCall<Q, A> call, Principal principal, ServerCall.Listener<Q> service) {
+    CheckedCall(ServerCall<Q, A> call, StreamRights rights, ServerCall.Listener<Q> service) {
       this.call = call;
-      this.principal = principal;
+      this.rights = rights;
       this.service = service;
     }
 
@@ -80,7 +102,7 @@ public final class AccessGate implements ServerInterceptor {
 
     private void withPermissions(Q message) {
       checking = true;
-      CompletableFuture<Optional<AuthError>> refusal = access.refusal(principal, (Message) message);
+      CompletableFuture<Optional<AuthError>> refusal = access.refusal(rights, (Message) message);
       var unused = refusal.whenComplete((found, failure) -> checked(
           message,
           failure == null

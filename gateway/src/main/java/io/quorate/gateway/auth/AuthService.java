@@ -10,6 +10,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AuthClient;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.call.UnaryResponder;
+import io.quorate.gateway.http.ClientConnection;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.etcd.AuthDisableRequest;
@@ -105,7 +106,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> responseObserver) {
     UnaryResponder.send(
         responseObserver,
-        () -> auth.logIn(request.getName(), request.getPassword())
+        () -> auth.logIn(request.getName(), request.getPassword(), ClientConnection.address())
             .thenCombine(
                 client.placement().oracle().current(),
                 (token, now) -> AuthenticateResponse.newBuilder()

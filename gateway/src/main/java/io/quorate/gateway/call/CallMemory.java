@@ -128,16 +128,71 @@ public final class CallMemory implements AnswerMemory {
   /** Waits for the memory of one page before a range is read. */
   public CompletableFuture<Void> awaitPage() {
     long page = Math.min(PAGE_BYTES, responseMemory.limit());
-    return responseMemory.reserve(page).thenAccept(granted -> {
-      synchronized (this) {
-        if (!over) {
-          reserved += page;
-          return;
+    return responseMemory.reserve(page).thenCompose(granted -> keep(responseMemory, page));
+  }
+
+  /** Reserves memory for a response that was read, if it is free now. Otherwise the caller must drop the response. */
+  public synchronized boolean tryHold(long bytes) {
+    if (over || bytes <= Math.max(PASSING_BYTES, Math.max(reserved, large))) {
+      return true;
+    }
+    if (!isLarge(bytes) && responseMemory.tryTake(bytes - reserved, /* passes= */ reserved > 0)) {
+      reserved = bytes;
+    } else if (isLarge(bytes)
+        && !responseMemory.isFull()
+        && ranges.tryTake(bytes - large, /* passes= */ large > 0)) {
+      large = bytes;
+    }
+    return bytes <= Math.max(reserved, large);
+  }
+
+  private boolean isLarge(long bytes) {
+    return bytes > responseMemory.limit() / 4;
+  }
+
+  /**
+   * Releases the memory of a dropped response, and waits for this much until the call ends.
+   *
+   * @return fails with {@link MemoryExhaustedException} if the memory can never be granted, or too many calls wait
+   */
+  public CompletableFuture<Void> await(long bytes) {
+    reset();
+    // A large response also waits until the other pool has room, where it is counted once it is
+    // JSON.
+    return isLarge(bytes)
+        ? await(ranges, bytes).thenCompose(held -> await(responseMemory, 1))
+        : await(responseMemory, bytes);
+  }
+
+  private CompletableFuture<Void> await(MemoryPool pool, long bytes) {
+    CompletableFuture<Void> granted = pool.reserve(bytes);
+    if (granted.isCompletedExceptionally()) {
+      return granted;
+    }
+    // Not on the thread that released the memory, since that one may be inside another call.
+    return granted
+        .handle((done, late) -> late == null)
+        .thenComposeAsync(
+            held -> held ? keep(pool, bytes) : isOver() ? ended() : await(pool, bytes));
+  }
+
+  private CompletableFuture<Void> keep(MemoryPool pool, long bytes) {
+    synchronized (this) {
+      if (!over) {
+        if (pool.equals(ranges)) {
+          large += bytes;
+        } else {
+          reserved += bytes;
         }
+        return CompletableFuture.completedFuture(null);
       }
-      responseMemory.release(page);
-      throw ENDED.asRuntimeException();
-    });
+    }
+    pool.release(bytes);
+    return ended();
+  }
+
+  private static CompletableFuture<Void> ended() {
+    return CompletableFuture.failedFuture(ENDED.asRuntimeException());
   }
 
   synchronized boolean isOver() {
@@ -209,7 +264,7 @@ public final class CallMemory implements AnswerMemory {
   synchronized void send(long bytes) {
     if (!over) {
       reset();
-      if (bytes > responseMemory.limit() / 4) {
+      if (isLarge(bytes)) {
         ranges.add(bytes);
         large = bytes;
       } else {

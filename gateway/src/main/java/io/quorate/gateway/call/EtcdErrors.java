@@ -35,7 +35,7 @@ public final class EtcdErrors {
       Status.FAILED_PRECONDITION.withDescription("etcdserver: not leader");
 
   /** The outcome is unknown. etcd's clients do not retry a write on this message. */
-  private static final Status TIMEOUT =
+  public static final Status TIMEOUT =
       Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
 
   /** Certainly not executed. */

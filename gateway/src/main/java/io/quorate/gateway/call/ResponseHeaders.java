@@ -2,6 +2,7 @@ package io.quorate.gateway.call;
 
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.proto.etcd.ResponseHeader;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Creates the headers of etcd responses. Owned by a gateway. Thread-safe.
@@ -10,6 +11,7 @@ import io.quorate.proto.etcd.ResponseHeader;
 public final class ResponseHeaders {
   private final PlacementClient placement;
   private final long member;
+  private final AtomicLong newest = new AtomicLong(1);
 
   /**
    * Creates the headers of one gateway.
@@ -25,7 +27,15 @@ public final class ResponseHeaders {
     return member;
   }
 
+  /** Returns a header without a request to PD. Its revision is at least that of every earlier header. */
+  public ResponseHeader atNewestKnown() {
+    return at(Math.max(newest.get(), placement.oracle().newestKnown().revision()));
+  }
+
   public ResponseHeader at(long revision) {
+    if (revision > newest.get()) {
+      newest.accumulateAndGet(revision, Math::max);
+    }
     return ResponseHeader.newBuilder()
         .setClusterId(placement.clusterId())
         .setMemberId(member)

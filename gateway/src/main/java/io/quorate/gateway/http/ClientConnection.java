@@ -3,6 +3,7 @@ package io.quorate.gateway.http;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -18,7 +19,14 @@ public final class ClientConnection {
   private static final Context.Key<Runnable> CURRENT =
       Context.keyWithDefault("quorate-close-connection", () -> {});
 
+  private static final Context.Key<String> ADDRESS = Context.keyWithDefault("quorate-client", "");
+
   private ClientConnection() {}
+
+  /** Returns the address of the client whose call the current thread serves; empty for an in-process call. */
+  public static String address() {
+    return ADDRESS.get();
+  }
 
   /**
    * Returns a task that closes the connection of the call that the current thread serves. It does nothing for an
@@ -26,6 +34,14 @@ public final class ClientConnection {
    */
   public static Runnable closer() {
     return CURRENT.get();
+  }
+
+  /** Closes the connection of a call, if it has one. Thread-safe. */
+  public static void close(ServerCall<?, ?> call) {
+    Runnable close = call.getAttributes().get(CLOSE);
+    if (close != null) {
+      close.run();
+    }
   }
 
   /** Makes {@link #closer} available to the calls of a service. */
@@ -38,7 +54,15 @@ public final class ClientConnection {
         return close == null
             ? next.startCall(call, headers)
             : Contexts.interceptCall(
-                Context.current().withValue(CURRENT, close), call, headers, next);
+                Context.current()
+                    .withValues(
+                        CURRENT,
+                        close,
+                        ADDRESS,
+                        String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))),
+                call,
+                headers,
+                next);
       }
     };
   }

@@ -9,8 +9,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
+import io.quorate.client.transport.IoThreads;
 import io.quorate.model.PlacementTraffic;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,6 +34,7 @@ final class EventLoopSelector extends ByteToMessageDecoder {
   private final ChannelHandler grpc;
   private final BooleanSupplier storeAccepts;
   private final Function<Channel, EventLoop> placementLoop;
+  private final Optional<IoThreads> forwardingLoops;
   private ProtocolNegotiationEvent negotiated = InternalProtocolNegotiationEvent.getDefault();
   private @Nullable ScheduledFuture<?> timeout;
   private boolean selected;
@@ -39,7 +42,9 @@ final class EventLoopSelector extends ByteToMessageDecoder {
   EventLoopSelector(
       ChannelHandler grpc,
       BooleanSupplier storeAccepts,
-      Function<Channel, EventLoop> placementLoop) {
+      Function<Channel, EventLoop> placementLoop,
+      Optional<IoThreads> forwardingLoops) {
+    this.forwardingLoops = forwardingLoops;
     this.grpc = grpc;
     this.storeAccepts = storeAccepts;
     this.placementLoop = placementLoop;
@@ -77,8 +82,11 @@ final class EventLoopSelector extends ByteToMessageDecoder {
       return;
     }
     selected = true;
-    if (isForPlacement(in.slice(in.readerIndex() + SETTINGS_START, length))) {
+    int window = initialWindow(in.slice(in.readerIndex() + SETTINGS_START, length));
+    if (window == PlacementTraffic.WINDOW_BYTES) {
       move(ctx, placementLoop.apply(ctx.channel()));
+    } else if (window == PlacementTraffic.FORWARDING_WINDOW_BYTES && forwardingLoops.isPresent()) {
+      move(ctx, forwardingLoops.get().next());
     } else if (storeAccepts.getAsBoolean()) {
       serve(ctx);
     } else {
@@ -87,15 +95,16 @@ final class EventLoopSelector extends ByteToMessageDecoder {
     }
   }
 
-  private static boolean isForPlacement(ByteBuf settings) {
+  /** Returns 0 if the settings have no window. */
+  private static int initialWindow(ByteBuf settings) {
     while (settings.isReadable(Http2CodecUtil.SETTING_ENTRY_LENGTH)) {
       char name = settings.readChar();
       int value = settings.readInt();
       if (name == Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE) {
-        return value == PlacementTraffic.WINDOW_BYTES;
+        return value;
       }
     }
-    return false;
+    return 0;
   }
 
   private void move(ChannelHandlerContext ctx, EventLoop target) {

@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecor
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.quorate.client.transport.PortTls;
 import java.nio.channels.ClosedChannelException;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,20 +39,28 @@ final class Http2Router extends Http2FrameListenerDecorator {
 
   private static final AsciiString STREAM_ID_HEADER = AsciiString.cached(STREAM_ID.name());
   private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+  private static final String OWN_SERVICES = "/quorate.";
 
   /** Maximum number of open requests that are not gRPC. Further ones are refused, and their clients retry. */
   private static final int REQUESTS_MAX = 1024;
 
   private final Http2ConnectionHandler grpc;
   private final Channel connection;
+  private final Protocols protocols;
+  private final boolean ofClient;
   private final Consumer<Channel> serveHttp;
   private final Map<Integer, Http2RequestChannel> requests = new HashMap<>();
 
   private Http2Router(
-      Http2ConnectionHandler grpc, Channel connection, Consumer<Channel> serveHttp) {
+      Http2ConnectionHandler grpc,
+      Channel connection,
+      Protocols protocols,
+      Consumer<Channel> serveHttp) {
     super(grpc.decoder().frameListener());
     this.grpc = grpc;
     this.connection = connection;
+    this.protocols = protocols;
+    this.ofClient = PortTls.access(connection).isClient();
     this.serveHttp = serveHttp;
   }
 
@@ -61,8 +70,11 @@ final class Http2Router extends Http2FrameListenerDecorator {
    * @param serveHttp adds the handlers to the channel of a request
    */
   static Http2Router install(
-      Http2ConnectionHandler grpc, Channel connection, Consumer<Channel> serveHttp) {
-    Http2Router router = new Http2Router(grpc, connection, serveHttp);
+      Http2ConnectionHandler grpc,
+      Channel connection,
+      Protocols protocols,
+      Consumer<Channel> serveHttp) {
+    Http2Router router = new Http2Router(grpc, connection, protocols, serveHttp);
     grpc.decoder().frameListener(router);
     grpc.connection().addListener(new Http2ConnectionAdapter() {
       @Override
@@ -102,8 +114,9 @@ final class Http2Router extends Http2FrameListenerDecorator {
     if (known != null) {
       // Trailers carry nothing for these services.
       known.receive(Unpooled.EMPTY_BUFFER, last);
-    } else if (AsciiString.regionMatches(
-        headers.get(HttpHeaderNames.CONTENT_TYPE), true, 0, GRPC, 0, GRPC.length())) {
+    } else if (!isServed(headers)) {
+      ProtocolDetector.closeNow(connection);
+    } else if (isGrpc(headers)) {
       headers.add(STREAM_ID_HEADER, AsciiString.of(Integer.toString(stream)));
       super.onHeadersRead(ctx, stream, headers, dependency, weight, exclusive, padding, last);
     } else if (requests.size() >= REQUESTS_MAX) {
@@ -117,6 +130,18 @@ final class Http2Router extends Http2FrameListenerDecorator {
       var unused = connection.eventLoop().register(request);
       request.receive(headers, last);
     }
+  }
+
+  private static boolean isGrpc(Http2Headers headers) {
+    return AsciiString.regionMatches(
+        headers.get(HttpHeaderNames.CONTENT_TYPE), true, 0, GRPC, 0, GRPC.length());
+  }
+
+  /** Cluster processes call each other only by Quorate's own services. */
+  private boolean isServed(Http2Headers headers) {
+    return isGrpc(headers)
+        ? protocols.grpc() && (ofClient || String.valueOf(headers.path()).startsWith(OWN_SERVICES))
+        : protocols.http() && ofClient;
   }
 
   @Override

@@ -49,6 +49,7 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private @Nullable JsonCall call;
   private boolean busy;
+  private boolean json = true;
 
   /**
    * Creates the handler of a new connection.
@@ -61,6 +62,11 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
     this.memory = memory;
     this.services = services;
     this.pages = pages;
+  }
+
+  /** Serves only the pages. Called before the first request. */
+  void disableJson() {
+    json = false;
   }
 
   RequestMemory memory() {
@@ -95,7 +101,8 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
       respond(ctx, HttpResponseStatus.OK, JSON, "");
       return;
     }
-    Optional<MethodDescriptor<Message, Object>> method = JsonRoutes.ofEtcd().find(request.path());
+    Optional<MethodDescriptor<Message, Object>> method =
+        json ? JsonRoutes.ofEtcd().find(request.path()) : Optional.empty();
     if (method.isEmpty()) {
       page(ctx, request);
     } else if (!request.method().equals(HttpMethod.POST)) {
@@ -106,7 +113,8 @@ public final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRe
           HttpErrors.body(Status.UNIMPLEMENTED.withDescription("Method Not Allowed"))
               .toString());
     } else {
-      JsonCall started = new JsonCall(ctx, method.get(), () -> done(ctx));
+      JsonCall started =
+          new JsonCall(ctx, method.get(), memory.pool(RequestMemory.Part.ANSWERS), () -> done(ctx));
       call = started;
       started.start(
           services, request.headers(), request.body(), BodyLimits.of(memory).values());

@@ -9,11 +9,11 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
+import io.quorate.client.transport.PortTls;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -40,25 +40,27 @@ public final class HttpPort {
    */
   public static ServerCredentials of(
       Optional<ListenerTls> tls, Supplier<? extends ChannelHandler> http) {
-    return of(tls, http, ConnectionLimit.OF_PROCESS, UnaryOperator.identity());
+    return of(tls, Protocols.ALL, http, ConnectionLimit.OF_PROCESS, UnaryOperator.identity());
   }
 
   /** @param beforeGrpc returns the first handler of an HTTP/2 connection, which must install the given one */
   static ServerCredentials of(
       Optional<ListenerTls> tls,
+      Protocols protocols,
       Supplier<? extends ChannelHandler> http,
       ConnectionLimit limit,
       UnaryOperator<ChannelHandler> beforeGrpc) {
-    Optional<SslContext> context =
-        tls.map(files -> files.context(builder -> builder.applicationProtocolConfig(BOTH)));
-    return InternalNettyServerCredentials.create(new Negotiator(context, http, limit, beforeGrpc));
+    Optional<PortTls> context =
+        tls.map(files -> new PortTls(files, builder -> builder.applicationProtocolConfig(BOTH)));
+    return InternalNettyServerCredentials.create(
+        new Negotiator(context, protocols, http, limit, beforeGrpc));
   }
 
   /** Like {@link #of(Optional, Supplier)} for the port of a namespace, whose addresses together may have half of the connections. */
-  public static Function<Optional<ListenerTls>, ServerCredentials> ofNamespace(
+  public static BiFunction<Optional<ListenerTls>, Protocols, ServerCredentials> ofNamespace(
       Supplier<? extends ChannelHandler> http) {
     ConnectionLimit share = ConnectionLimit.OF_PROCESS.share();
-    return tls -> of(tls, http, share, UnaryOperator.identity());
+    return (tls, protocols) -> of(tls, protocols, http, share, UnaryOperator.identity());
   }
 
   /** @deprecated use {@link #of(Optional, Supplier)} */
@@ -75,7 +77,8 @@ public final class HttpPort {
 
   /** Installs the first handlers of each connection. Thread-safe. */
   private record Negotiator(
-      Optional<SslContext> tls,
+      Optional<PortTls> tls,
+      Protocols protocols,
       Supplier<? extends ChannelHandler> http,
       ConnectionLimit limit,
       UnaryOperator<ChannelHandler> beforeGrpc)
@@ -90,10 +93,11 @@ public final class HttpPort {
       return new ProtocolDetector(
           limit,
           tls,
+          protocols,
           beforeGrpc.apply(InternalProtocolNegotiators.grpcNegotiationHandler(grpc)),
           http,
           (connection, serveHttp) -> Attributes.newBuilder()
-              .set(Http2Router.KEY, Http2Router.install(grpc, connection, serveHttp))
+              .set(Http2Router.KEY, Http2Router.install(grpc, connection, protocols, serveHttp))
               .build());
     }
 

@@ -29,6 +29,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.MessagePart;
+import io.quorate.memory.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +52,7 @@ final class JsonCall {
 
   private final ChannelHandlerContext http;
   private final MethodDescriptor<Message, Object> method;
+  private final MemoryPool responses;
   private final Runnable done;
   private @Nullable ClientCall<Message, Object> call;
   private @Nullable Object single;
@@ -65,9 +67,15 @@ final class JsonCall {
   /**
    * Creates a call.
    *
+   * @param responses counts a response until it is converted to text
    * @param done called when the response is written
    */
-  JsonCall(ChannelHandlerContext http, MethodDescriptor<Message, Object> method, Runnable done) {
+  JsonCall(
+      ChannelHandlerContext http,
+      MethodDescriptor<Message, Object> method,
+      MemoryPool responses,
+      Runnable done) {
+    this.responses = responses;
     this.http = http;
     this.method = method;
     this.done = done;
@@ -181,14 +189,29 @@ final class JsonCall {
 
   /** Passes responses from the service's threads to the connection's event loop. */
   private final class Listener extends ClientCall.Listener<Object> {
+    private long unconverted;
+
     @Override
     public void onMessage(Object message) {
+      // The service releases the memory of a unary call before the event loop has converted its
+      // response.
+      if (!streams() && message instanceof Message small) {
+        unconverted = small.getSerializedSize();
+        responses.add(unconverted);
+      }
       http.executor().execute(() -> received(message));
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      http.executor().execute(() -> finish(status));
+      long bytes = unconverted;
+      http.executor().execute(() -> {
+        try {
+          finish(status);
+        } finally {
+          responses.release(bytes);
+        }
+      });
     }
   }
 
@@ -291,6 +314,7 @@ final class JsonCall {
       whole(HttpErrors.status(status), HttpErrors.body(status).toString());
     } else {
       whole(HttpResponseStatus.OK, single == null ? "" : print((Message) single));
+      single = null;
     }
     done.run();
   }

@@ -15,10 +15,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerKeepAliveHandler;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.quorate.client.transport.PortTls;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +45,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   private static final long IDLE_SECONDS_MAX = 300;
 
   private final ConnectionLimit limit;
-  private final Optional<SslContext> tls;
+  private final Optional<PortTls> tls;
+  private final Protocols protocols;
   private final ChannelHandler grpc;
   private final Supplier<? extends ChannelHandler> http;
   private final BiFunction<Channel, Consumer<Channel>, Attributes> routeHttp2;
@@ -65,12 +64,14 @@ final class ProtocolDetector extends ByteToMessageDecoder {
    */
   ProtocolDetector(
       ConnectionLimit limit,
-      Optional<SslContext> tls,
+      Optional<PortTls> tls,
+      Protocols protocols,
       ChannelHandler grpc,
       Supplier<? extends ChannelHandler> http,
       BiFunction<Channel, Consumer<Channel>, Attributes> routeHttp2) {
     this.limit = limit;
     this.tls = tls;
+    this.protocols = protocols;
     this.grpc = grpc;
     this.http = http;
     this.routeHttp2 = routeHttp2;
@@ -83,8 +84,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
       return;
     }
     // The TLS handler must come first, so that both protocols are encrypted.
-    tls.ifPresent(
-        context -> ctx.pipeline().addBefore(ctx.name(), null, context.newHandler(ctx.alloc())));
+    tls.ifPresent(port -> port.installBefore(ctx));
     silence = ctx.executor().schedule(() -> giveUp(ctx), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
   }
 
@@ -126,10 +126,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
         .set(ClientConnection.CLOSE, () -> closeNow(ctx.channel()));
     if (tls.isPresent()) {
-      SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
-      facts
-          .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session)
-          .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.PRIVACY_AND_INTEGRITY);
+      facts.setAll(PortTls.attributes(ctx.channel()));
     } else {
       facts.set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.NONE);
     }
@@ -143,7 +140,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         return;
       }
       if (in.getByte(in.readerIndex() + i) != HTTP2[i]) {
-        serveHttp(ctx);
+        if (protocols.http() && PortTls.access(ctx.channel()).isClient()) {
+          serveHttp(ctx);
+        } else {
+          in.skipBytes(in.readableBytes());
+          giveUp(ctx);
+        }
         return;
       }
     }
@@ -185,6 +187,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
   /** Returns the handlers that both versions of HTTP use, in the order in which they receive a request. */
   private List<ChannelHandler> requestHandlers() {
     ChannelHandler end = http.get();
+    if (!protocols.json() && end instanceof HttpConnection pages) {
+      pages.disableJson();
+    }
     BodyLimits limits =
         end instanceof HttpConnection served ? BodyLimits.of(served.memory()) : BodyLimits.LEAST;
     return List.of(

@@ -18,10 +18,16 @@ public final class SharedPort {
   private final ConnectionLimit limit = ConnectionLimit.OF_PROCESS;
   private final Set<Channel> placementConnections = ConcurrentHashMap.newKeySet();
   private final IoThreads placementLoops;
+  private final Optional<IoThreads> forwardingLoops;
   private final LateHttp http;
   private final BooleanSupplier storeAccepts;
 
-  private SharedPort(IoThreads placementLoops, LateHttp http, BooleanSupplier storeAccepts) {
+  private SharedPort(
+      IoThreads placementLoops,
+      Optional<IoThreads> forwardingLoops,
+      LateHttp http,
+      BooleanSupplier storeAccepts) {
+    this.forwardingLoops = forwardingLoops;
     this.placementLoops = placementLoops;
     this.http = http;
     this.storeAccepts = storeAccepts;
@@ -29,12 +35,16 @@ public final class SharedPort {
 
   /** Returns a port that accepts only connections to PD until {@code http} is served. */
   public static SharedPort ofClients(IoThreads placementLoops, LateHttp http) {
-    return new SharedPort(placementLoops, http, http::isServing);
+    return new SharedPort(placementLoops, Optional.empty(), http, http::isServing);
   }
 
-  /** Returns a port that serves only gRPC. */
-  public static SharedPort ofPeers(IoThreads placementLoops) {
-    return new SharedPort(placementLoops, new LateHttp(), () -> true);
+  /**
+   * Returns a port that serves only gRPC.
+   *
+   * @param clientLoops take the connections with the requests of other servers' clients, so that these do not delay Raft
+   */
+  public static SharedPort ofPeers(IoThreads placementLoops, IoThreads clientLoops) {
+    return new SharedPort(placementLoops, Optional.of(clientLoops), new LateHttp(), () -> true);
   }
 
   /**
@@ -42,10 +52,13 @@ public final class SharedPort {
    *
    * @throws IllegalArgumentException if a TLS file cannot be read or used
    */
-  public ServerCredentials credentials(Optional<ListenerTls> tls) {
-
+  public ServerCredentials credentials(Optional<ListenerTls> tls, Protocols protocols) {
     return HttpPort.of(
-        tls, http, limit, grpc -> new EventLoopSelector(grpc, storeAccepts, this::adopt));
+        tls,
+        protocols,
+        http,
+        limit,
+        grpc -> new EventLoopSelector(grpc, storeAccepts, this::adopt, forwardingLoops));
   }
 
   private EventLoop adopt(Channel connection) {

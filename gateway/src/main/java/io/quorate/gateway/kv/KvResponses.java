@@ -40,6 +40,26 @@ public final class KvResponses {
         .build();
   }
 
+  /** Returns a put response that has only the previous key. */
+  static PutResponse previousKey(List<KeyValue> one) {
+    return PutResponse.newBuilder().setPrevKv(keyValue(one.get(0))).build();
+  }
+
+  /** Returns the response without the keys and values that were read. */
+  static TxnResponse withoutKeys(TxnResponse whole) {
+    TxnResponse.Builder small = whole.toBuilder();
+    for (ResponseOp.Builder op : small.getResponsesBuilderList()) {
+      switch (op.getResponseCase()) {
+        case RESPONSE_RANGE -> op.getResponseRangeBuilder().clearKvs();
+        case RESPONSE_PUT -> op.getResponsePutBuilder().clearPrevKv();
+        case RESPONSE_DELETE_RANGE -> op.getResponseDeleteRangeBuilder().clearPrevKvs();
+        case RESPONSE_TXN -> op.setResponseTxn(withoutKeys(op.getResponseTxn()));
+        case RESPONSE_NOT_SET -> {}
+      }
+    }
+    return small.build();
+  }
+
   public static io.quorate.proto.etcd.mvcc.KeyValue keyValue(KeyValue kv) {
     return io.quorate.proto.etcd.mvcc.KeyValue.newBuilder()
         .setKey(kv.key().toByteString())

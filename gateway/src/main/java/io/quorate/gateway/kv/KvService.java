@@ -9,10 +9,10 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.client.AnswerMemory;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.InlineClient;
+import io.quorate.client.KeyValue;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RangeResult;
-import io.quorate.client.RefusedException;
 import io.quorate.client.RevisionFilter;
 import io.quorate.client.SortOrder;
 import io.quorate.client.SortTarget;
@@ -21,7 +21,6 @@ import io.quorate.client.TxnBuilder;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.client.placement.OracleState;
-import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.CallMemory;
 import io.quorate.gateway.call.CallTime;
 import io.quorate.gateway.call.EtcdErrors;
@@ -30,7 +29,6 @@ import io.quorate.gateway.call.StreamMemory;
 import io.quorate.gateway.call.UnaryResponder;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.LargeMethods;
-import io.quorate.memory.MemoryExhaustedException;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -46,35 +44,35 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RangeStreamResponse;
 import io.quorate.proto.etcd.TxnRequest;
-import io.quorate.proto.etcd.TxnResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * etcd's KV service over all regions. Any replica may serve a {@code serializable} range, unless its state is older
- * than one that this endpoint has already returned. All other reads are linearizable. Owned by a gateway. Calls arrive
+ * etcd's KV service over all regions. Any replica may serve a {@code serializable} range, within the limits of {@link
+ * SerializableReads}. All other reads are linearizable. Owned by a gateway. Calls arrive
  * on I/O threads and never block.
  */
 public final class KvService extends KVGrpc.KVImplBase {
   /** Timeout of a physical compaction without a deadline. */
   private static final Duration PHYSICAL_MAX = Duration.ofMinutes(1);
 
+  /** The numbers in a response may have more digits at the next read. */
+  private static final int HEADER_SLACK_BYTES = 64;
+
   private final QuorateClient client;
   private final InlineClient inline;
   private final ResponseHeaders headers;
   private final LargeRange large;
+  private final WriteResponses writes;
   private final RequestMemory memory;
   private final Executor disk;
-  /**
-   * Newest revision that a write or linearizable read has returned here. Later reads must not return an older state.
-   */
-  private final AtomicLong newestReturned = new AtomicLong();
+  private final ReturnedRevisions returned = new ReturnedRevisions(2048);
+  private final SerializableReads serializable =
+      new SerializableReads(returned, Duration.ofSeconds(1));
 
   /**
    * Creates the service.
@@ -86,9 +84,11 @@ public final class KvService extends KVGrpc.KVImplBase {
     this.client = client;
     this.inline = new InlineClient(client);
     this.headers = headers;
+
     this.memory = memory;
     this.disk = disk;
     this.large = new LargeRange(client, headers);
+    this.writes = new WriteResponses(inline, large, headers, () -> new LargeMessage(memory, disk));
   }
 
   /** Returns the service with the methods whose responses can be a {@link LargeMessage}. */
@@ -115,34 +115,34 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
       RangeOptions options = timed(KvRequests.options(request), time);
       if (keys.isSingle() || keys.isEmpty() || options.countOnly()) {
-        return small(keys, options, memory).thenApply(whole -> whole);
+        return get(keys, options, memory);
       }
       return memory
           .awaitPage()
           .thenCompose(reserved -> small(keys, options, memory.ofSmallResponse()))
           .<Object>thenApply(whole -> whole)
-          .exceptionallyCompose(failure -> isTooLarge(failure)
+          .exceptionallyCompose(failure -> WriteResponses.isTooLarge(failure)
               ? large(
                   memory,
                   response -> large
                       .read(keys, options, response)
                       // Lower bound: the result is at least as new as this revision.
-                      .thenRun(() ->
-                          observe(client.placement().oracle().newestKnown().revision())))
+                      .thenRun(() -> returned.changed(
+                          keys, client.placement().oracle().newestKnown().revision())))
               : CompletableFuture.failedFuture(failure));
     });
   }
 
-  /**
-   * Returns whether a request may succeed with a large response.
-   */
-  private static boolean isTooLarge(Throwable failure) {
-    return Futures.cause(failure) instanceof MemoryExhaustedException
-        || isRefusedAsTooLarge(failure);
-  }
-
-  private static boolean isRefusedAsTooLarge(Throwable failure) {
-    return Futures.cause(failure) instanceof RefusedException refused && refused.isTooLarge();
+  /** Reads at most one key. If its response finds no memory, it is dropped, and read again when that much is reserved. */
+  private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
+    return small(keys, options, AnswerMemory.UNLIMITED).thenCompose(whole -> {
+      int bytes = whole.getSerializedSize();
+      return memory.tryHold(bytes)
+          ? CompletableFuture.<Object>completedFuture(whole)
+          : memory
+              .await(bytes + HEADER_SLACK_BYTES)
+              .thenCompose(held -> get(keys, options, memory));
+    });
   }
 
   private CompletableFuture<Object> large(
@@ -188,19 +188,29 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyRange keys, RangeOptions options, AnswerMemory memory) {
     if (!options.stale()) {
       return scan(keys, options, memory).thenApply(result -> {
-        observe(result.revision());
+        returned.returned(result.revision());
+        returned.changed(
+            keys, result.kvs().stream().mapToLong(KeyValue::modRevision).max().orElse(0));
         return result;
       });
     }
-    long least = newestReturned.get();
-    return scan(keys, options, memory)
-        .thenCompose(result -> result.revision() >= least
-            ? CompletableFuture.completedFuture(result)
-            : read(keys, options.withoutStale(), memory));
+    return serializable.read(
+        keys, () -> scan(keys, options, memory), () -> read(keys, options.withoutStale(), memory));
   }
 
-  private void observe(long revision) {
-    newestReturned.accumulateAndGet(revision, Math::max);
+  /** Records the keys that the executed operations of a transaction may have changed. */
+  private void observe(Txn txn, TxnResult result) {
+    returned.returned(result.revision());
+    List<TxnOp> executed = result.succeeded() ? txn.success() : txn.failure();
+    for (TxnOp operation : executed) {
+      if (operation instanceof TxnOp.Put put) {
+        returned.changed(KeyRange.single(put.key()), result.revision());
+      } else if (operation instanceof TxnOp.Delete delete) {
+        returned.changed(delete.range(), result.revision());
+      } else if (!(operation instanceof TxnOp.Range)) {
+        returned.changed(KeyRange.ALL, result.revision());
+      }
+    }
   }
 
   @Override
@@ -257,16 +267,15 @@ public final class KvService extends KVGrpc.KVImplBase {
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> responseObserver) {
     Optional<Duration> time = CallTime.left();
+    CallMemory memory = CallMemory.current();
     UnaryResponder.send(responseObserver, () -> {
       var options = KvRequests.options(request);
+      Bytes key = KvRequests.key(request);
       return inline
-          .put(
-              KvRequests.key(request),
-              Bytes.of(request.getValue()),
-              time.map(options::withTimeout).orElse(options))
-          .thenApply(result -> {
-            observe(result.revision());
-            return KvResponses.put(headers.at(result.revision()), result);
+          .put(key, Bytes.of(request.getValue()), time.map(options::withTimeout).orElse(options))
+          .thenCompose(result -> {
+            returned.changed(KeyRange.single(key), result.revision());
+            return writes.put(key, KvResponses.put(headers.at(result.revision()), result), memory);
           });
     });
   }
@@ -279,17 +288,12 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
       DeleteOptions options = KvRequests.options(request);
       Txn same = new Txn(List.of(), List.of(TxnOp.delete(keys, options)), List.of());
-      return write(
+      return writes.run(
           same,
           time,
           memory,
-          () -> delete(keys, options, time, memory).thenApply(whole -> whole),
-          () -> delete(keys, DeleteOptions.DEFAULT, time, memory)
-              .thenCompose(small -> large(
-                  memory,
-                  response -> new LargeTxn(
-                          large, response, small.getHeader().getRevision(), small.getDeleted() > 0)
-                      .complete(keys, small))));
+          one -> delete(keys, ((TxnOp.Delete) one.success().get(0)).options(), time, memory),
+          (response, whole) -> writes.delete(keys, response, whole, memory));
     });
   }
 
@@ -298,7 +302,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     return inline
         .deleteRange(keys, time.map(options::withTimeout).orElse(options), memory)
         .thenApply(result -> {
-          observe(result.revision());
+          returned.changed(keys, result.revision());
           return KvResponses.delete(headers.at(result.revision()), result);
         });
   }
@@ -319,50 +323,12 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private CompletableFuture<Object> run(Txn txn, Optional<Duration> time, CallMemory memory) {
-    return write(
+    return writes.run(
         txn,
         time,
         memory,
-        () -> commit(txn, time, memory).thenApply(this::response),
-        () -> commit(TxnSplit.withoutLargeReads(txn), time, memory)
-            .thenCompose(result -> large(
-                memory,
-                response -> new LargeTxn(
-                        large, response, result.revision(), KvResponses.writes(result))
-                    .complete(txn, response(result)))));
-  }
-
-  private TxnResponse response(TxnResult result) {
-    return KvResponses.txn(headers.at(result.revision()), result);
-  }
-
-  /**
-   * Runs a transaction in one of two ways. The second one is used only if the first has certainly written nothing.
-   *
-   * @param whole runs it with its reads
-   * @param split runs it without its large reads, and then these
-   */
-  private CompletableFuture<Object> write(
-      Txn txn,
-      Optional<Duration> time,
-      CallMemory memory,
-      Supplier<CompletableFuture<Object>> whole,
-      Supplier<CompletableFuture<Object>> split) {
-    if (!TxnSplit.isPossible(txn)) {
-      return TxnRanges.measure(txn, inline, time, memory).thenCompose(fits -> whole.get());
-    }
-    return TxnRanges.measure(txn, inline, time, memory.ofSmallResponse())
-        .thenApply(measured -> true)
-        .exceptionallyCompose(failure -> isTooLarge(failure)
-            ? CompletableFuture.completedFuture(false)
-            : CompletableFuture.failedFuture(failure))
-        .thenCompose(fits -> fits
-            ? whole
-                .get()
-                .exceptionallyCompose(failure -> isRefusedAsTooLarge(failure)
-                    ? split.get()
-                    : CompletableFuture.failedFuture(failure))
-            : split.get());
+        one -> commit(one, time, memory),
+        (result, whole) -> writes.txn(txn, result, whole, memory));
   }
 
   private CompletableFuture<TxnResult> commit(Txn txn, Optional<Duration> time, CallMemory memory) {
@@ -373,7 +339,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         .otherwise(txn.failure().toArray(TxnOp[]::new));
     time.ifPresent(builder::timeout);
     return builder.commit().thenApply(result -> {
-      observe(result.revision());
+      observe(txn, result);
       return result;
     });
   }

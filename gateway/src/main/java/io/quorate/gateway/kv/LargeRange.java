@@ -14,6 +14,7 @@ import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.gateway.large.Throttle;
 import io.quorate.memory.MemoryPool;
+import io.quorate.model.Batcher;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.RangeResponse;
 import java.time.Duration;
@@ -126,7 +127,7 @@ final class LargeRange {
   private static void appendInParts(
       List<KeyValue> kvs, LargeMessage response, Function<List<KeyValue>, Message> fields) {
     for (List<KeyValue> part :
-        Partitions.bySize(kvs, KvResponses::bytes, LargeMessage.PART_BYTES)) {
+        Batcher.divide(kvs, Integer.MAX_VALUE, LargeMessage.PART_BYTES, KvResponses::bytes)) {
       response.add(fields.apply(part));
     }
     response.requireOneMessage();

@@ -1,7 +1,10 @@
 package io.quorate.gateway.kv;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
@@ -15,6 +18,7 @@ import io.quorate.proto.etcd.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Builds the large response of a transaction or deletion that ran without its large reads, see {@link TxnSplit}. Its
@@ -63,13 +67,16 @@ final class LargeTxn {
         return null;
       }
       // The usual errors of a read would tell the client that nothing was written.
-      throw wrote
-          ? Status.UNKNOWN
-              .withDescription("quorate: the write was committed at revision " + revision
-                  + ", but its response could not be read: " + EtcdErrors.text(failure))
-              .asRuntimeException()
-          : EtcdErrors.of(failure);
+      throw wrote ? committedAt(revision, failure) : EtcdErrors.of(failure);
     });
+  }
+
+  /** Returns the error of a write whose response could not be read. */
+  static StatusRuntimeException committedAt(long revision, Throwable failure) {
+    return Status.UNKNOWN
+        .withDescription("quorate: the write was committed at revision " + revision
+            + ", but its response could not be read: " + EtcdErrors.text(failure))
+        .asRuntimeException();
   }
 
   private long revisionBefore() {
@@ -87,13 +94,16 @@ final class LargeTxn {
   }
 
   private void operation(TxnOp op, ResponseOp small) {
-    if (op instanceof TxnOp.Nested || TxnSplit.returnsMany(op)) {
+    if (op instanceof TxnOp.Nested || TxnSplit.returnsAny(op)) {
       run(() -> response.begin(
           ResponseOp.getDescriptor().findFieldByNumber(small.getResponseCase().getNumber())));
       if (op instanceof TxnOp.Nested nested) {
         txn(nested.txn(), small.getResponseTxn());
       } else if (op instanceof TxnOp.Range read) {
         range(read, small.getResponseRange(), revisionOf(op));
+      } else if (op instanceof TxnOp.Put) {
+        addPrevious(
+            TxnSplit.range(op), small.getResponsePut(), revisionOf(op), KvResponses::previousKey);
       } else {
         delete(TxnSplit.range(op), small.getResponseDeleteRange(), revisionOf(op));
       }
@@ -123,9 +133,14 @@ final class LargeTxn {
   }
 
   private void delete(KeyRange keys, DeleteRangeResponse small, long at) {
+    addPrevious(keys, small, at, KvResponses::previousKeys);
+  }
+
+  private void addPrevious(
+      KeyRange keys, Message small, long at, Function<List<KeyValue>, Message> fields) {
     run(() -> response.add(small));
-    steps = steps.thenCompose(before -> ranges.append(
-        keys, LargeRange.pinned(RangeOptions.DEFAULT, at), response, KvResponses::previousKeys));
+    steps = steps.thenCompose(before ->
+        ranges.append(keys, LargeRange.pinned(RangeOptions.DEFAULT, at), response, fields));
   }
 
   private void run(Runnable step) {

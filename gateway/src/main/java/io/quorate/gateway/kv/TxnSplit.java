@@ -1,11 +1,13 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.PutOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.model.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -29,6 +31,18 @@ final class TxnSplit {
     return !range.isSingle() && !range.isEmpty();
   }
 
+  /** Returns whether an operation returns stored keys or values. */
+  static boolean returnsAny(TxnOp op) {
+    if (op instanceof TxnOp.Put put) {
+      return put.options().previous();
+    }
+    return op instanceof TxnOp.Range read
+        ? !read.range().isEmpty() && !read.options().countOnly()
+        : op instanceof TxnOp.Delete delete
+            && !delete.range().isEmpty()
+            && delete.options().previous();
+  }
+
   /** Returns the transaction in which these operations only count their keys. */
   static Txn withoutLargeReads(Txn txn) {
     return new Txn(
@@ -40,17 +54,39 @@ final class TxnSplit {
   private static TxnOp withoutLargeRead(TxnOp op) {
     if (op instanceof TxnOp.Nested nested) {
       return TxnOp.txn(withoutLargeReads(nested.txn()));
-    } else if (op instanceof TxnOp.Range read && returnsMany(op)) {
+    } else if (op instanceof TxnOp.Range read && returnsAny(op)) {
       return TxnOp.range(read.range(), read.options().withCountOnly());
-    } else if (op instanceof TxnOp.Delete delete && returnsMany(op)) {
+    } else if (op instanceof TxnOp.Delete delete && returnsAny(op)) {
       return TxnOp.delete(delete.range(), DeleteOptions.DEFAULT);
+    } else if (op instanceof TxnOp.Put put && returnsAny(op)) {
+      PutOptions given = put.options();
+      return new TxnOp.Put(
+          put.key(),
+          put.value(),
+          new PutOptions(
+              given.lease(),
+              /* previous= */ false,
+              given.ignoreValue(),
+              given.ignoreLease(),
+              given.timeout(),
+              given.ttlMillis()));
     }
     return op;
   }
 
-  /** Returns whether there are large reads, and each sees the state before the transaction or after it in every branch. */
+  /** Returns whether an operation of any branch is of this kind. */
+  static boolean has(Txn txn, Predicate<TxnOp> kind) {
+    return Stream.concat(txn.success().stream(), txn.failure().stream())
+        .anyMatch(
+            op -> op instanceof TxnOp.Nested nested ? has(nested.txn(), kind) : kind.test(op));
+  }
+
+  /**
+   * Returns whether there are reads, and each sees the state before the transaction or after it in every branch. That of a
+   * single key always does, since a key is changed at most once.
+   */
   static boolean isPossible(Txn txn) {
-    return flatten(List.of(TxnOp.txn(txn))).stream().anyMatch(TxnSplit::returnsMany)
+    return has(txn, TxnSplit::returnsAny)
         && Stream.of(txn.success(), txn.failure())
             .map(TxnSplit::flatten)
             .allMatch(ops -> IntStream.range(0, ops.size())

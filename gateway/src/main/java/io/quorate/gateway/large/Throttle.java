@@ -1,8 +1,8 @@
 package io.quorate.gateway.large;
 
+import io.quorate.concurrent.TokenBucket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the rate at which a process reads, or sends, large responses. At full speed they take all processors of a small
@@ -12,15 +12,11 @@ public final class Throttle {
   private static final long BYTES_PER_SECOND =
       (24L << 20) * Runtime.getRuntime().availableProcessors();
 
-  /** Time at which the bytes so far are paid for. */
-  private final AtomicLong paidAt = new AtomicLong(System.nanoTime());
+  private final TokenBucket rate = TokenBucket.pacing(BYTES_PER_SECOND);
 
   /** Counts bytes, and returns a future that completes when the next ones may follow. */
   public CompletableFuture<Void> after(long bytes) {
-    long now = System.nanoTime();
-    long cost = bytes * TimeUnit.SECONDS.toNanos(1) / BYTES_PER_SECOND;
-    // The work on these bytes has already taken a part of their time.
-    long wait = paidAt.updateAndGet(paid -> paid + cost - now < 0 ? now : paid + cost) - now;
+    long wait = rate.reserve(bytes, System.nanoTime());
     return wait == 0
         ? CompletableFuture.allOf()
         : CompletableFuture.runAsync(

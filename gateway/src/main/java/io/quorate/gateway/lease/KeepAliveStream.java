@@ -24,6 +24,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   @GuardedBy("this")
   private int inProgress;
 
+  /** Responses after which no further request was read, since the client did not read. */
+  @GuardedBy("this")
+  private int unread;
+
   @GuardedBy("this")
   private boolean clientDone;
 
@@ -37,6 +41,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     this.responseObserver = responseObserver;
     responseObserver.disableAutoRequest();
     responseObserver.setOnCancelHandler(this::cancelled);
+    responseObserver.setOnReadyHandler(this::requestIfRead);
     responseObserver.request(IN_PROGRESS_MAX);
   }
 
@@ -59,8 +64,17 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
       return;
     }
     responseObserver.onNext(response);
-    responseObserver.request(1);
+    unread++;
+    requestIfRead();
     finishIfDone();
+  }
+
+  private synchronized void requestIfRead() {
+    int more = unread;
+    if (more > 0 && !over && responseObserver.isReady()) {
+      unread = 0;
+      responseObserver.request(more);
+    }
   }
 
   @Override

@@ -10,6 +10,9 @@ import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.call.UnaryResponder;
 import io.quorate.gateway.kv.KvResponses;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.Reservation;
 import io.quorate.model.Bytes;
 import io.quorate.proto.etcd.election.CampaignRequest;
 import io.quorate.proto.etcd.election.CampaignResponse;
@@ -36,8 +39,11 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private final QuorateClient client;
   private final ResponseHeaders headers;
   private final WaiterQueue line;
+  private final MemoryPool observers;
 
-  public ElectionService(QuorateClient client, ResponseHeaders headers, WaiterQueue line) {
+  public ElectionService(
+      QuorateClient client, ResponseHeaders headers, WaiterQueue line, RequestMemory memory) {
+    this.observers = memory.pool(RequestMemory.State.ETCD_WATCHES);
     this.client = client;
     this.headers = headers;
     this.line = line;
@@ -139,9 +145,9 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responseObserver) {
-    new ObserveStream(client, headers, line, Bytes.of(request.getName()), (ServerCallStreamObserver<
-                LeaderResponse>)
-            responseObserver)
+    var call = (ServerCallStreamObserver<LeaderResponse>) responseObserver;
+    new ObserveStream(
+            client, headers, line, Bytes.of(request.getName()), new Reservation(observers), call)
         .begin();
   }
 }

@@ -46,6 +46,9 @@ public final class LockService extends LockGrpc.LockImplBase {
   }
 
   private CompletableFuture<LockResponse> await(WaiterQueue.Place place, Context call) {
+    if (place.alone() && !call.isCancelled()) {
+      return CompletableFuture.completedFuture(held(place, place.revision()));
+    }
     return line.turn(place, call)
         .exceptionallyCompose(
             failure -> line.leave(place.key(), place.created()).handle((left, unused) -> {
@@ -58,11 +61,15 @@ public final class LockService extends LockGrpc.LockImplBase {
           if (!held) {
             throw SESSION_EXPIRED.asRuntimeException();
           }
-          return LockResponse.newBuilder()
-              .setHeader(headers.at(found.revision()))
-              .setKey(place.key().toByteString())
-              .build();
+          return held(place, found.revision());
         });
+  }
+
+  private LockResponse held(WaiterQueue.Place place, long revision) {
+    return LockResponse.newBuilder()
+        .setHeader(headers.at(revision))
+        .setKey(place.key().toByteString())
+        .build();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.quorate.client.watch.WatchUpdate;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.kv.KvResponses;
+import io.quorate.memory.Reservation;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
@@ -27,10 +28,14 @@ import org.jspecify.annotations.Nullable;
  * <p>A watch has at most one undelivered update. The next one is requested when the transport is ready.
  */
 final class ObserveStream {
+  /** Estimated heap of a call with its watch, without its name and responses. */
+  private static final int OBJECT_BYTES = 4 << 10;
+
   private final QuorateClient client;
   private final ResponseHeaders headers;
   private final WaiterQueue line;
   private final Bytes name;
+  private final Reservation memory;
   private final ServerCallStreamObserver<LeaderResponse> responseObserver;
 
   @GuardedBy("this")
@@ -47,18 +52,31 @@ final class ObserveStream {
       ResponseHeaders headers,
       WaiterQueue line,
       Bytes name,
+      Reservation memory,
       ServerCallStreamObserver<LeaderResponse> responseObserver) {
     this.client = client;
     this.headers = headers;
     this.line = line;
     this.name = name;
+    this.memory = memory;
     this.responseObserver = responseObserver;
   }
 
   void begin() {
     responseObserver.setOnReadyHandler(this::onReady);
     responseObserver.setOnCancelHandler(this::end);
-    check();
+    if (holdOrFail(0)) {
+      check();
+    }
+  }
+
+  /** Reserves memory for the call and for responses of this size, until the call ends. */
+  private boolean holdOrFail(long responseBytes) {
+    boolean held = memory.tryHold(OBJECT_BYTES + 4L * name.length() + responseBytes);
+    if (!held) {
+      fail(EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException());
+    }
+    return held;
   }
 
   private void check() {
@@ -77,7 +95,7 @@ final class ObserveStream {
     }
     if (found.kvs().isEmpty()) {
       watch(new Leading(false), KeyRange.prefix(WaiterQueue.prefix(name)), found.revision());
-    } else {
+    } else if (holdOrFail(KvResponses.bytes(found.kvs().get(0)))) {
       KeyValue leader = found.kvs().get(0);
       send(found.revision(), leader);
       watch(new Leading(true), KeyRange.single(leader.key()), found.revision());
@@ -102,27 +120,33 @@ final class ObserveStream {
     if (over || watching != watch) {
       return;
     }
+    long bytes = 0;
     for (WatchEvent event : update.events()) {
       if (!watch.knowsLeader || event.type() == WatchEvent.Type.DELETE) {
         // Either the first waiter has entered an empty queue, or the leader's key was deleted.
         watch.close();
         watching = null;
-        check();
+        break;
+      }
+      bytes += KvResponses.bytes(event.kv());
+      if (!holdOrFail(bytes)) {
         return;
       }
       send(event.revision(), event.kv());
     }
-    if (responseObserver.isReady()) {
-      watch.more();
-    } else {
-      awaitingDemand = true;
-    }
+    awaitingDemand = true;
+    onReady();
   }
 
+  /** Requests the next update, or searches for the next leader, once the client has read the earlier responses. */
   private synchronized void onReady() {
-    if (awaitingDemand && watching != null && responseObserver.isReady()) {
+    if (awaitingDemand && !over && responseObserver.isReady()) {
       awaitingDemand = false;
-      watching.more();
+      if (watching == null) {
+        check();
+      } else {
+        watching.more();
+      }
     }
   }
 
@@ -132,6 +156,7 @@ final class ObserveStream {
         return;
       }
       watching = null;
+      awaitingDemand = false;
     }
     if (cause instanceof RefusedException refused && refused.code() == RefusalCode.COMPACTED) {
       check();
@@ -149,6 +174,7 @@ final class ObserveStream {
 
   private synchronized void end() {
     over = true;
+    memory.close();
     if (watching != null) {
       watching.close();
       watching = null;

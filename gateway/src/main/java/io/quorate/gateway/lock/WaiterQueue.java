@@ -3,6 +3,7 @@ package io.quorate.gateway.lock;
 import io.grpc.Context;
 import io.quorate.client.Compare;
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.InlineClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.PutOptions;
 import io.quorate.client.PutResult;
@@ -15,29 +16,34 @@ import io.quorate.client.SortTarget;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
 import io.quorate.gateway.call.EtcdErrors;
+import io.quorate.memory.MemoryPool;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The queue of waiters for a name. Each has a key under its lease, and the create revisions define the order (etcd
  * client/v3/concurrency). Locks and elections use it. Owned by a gateway. Calls never block.
  * <p>The keys of a name can be in several regions. A waiter first creates its key and then reads the keys before it.
- * That read contains every key with a lower create revision, since revisions follow real time.
+ * That read contains every key with a lower create revision, since revisions follow real time. In one region, the transaction that creates
+ * the key also finds out whether there is any other.
  */
 public final class WaiterQueue {
-  /** Maximum number of waiting calls. Further ones are refused. */
-  private static final int WAITING_MAX = 100_000;
+  /** Estimated heap of a waiting call with its watch, without its key. */
+  private static final int WAITER_BYTES = 4 << 10;
 
   /** Time to live that etcd gives the lease of a caller without one. */
   private static final long OWN_LEASE_SECONDS = 60;
 
   private final QuorateClient client;
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final MemoryPool memory;
 
-  public WaiterQueue(QuorateClient client) {
+  /** @param memory holds the waiting calls; further ones are refused */
+  public WaiterQueue(QuorateClient client, MemoryPool memory) {
+    this.memory = memory;
     this.client = client;
   }
 
@@ -50,9 +56,16 @@ public final class WaiterQueue {
    * @param lease lease of the key
    * @param revision revision of this state
    * @param value previous value, if the key already existed
+   * @param alone whether the queue had no other key at that revision
    */
   record Place(
-      Bytes prefix, Bytes key, long created, long lease, long revision, Optional<Bytes> value) {}
+      Bytes prefix,
+      Bytes key,
+      long created,
+      long lease,
+      long revision,
+      Optional<Bytes> value,
+      boolean alone) {}
 
   public static Bytes prefix(Bytes name) {
     return name.concat(Bytes.utf8("/"));
@@ -74,10 +87,18 @@ public final class WaiterQueue {
   CompletableFuture<Place> enter(Bytes name, long lease, Bytes value) {
     Bytes prefix = prefix(name);
     Bytes key = key(name, lease);
+    List<TxnOp> create =
+        new ArrayList<>(List.of(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease))));
+    KeyRange queue = KeyRange.prefix(prefix);
+    // Over several regions, the read would make all waiters conflict with each other.
+    if (new InlineClient(client).isInOneRegion(queue)) {
+      create.add(new TxnOp.Range(
+          queue, RangeOptions.DEFAULT.withKeysOnly().withoutCount().withLimit(2)));
+    }
     return client
         .txn()
         .when(Compare.createRevision(key, Compare.Relation.EQUAL, 0))
-        .then(TxnOp.put(key, value, PutOptions.DEFAULT.withLease(lease)))
+        .then(create.toArray(TxnOp[]::new))
         .otherwise(TxnOp.get(key))
         .commit()
         .thenApply(result -> place(prefix, key, lease, result));
@@ -85,22 +106,35 @@ public final class WaiterQueue {
 
   private static Place place(Bytes prefix, Bytes key, long lease, TxnResult result) {
     if (result.results().get(0) instanceof PutResult) {
-      return new Place(prefix, key, result.revision(), lease, result.revision(), Optional.empty());
+      boolean alone = result.results().size() > 1 && result.range(1).kvs().size() == 1;
+      return new Place(
+          prefix, key, result.revision(), lease, result.revision(), Optional.empty(), alone);
     }
     KeyValue found = result.range(0).kvs().get(0);
     return new Place(
-        prefix, key, found.createRevision(), lease, result.revision(), Optional.of(found.value()));
+        prefix,
+        key,
+        found.createRevision(),
+        lease,
+        result.revision(),
+        Optional.of(found.value()),
+        /* alone= */ false);
   }
 
   /** Completes when no key is left before the place. Fails when the call ends, or with the error of the cluster. */
   CompletableFuture<Void> turn(Place place, Context call) {
-    if (waiting.incrementAndGet() > WAITING_MAX) {
-      waiting.decrementAndGet();
+    if (place.alone() && !call.isCancelled()) {
+      return CompletableFuture.allOf();
+    }
+    long bytes = WAITER_BYTES
+        + 4L * place.key().length()
+        + place.value().map(Bytes::length).orElse(0);
+    if (!memory.tryReserve(bytes)) {
       return CompletableFuture.failedFuture(EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException());
     }
     CompletableFuture<Void> done =
         new PredecessorWait(client, this::lastBefore, place, call).begin();
-    return done.whenComplete((turn, failure) -> waiting.decrementAndGet());
+    return done.whenComplete((turn, failure) -> memory.release(bytes));
   }
 
   /** Returns the key directly before the place; empty if there is none. */

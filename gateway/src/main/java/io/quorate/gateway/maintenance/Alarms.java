@@ -1,5 +1,6 @@
 package io.quorate.gateway.maintenance;
 
+import io.quorate.model.ServerMembers;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
@@ -23,7 +24,7 @@ public final class Alarms {
           case UP, DRAINING, MAINTENANCE -> true;
         })
         .map(store -> AlarmMember.newBuilder()
-            .setMemberID(store.getStore().getStoreId())
+            .setMemberID(ServerMembers.idOf(listing, store.getStore().getStoreId()))
             .setAlarm(AlarmType.NOSPACE)
             .build())
         .toList();

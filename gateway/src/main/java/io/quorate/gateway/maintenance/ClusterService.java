@@ -1,17 +1,19 @@
 package io.quorate.gateway.maintenance;
 
-import io.grpc.Status;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AuthError;
 import io.quorate.client.QuorateClient;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.call.UnaryResponder;
 import io.quorate.gateway.namespace.NamespaceSelector;
-import io.quorate.model.HostPort;
-import io.quorate.model.LostAddress;
-import io.quorate.model.StoreDescriptor;
-import io.quorate.model.Wire;
-import io.quorate.proto.StoreStatus;
+import io.quorate.model.ServerMembers;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.proto.ChangeServerRequest;
+import io.quorate.proto.ChangeServerResponse.Refusal;
+import io.quorate.proto.ServerMember;
+import io.quorate.proto.ServerMember.Role;
 import io.quorate.proto.etcd.ClusterGrpc;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberAddRequest;
@@ -24,106 +26,165 @@ import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.MemberRemoveResponse;
 import io.quorate.proto.etcd.MemberUpdateRequest;
 import io.quorate.proto.etcd.MemberUpdateResponse;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
- * etcd's Cluster service. The members are the active stores, so clients can use this list as their endpoints. Stores
- * are added and removed only by Quorate's own commands. Owned by a gateway. Calls never block.
+ * etcd's Cluster service. The members are the servers and the separate stores, so clients can use this list as their endpoints. Only servers
+ * can be changed, and only in the namespace {@code default}. Owned by a gateway. Calls never block.
  */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
-  private static final Status BY_STORES = Status.FAILED_PRECONDITION.withDescription(
-      "quorate: members are stores; start a store with --pd to add one, use 'quorate store drain' to remove one");
+  private static final SecureRandom IDS = new SecureRandom();
 
   private final QuorateClient client;
   private final ResponseHeaders headers;
   private final String scheme;
+  private final int namespace;
+  private final MemberChanges changes;
 
   /**
    * Creates the service.
    *
-   * @param scheme scheme of client URLs: {@code http} or {@code https}
+   * @param scheme scheme of the URLs that PD has not recorded: {@code http} or {@code https}
    */
-  public ClusterService(QuorateClient client, ResponseHeaders headers, String scheme) {
+  public ClusterService(
+      QuorateClient client, ResponseHeaders headers, String scheme, int namespace) {
+    this.namespace = namespace;
+    this.changes = new MemberChanges(client.placement());
     this.client = client;
     this.headers = headers;
     this.scheme = scheme;
   }
 
   @Override
-  public void memberList(
-      MemberListRequest request, StreamObserver<MemberListResponse> responseObserver) {
-    UnaryResponder.send(
-        responseObserver,
-        () -> members()
-            .thenCombine(
-                client.placement().oracle().current(),
-                (members, now) -> MemberListResponse.newBuilder()
-                    .setHeader(headers.at(now.revision()))
-                    .addAllMembers(members)
-                    .build()));
+  public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
+    // Clients such as Patroni follow this list, and must stay in their namespace.
+    int port = NamespaceSelector.currentPort();
+    UnaryResponder.send(out, () -> list(port));
   }
 
   @Override
-  public void memberAdd(
-      MemberAddRequest request, StreamObserver<MemberAddResponse> responseObserver) {
-    responseObserver.onError(BY_STORES.asRuntimeException());
+  public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> out) {
+    ServerMember wanted = ServerMember.newBuilder()
+        // Above the ids of stores, which other members have.
+        .setMemberId(IDS.nextLong(1L << 48, Long.MAX_VALUE))
+        .addAllPeerUrls(request.getPeerURLsList())
+        .setRole(request.getIsLearner() ? Role.LEARNER : Role.VOTER)
+        .build();
+    change(
+        ChangeServerRequest.newBuilder().setAdd(wanted),
+        out,
+        list -> MemberAddResponse.newBuilder()
+            .setHeader(list.getHeader())
+            .setMember(member(wanted, 0))
+            .addAllMembers(list.getMembersList())
+            .build());
+  }
+
+  /** Responds when no Raft group counts on the server any more: its machine may be switched off at once. */
+  @Override
+  public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> out) {
+    change(
+        ChangeServerRequest.newBuilder().setRemove(request.getID()),
+        out,
+        list -> MemberRemoveResponse.newBuilder()
+            .setHeader(list.getHeader())
+            .addAllMembers(list.getMembersList())
+            .build());
   }
 
   @Override
-  public void memberRemove(
-      MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> responseObserver) {
-    refuse(request.getID(), responseObserver);
-  }
-
-  @Override
-  public void memberUpdate(
-      MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> responseObserver) {
-    refuse(request.getID(), responseObserver);
+  public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> out) {
+    change(
+        ChangeServerRequest.newBuilder()
+            .setUpdate(ServerMember.newBuilder()
+                .setMemberId(request.getID())
+                .addAllPeerUrls(request.getPeerURLsList())),
+        out,
+        list -> MemberUpdateResponse.newBuilder()
+            .setHeader(list.getHeader())
+            .addAllMembers(list.getMembersList())
+            .build());
   }
 
   @Override
   public void memberPromote(
-      MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> responseObserver) {
-    refuse(request.getID(), responseObserver);
+      MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> out) {
+    change(
+        ChangeServerRequest.newBuilder().setPromote(request.getID()),
+        out,
+        list -> MemberPromoteResponse.newBuilder()
+            .setHeader(list.getHeader())
+            .addAllMembers(list.getMembersList())
+            .build());
   }
 
-  private void refuse(long id, StreamObserver<?> responseObserver) {
-    var unused = members().whenComplete((members, failure) -> {
-      if (failure != null) {
-        responseObserver.onError(EtcdErrors.of(failure));
-      } else if (members.stream().noneMatch(member -> member.getID() == id)) {
-        responseObserver.onError(EtcdErrors.MEMBER_NOT_FOUND.asRuntimeException());
-      } else {
-        responseObserver.onError(BY_STORES.asRuntimeException());
-      }
-    });
+  private <T> void change(
+      ChangeServerRequest.Builder change,
+      StreamObserver<T> out,
+      Function<MemberListResponse, T> response) {
+    Context call = Context.current();
+    UnaryResponder.send(
+        out,
+        () -> members()
+            .thenCompose(members -> changes.complete(change, call, check(change, members)))
+            .thenCompose(changed -> list(0))
+            .thenApply(response));
   }
 
-  private CompletableFuture<List<Member>> members() {
-    // Clients such as Patroni follow this list, and must stay in their namespace.
-    int port = NamespaceSelector.currentPort();
-    return client
-        .placement()
-        .listStores()
-        .thenApply(stores -> stores.stream()
-            .map(StoreStatus::getStore)
-            .map(Wire::store)
-            .filter(store -> store.state() != StoreDescriptor.State.RETIRED)
-            .filter(store -> !LostAddress.isLost(store.clientAddress()))
-            .map(store -> member(store, port))
-            .toList());
+  /**
+   * Checks what a repeated request could not tell from its own success.
+   *
+   * @return the refusal that means success from now on
+   */
+  private Refusal check(ChangeServerRequest.Builder change, List<ServerMember> members) {
+    if (namespace != NamespaceKeys.DEFAULT) {
+      throw AuthError.PERMISSION_DENIED.status().asRuntimeException();
+    } else if (change.hasAdd()) {
+      return Refusal.NONE;
+    }
+    long id = change.hasUpdate()
+        ? change.getUpdate().getMemberId()
+        : change.hasRemove() ? change.getRemove() : change.getPromote();
+    ServerMember target = members.stream()
+        .filter(member -> member.getMemberId() == id)
+        .findFirst()
+        .orElseThrow(EtcdErrors.MEMBER_NOT_FOUND::asRuntimeException);
+    if (change.hasRemove()) {
+      return Refusal.NOT_FOUND;
+    }
+    return change.hasPromote() && target.getRole() == Role.LEARNER
+        ? Refusal.NOT_LEARNER
+        : Refusal.NONE;
   }
 
-  private Member member(StoreDescriptor store, int port) {
-    String address = port == 0
-        ? store.clientAddress()
-        : HostPort.parse(store.clientAddress()).withPort(port).toString();
+  private CompletableFuture<List<ServerMember>> members() {
+    return client.placement().stores().thenApply(cluster -> ServerMembers.of(cluster, scheme));
+  }
+
+  private CompletableFuture<MemberListResponse> list(int port) {
+    return members()
+        .thenCombine(
+            client.placement().oracle().current(),
+            (members, now) -> MemberListResponse.newBuilder()
+                .setHeader(headers.at(now.revision()))
+                .addAllMembers(
+                    members.stream().map(server -> member(server, port)).toList())
+                .build());
+  }
+
+  /** @param port of the caller's namespace; 0: the client port */
+  private static Member member(ServerMember server, int port) {
     return Member.newBuilder()
-        .setID(store.id().value())
-        .setName("store-" + store.id().value())
-        .addPeerURLs(scheme + "://" + store.peerAddress())
-        .addClientURLs(scheme + "://" + address)
+        .setID(server.getMemberId())
+        .setName(server.getName())
+        .addAllPeerURLs(server.getPeerUrlsList())
+        .addAllClientURLs(server.getClientUrlsList().stream()
+            .map(url -> port == 0 ? url : url.substring(0, url.lastIndexOf(':') + 1) + port)
+            .toList())
+        .setIsLearner(server.getRole() == Role.LEARNER)
         .build();
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.gateway.maintenance;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AuthError;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.OracleState;
@@ -12,9 +13,16 @@ import io.quorate.gateway.call.StreamMemory;
 import io.quorate.gateway.call.UnaryResponder;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
-import io.quorate.namespace.NamespaceTable;
+import io.quorate.model.ServerMembers;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceSizes;
+import io.quorate.namespace.Selection;
+import io.quorate.proto.ChangeServerRequest;
+import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.MemberStatus;
 import io.quorate.proto.NamespaceStatus;
+import io.quorate.proto.ServerMember;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import io.quorate.proto.etcd.AlarmRequest;
@@ -43,7 +51,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * etcd's Maintenance service, as far as it applies to many Raft groups. Values of etcd's single group are those of the
- * region with the smallest keys. Owned by a gateway. Calls never block.
+ * region with the smallest keys, but the leader of a cluster of servers is the one whose PD leads. Owned by a gateway. Calls never block.
  */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** Version of etcd whose behaviour this service follows. Clients choose their requests by it. */
@@ -98,24 +106,45 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     if (seen.stores().hasNamespace()) {
       NamespaceStatus own = seen.stores().getNamespace();
       status
-          .setDbSize(Math.max(1, own.getLiveBytes()))
+          .setDbSize(Math.max(1, NamespaceSizes.stored(own)))
           .setDbSizeInUse(own.getLiveBytes())
-          .setDbSizeQuota(NamespaceTable.quota(own.getInfo()));
+          .setDbSizeQuota(NamespaceSizes.storedLimit(own).orElse(0));
     } else {
-      sizes(seen.stores().getStoresList(), status);
+      sizes(seen.stores(), status);
     }
     seen.first().ifPresent(region -> {
-      region.leader().ifPresent(leader -> status.setLeader(leader.store().value()));
+      region
+          .leader()
+          .ifPresent(leader ->
+              status.setLeader(ServerMembers.idOf(seen.stores(), leader.store().value())));
       status.setRaftTerm(Math.max(1, region.term()));
     });
-    return status.build();
+    placementLeader(seen.stores()).ifPresent(status::setLeader);
+    return status
+        .setIsLearner(ServerMembers.of(seen.stores()).stream()
+            .anyMatch(member -> member.getMemberId() == headers.member()
+                && member.getRole() == ServerMember.Role.LEARNER))
+        .build();
+  }
+
+  /** Returns the member whose PD leads; empty if that is a separate process, or in another namespace than {@code default}. */
+  private static Optional<Long> placementLeader(ListStoresResponse cluster) {
+    return cluster.getPlacementMembersList().stream()
+        .filter(pd -> pd.getRole() == MemberStatus.Role.LEADER)
+        .flatMap(pd -> ServerMembers.of(cluster).stream()
+            .filter(member -> member.getPlacementId() == pd.getMemberId()))
+        .map(ServerMember::getMemberId)
+        .findFirst();
   }
 
   /** Sets the sizes of this store, or of all stores if this process has no data. */
-  private void sizes(List<StoreStatus> stores, StatusResponse.Builder status) {
-    boolean stored = stores.stream().anyMatch(this::isSelf);
-    List<StoreStats> requested = stores.stream()
-        .filter(store -> !stored || isSelf(store))
+  private void sizes(ListStoresResponse cluster, StatusResponse.Builder status) {
+    Optional<Long> own = ServerMembers.of(cluster).stream()
+        .filter(member -> member.getMemberId() == headers.member())
+        .map(ServerMember::getStoreId)
+        .findFirst();
+    List<StoreStats> requested = cluster.getStoresList().stream()
+        .filter(store -> own.isEmpty() || own.get() == store.getStore().getStoreId())
         .map(StoreStatus::getStats)
         .toList();
     long used = requested.stream().mapToLong(StoreStats::getUsedBytes).sum();
@@ -126,10 +155,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         // There is no quota except the free disk space.
         .setDbSizeQuota(
             used + requested.stream().mapToLong(StoreStats::getAvailableBytes).sum());
-  }
-
-  private boolean isSelf(StoreStatus store) {
-    return store.getStore().getStoreId() == headers.member();
   }
 
   @Override
@@ -218,11 +243,29 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         .begin();
   }
 
-  /** Refuses the request. Each region has its own leader, and PD balances them. */
+  /** Moves the leadership of PD between servers. Each region has its own leader, and PD balances them. */
   @Override
   public void moveLeader(
       MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> responseObserver) {
-    responseObserver.onError(EtcdErrors.NOT_LEADER.asRuntimeException());
+    if (Selection.current().namespace() != NamespaceKeys.DEFAULT) {
+      // All namespaces wait while PD changes its leader.
+      responseObserver.onError(AuthError.PERMISSION_DENIED.status().asRuntimeException());
+      return;
+    }
+    Context call = Context.current();
+    UnaryResponder.send(
+        responseObserver,
+        () -> client.placement().stores().thenCompose(cluster -> {
+          if (!placementLeader(cluster).equals(Optional.of(headers.member()))) {
+            throw EtcdErrors.NOT_LEADER.asRuntimeException();
+          }
+          return new MemberChanges(client.placement())
+              .complete(
+                  ChangeServerRequest.newBuilder().setMoveLeader(request.getTargetID()),
+                  call,
+                  ChangeServerResponse.Refusal.NONE)
+              .thenApply(leader -> MoveLeaderResponse.getDefaultInstance());
+        }));
   }
 
   @Override

@@ -50,6 +50,11 @@ public final class NamespaceRouter implements ServerInterceptor {
     return own.streams().interceptCall(call, headers, (ServerCallHandler<Q, A>) method);
   }
 
+  /** Returns the client of a namespace. */
+  public QuorateClient client(int namespace) {
+    return clients.of(namespace);
+  }
+
   private Served build(int namespace) {
     Map<String, ServerCallHandler<?, ?>> methods = new HashMap<>();
     for (ServerServiceDefinition service : factory.of(namespace, clients.of(namespace))) {
@@ -61,10 +66,10 @@ public final class NamespaceRouter implements ServerInterceptor {
     return new Served(methods, new LongLivedCallInterceptor());
   }
 
-  /** Ends the streams of dropped namespaces, and closes their clients. Blocks. */
+  /** Ends the streams of dropped and of suspended namespaces, and closes the clients of dropped ones. Blocks. */
   public void closeDropped(NamespaceTable table) {
     served.forEach((id, own) -> {
-      if (table.isDropped(id) && served.remove(id, own)) {
+      if ((table.isDropped(id) || table.isSuspended(id)) && served.remove(id, own)) {
         own.streams().end();
       }
     });

@@ -34,14 +34,23 @@ public final class NamespaceSelector {
   private static final Status OPENING =
       Status.UNAVAILABLE.withDescription("quorate: the namespace was just restored; retry");
 
+  private static final Status PORT_MOVED = Status.UNAVAILABLE.withDescription(
+      "quorate: the port has passed to another namespace; connect again");
+
   private final OracleClient oracle;
   private final AuthView ofDefault;
+  private volatile int sharedPort;
 
   /** @param placement a client of {@code default}, as a process of the cluster */
   public NamespaceSelector(PlacementClient placement) {
     this.oracle = placement.oracle();
     this.ofDefault = new AuthView(placement, System::nanoTime);
     oracle.followNamespaces();
+  }
+
+  /** Sets the number of the port that all namespaces share. */
+  public void listensOn(int port) {
+    sharedPort = port;
   }
 
   /** Returns the port of a namespace on which the current call arrived; 0 on a shared port. */
@@ -56,26 +65,37 @@ public final class NamespaceSelector {
 
   /** Returns the interceptor for the SDK's services, whose calls may name a namespace in their header. */
   public ServerInterceptor ofSdk() {
-    return new Interceptor(0, true);
+    return new Interceptor(0, NamespaceKeys.DEFAULT, true);
   }
 
   /** Returns the interceptor for the port of a namespace, or for 0, the shared one. */
-  public ServerInterceptor ofEtcd(int port) {
-    return new Interceptor(port, false);
+  public ServerInterceptor ofEtcd(int port, int namespace) {
+    return new Interceptor(port, namespace, false);
   }
 
   private final class Interceptor implements ServerInterceptor {
     private final int port;
+    /** The namespace for which the port was opened. Its connections never reach a later owner of the port. */
+    private final int owner;
+
     private final boolean readsHeader;
 
-    Interceptor(int port, boolean readsHeader) {
+    Interceptor(int port, int owner, boolean readsHeader) {
       this.port = port;
+      this.owner = owner;
       this.readsHeader = readsHeader;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      if (port == 0 && !readsHeader && oracle.namespaces().onPort(sharedPort).isPresent()) {
+        // The clients of that namespace would write into `default` here.
+        return refuse(
+            call,
+            Status.FAILED_PRECONDITION.withDescription("quorate: this server listens on port "
+                + sharedPort + ", which belongs to a namespace: give one of them another port"));
+      }
       // Clients send their outdated token with the login that replaces it.
       Principal caller = call.getMethodDescriptor().getFullMethodName().equals(AUTHENTICATE)
           ? Principal.ANONYMOUS
@@ -104,6 +124,9 @@ public final class NamespaceSelector {
         ServerCallHandler<Q, A> next) {
       if (selection.refusal().isPresent()) {
         return refuse(call, selection.refusal().get().status());
+      }
+      if (port != 0 && selection.namespace() != owner) {
+        return refuse(call, PORT_MOVED);
       }
       if (oracle
           .namespaces()

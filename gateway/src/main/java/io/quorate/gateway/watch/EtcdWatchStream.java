@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -35,8 +34,6 @@ import java.util.function.Function;
  * blocks.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest> {
-  /** Maximum number of watches per stream. */
-  private static final int WATCHES_MAX = 200_000;
 
   /** Maximum time for which events wait for a progress notification. */
   private static final long HOLD_MILLIS = 500;
@@ -47,7 +44,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final WatchBackend backend;
   private final Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission;
   private final MemoryPool memory;
-  private final Semaphore freeWatches;
+  private final MemoryPool watchMemory;
   private final ServerCallStreamObserver<Object> call;
   private final WatchSender sender;
   private final Map<Long, ServedWatch> watches = new HashMap<>();
@@ -76,18 +73,16 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
    * Creates the stream of the call that the current thread serves.
    *
    * @param permission returns the error if the client may not watch a range
-   * @param freeWatches has a permit for each further watch of the namespace
    */
   EtcdWatchStream(
       WatchBackend backend,
       Function<KeyRange, CompletableFuture<Optional<AuthError>>> permission,
       RequestMemory memory,
-      Semaphore freeWatches,
       ServerCallStreamObserver<Object> call) {
     this.backend = backend;
     this.permission = permission;
     this.memory = memory.pool(Part.WATCHES);
-    this.freeWatches = freeWatches;
+    this.watchMemory = memory.pool(RequestMemory.State.ETCD_WATCHES);
     this.call = call;
     this.sender = new WatchSender(call, memory, this::locked, this::fail);
     call.setOnReadyHandler(() -> locked(() -> {}));
@@ -124,7 +119,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
       progress.advance(ServedWatch::requestProgress, this::notifyProgress);
     }
     sender.proceed();
-    while (sender.isReady() && !awaitingDemand.isEmpty()) {
+    while (sender.acceptsUpdates() && !awaitingDemand.isEmpty()) {
       awaitingDemand.remove().requestUpdate();
     }
   }
@@ -169,21 +164,20 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   private void create(WatchCreateRequest request) {
     KeyRange range = WatchRequests.range(request);
-    String refusal = watches.size() >= WATCHES_MAX
-        ? "quorate: more than " + WATCHES_MAX + " watches on one stream; open another stream"
-        : WatchRequests.refusal(request, range, watches.containsKey(request.getWatchId()));
+    String refusal =
+        WatchRequests.refusal(request, range, watches.containsKey(request.getWatchId()));
     CompletableFuture<Admission> admission =
         permission.apply(range).thenCombine(backend.currentRevision(), Admission::new);
     if (!refusal.isEmpty()) {
       after(admission, now -> refuse(now.revision(), refusal));
       return;
     }
-    if (!freeWatches.tryAcquire()) {
+    if (!watchMemory.tryReserve(ServedWatch.heapBytes(request))) {
       after(
           admission,
           now -> refuse(
               now.revision(),
-              "quorate: the namespace has too many watches on this server; close some, or use another server"));
+              "quorate: the namespace has too many watches on this server; close some, use another server, or raise --memory"));
       return;
     }
     ServedWatch watch = new ServedWatch(
@@ -259,7 +253,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
 
   private void remove(ServedWatch watch) {
     if (watches.remove(watch.id(), watch)) {
-      freeWatches.release();
+      watchMemory.release(watch.heapBytes());
     }
     progress.remove(watch);
     watch.close();
@@ -351,7 +345,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     sender.end();
     releaseHeld();
     watches.values().forEach(ServedWatch::close);
-    freeWatches.release(watches.size());
+    watchMemory.release(
+        watches.values().stream().mapToLong(ServedWatch::heapBytes).sum());
     watches.clear();
     awaitingDemand.clear();
   }

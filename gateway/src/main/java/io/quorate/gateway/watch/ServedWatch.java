@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * in a {@link LargeMessage}, since a client must receive all of it or nothing. The stream's lock guards all fields.
  */
 final class ServedWatch implements WatchListener {
+  /** Estimated heap of a watch with that of the SDK, without its keys. */
+  private static final int OBJECT_BYTES = 2 << 10;
+
   private final EtcdWatchStream stream;
   private final long id;
   private final KeyRange range;
@@ -54,6 +57,15 @@ final class ServedWatch implements WatchListener {
     this.id = id;
     this.range = range;
     this.request = request;
+  }
+
+  /** Estimates the heap that a watch takes while it is idle. */
+  static long heapBytes(WatchCreateRequest request) {
+    return OBJECT_BYTES + 3L * (request.getKey().size() + request.getRangeEnd().size());
+  }
+
+  long heapBytes() {
+    return heapBytes(request);
   }
 
   long id() {

@@ -2,7 +2,7 @@ package io.quorate.gateway.watch;
 
 import io.quorate.client.watch.WatchEvent;
 import io.quorate.gateway.kv.KvResponses;
-import io.quorate.gateway.kv.Partitions;
+import io.quorate.model.Batcher;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.mvcc.Event;
 import java.util.List;
@@ -45,7 +45,7 @@ final class WatchResponses {
 
   /** Returns responses of limited size that have only the events. */
   static List<WatchResponse.Builder> parts(List<WatchEvent> events, long maxBytes) {
-    return Partitions.bySize(events, WatchResponses::bytes, maxBytes).stream()
+    return Batcher.divide(events, Integer.MAX_VALUE, maxBytes, WatchResponses::bytes).stream()
         .map(part -> WatchResponse.newBuilder()
             .addAllEvents(part.stream().map(WatchResponses::event).toList()))
         .toList();

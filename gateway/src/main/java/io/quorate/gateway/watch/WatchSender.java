@@ -26,7 +26,11 @@ final class WatchSender {
   /** A large revision that is sent as fragments with these common fields. */
   private record Fragments(LargeMessage events, WatchResponse common) {}
 
+  /** Size up to which events fit into the buffers of a stream that is ready. */
+  private static final int BUFFERED_BYTES = 32 << 10;
+
   private final ServerCallStreamObserver<Object> call;
+  private final LargeEventMemory largeEvents;
   private final MemoryPool memory;
   private final Runnable disconnect = ClientConnection.closer();
   private final Executor locked;
@@ -56,6 +60,7 @@ final class WatchSender {
     this.call = call;
     this.memory = memory.pool(Part.WATCHES);
     this.locked = locked;
+    this.largeEvents = new LargeEventMemory(memory, disconnect, locked);
     this.onFailure = onFailure;
   }
 
@@ -63,10 +68,15 @@ final class WatchSender {
     return queue.isEmpty() && call.isReady();
   }
 
-  /** Returns whether events can be sent: the stream is ready, or there is memory for them. */
+  /** Returns whether the watches should read further events. */
+  boolean acceptsUpdates() {
+    return isReady() && !largeEvents.isWaiting();
+  }
+
+  /** Returns whether events can be sent: they are few and the stream is ready, or there is memory for them. */
   boolean tryReserve(long bytes) {
     if (isReady()) {
-      return true;
+      return bytes <= BUFFERED_BYTES || largeEvents.holdOrWait(bytes);
     }
     if (!memory.tryGrow(bytes)) {
       return false;
@@ -117,6 +127,7 @@ final class WatchSender {
               locked.execute(() -> sendFragment(fragments, fragment, failure)));
     }
     if (isReady()) {
+      largeEvents.onWritten();
       memory.release(unwritten);
       unwritten = 0;
     }
@@ -154,6 +165,7 @@ final class WatchSender {
   void end() {
     ended = true;
     queue.clear();
+    largeEvents.close();
     large.forEach(LargeMessage::closeUnlessDetached);
     memory.release(unwritten);
     unwritten = 0;

@@ -4,8 +4,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.quorate.auth.Callers;
-import io.quorate.auth.Principal;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.OracleState;
 import io.quorate.client.watch.WatchClient.WatchSubscription;
@@ -23,7 +21,6 @@ import io.quorate.proto.etcd.WatchRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,14 +33,12 @@ public final class WatchService implements WatchBackend {
   private final Duration progress;
   private final RequestMemory memory;
   private final Executor disk;
-  private final Semaphore freeWatches;
 
   /**
    * Creates the service.
    *
    * @param progress interval of progress notifications on idle watches
    * @param disk reads and writes large responses
-   * @param watches maximum number of watches of all streams
    */
   public WatchService(
       QuorateClient client,
@@ -51,9 +46,7 @@ public final class WatchService implements WatchBackend {
       Access access,
       Duration progress,
       RequestMemory memory,
-      Executor disk,
-      int watches) {
-    this.freeWatches = new Semaphore(watches);
+      Executor disk) {
     this.client = client;
     this.headers = headers;
     this.access = access;
@@ -71,13 +64,8 @@ public final class WatchService implements WatchBackend {
   }
 
   private StreamObserver<WatchRequest> open(StreamObserver<Object> responses) {
-    Principal caller = Callers.current();
     return new EtcdWatchStream(
-        this,
-        range -> access.refusalToWatch(caller, range),
-        memory,
-        freeWatches,
-        (ServerCallStreamObserver<Object>) responses);
+        this, access.ofWatches(), memory, (ServerCallStreamObserver<Object>) responses);
   }
 
   @Override

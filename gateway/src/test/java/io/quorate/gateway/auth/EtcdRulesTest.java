@@ -10,6 +10,8 @@ import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.auth.Role;
 import io.quorate.auth.User;
+import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.auth.Permission;
 import io.quorate.proto.etcd.election.CampaignRequest;
 import io.quorate.proto.etcd.lock.LockRequest;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class EtcdRulesTest {
   private static final ByteString DEPLOY = ByteString.copyFromUtf8("deploy");
 
-  /** Rules of a user who may read the lock waiters of {@code deploy}, and may write only the key of lease 0x1f. */
+  /** Rules of a user who may read the lock waiters of {@code deploy}, and may write only the key of lease 0x1f and {@code inbox}. */
   private final EtcdRules rules = new EtcdRules(
       new PermissionChecker(new AuthImage(
           1,
@@ -36,6 +38,7 @@ class EtcdRulesTest {
                   "waits",
                   List.of(
                       permission(Permission.Type.READ, "deploy/", "deploy0"),
+                      permission(Permission.Type.WRITE, "inbox", ""),
                       permission(Permission.Type.WRITE, "deploy/1f", ""))))),
           0)),
       Principal.user("ann", 1));
@@ -60,6 +63,17 @@ class EtcdRulesTest {
     assertThat(lock(0x1f)).isEmpty();
     assertThat(rules.refusal(campaign)).isEmpty();
     assertThat(lock(0x20)).contains(AuthError.PERMISSION_DENIED);
+  }
+
+  @Test
+  void aPreviousValueNeedsTheReadPermission() {
+    ByteString key = ByteString.copyFromUtf8("inbox");
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key);
+    DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(key);
+    assertThat(rules.refusal(put.build())).isEmpty();
+    assertThat(rules.refusal(delete.build())).isEmpty();
+    assertThat(rules.refusal(put.setPrevKv(true).build())).contains(AuthError.PERMISSION_DENIED);
+    assertThat(rules.refusal(delete.setPrevKv(true).build())).contains(AuthError.PERMISSION_DENIED);
   }
 
   @Test

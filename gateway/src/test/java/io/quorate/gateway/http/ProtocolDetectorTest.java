@@ -20,6 +20,7 @@ class ProtocolDetectorTest {
     return new EmbeddedChannel(new ProtocolDetector(
         new ConnectionLimit(4),
         Optional.empty(),
+        Protocols.ALL,
         new ChannelInboundHandlerAdapter(),
         ChannelInboundHandlerAdapter::new,
         (connection, serveHttp) -> Attributes.EMPTY));

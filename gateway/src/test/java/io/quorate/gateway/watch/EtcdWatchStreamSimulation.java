@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +63,9 @@ class EtcdWatchStreamSimulation {
   void aWatchAboveTheLimitOfItsNamespaceIsRefused() {
     Run run = new Run(1, 2);
     run.write();
+    MemoryPool watches = run.memory.pool(RequestMemory.State.ETCD_WATCHES);
+    watches.add(
+        watches.limit() - 5 * ServedWatch.heapBytes(WatchCreateRequest.getDefaultInstance()) / 2);
     for (int i = 0; i < 3; i++) {
       run.create();
       run.runNext(run.oracle);
@@ -100,7 +102,7 @@ class EtcdWatchStreamSimulation {
     private final Deque<Runnable> disk = new ArrayDeque<>();
     private final Deque<Runnable> timers = new ArrayDeque<>();
     private final List<String> refusals = new ArrayList<>();
-    private final Semaphore freeWatches;
+
     private final EtcdWatchStream stream;
     private WatchResponse.@Nullable Builder fragments;
     private Runnable onReady = () -> {};
@@ -114,13 +116,9 @@ class EtcdWatchStreamSimulation {
     Run(long seed, int count) {
       this.random = new Random(seed);
       this.count = count;
-      this.freeWatches = new Semaphore(count);
+
       this.stream = new EtcdWatchStream(
-          this,
-          range -> CompletableFuture.completedFuture(Optional.empty()),
-          memory,
-          freeWatches,
-          this);
+          this, range -> CompletableFuture.completedFuture(Optional.empty()), memory, this);
     }
 
     void play() {
@@ -152,7 +150,7 @@ class EtcdWatchStreamSimulation {
       }
       assertThat(refusals).isEmpty();
       onCancel.run();
-      assertThat(freeWatches.availablePermits()).isEqualTo(count);
+      assertThat(memory.pool(RequestMemory.State.ETCD_WATCHES).used()).isZero();
       disk.forEach(Runnable::run);
       taken.forEach(pool -> pool.release(pool.limit()));
       assertThat(List.of(

@@ -8,6 +8,7 @@ import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.history.History;
 import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.ServerTable;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,6 +32,7 @@ import java.util.function.Consumer;
  * @param history GC barriers and the times of revisions
  * @param auth users and roles
  * @param namespaces the compacted revision, the barriers and the users above are those of {@code default}
+ * @param servers the members of etcd's API
  */
 public record ClusterImage(
     long clusterId,
@@ -44,7 +46,8 @@ public record ClusterImage(
     SchedulerOverrides planning,
     History history,
     AuthImage auth,
-    Namespaces namespaces) {
+    Namespaces namespaces,
+    ServerTable servers) {
   /**
    * Cluster-wide revisions. None of them ever decreases.
    *
@@ -107,7 +110,8 @@ public record ClusterImage(
         planning,
         history,
         auth,
-        Namespaces.NONE);
+        Namespaces.NONE,
+        ServerTable.getDefaultInstance());
   }
 
   /** Returns the state with the compacted revision, the barriers and the users of a namespace, and no namespaces within it. */
@@ -124,6 +128,10 @@ public record ClusterImage(
       builder.auth = own.auth();
       builder.namespaces = Namespaces.NONE;
     });
+  }
+
+  ClusterImage withServers(ServerTable next) {
+    return changed(builder -> builder.servers = next);
   }
 
   ClusterImage withNamespaces(Namespaces next) {
@@ -272,6 +280,7 @@ public record ClusterImage(
     private History history = ClusterImage.this.history;
     private AuthImage auth = ClusterImage.this.auth;
     private Namespaces namespaces = ClusterImage.this.namespaces;
+    private ServerTable servers = ClusterImage.this.servers;
 
     ClusterImage finish() {
       return new ClusterImage(
@@ -286,7 +295,8 @@ public record ClusterImage(
           planning,
           history,
           auth,
-          namespaces);
+          namespaces,
+          servers);
     }
   }
 }

@@ -1,17 +1,13 @@
 package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthError;
-import io.quorate.namespace.NamespaceKeys;
+import io.quorate.model.Protocol;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.NamespaceInfo;
 import java.util.Optional;
 
 /** Applies a record about history, users or roles to another namespace than {@code default}. */
 public record InNamespace(int namespace, PlacementRecord change) implements PlacementRecord {
-  /** Returns the record that makes the change in any namespace. */
-  public static PlacementRecord of(int namespace, PlacementRecord change) {
-    return namespace == NamespaceKeys.DEFAULT ? change : new InNamespace(namespace, change);
-  }
-
   @Override
   public ReplayResult replay(ClusterImage image) {
     Optional<NamespaceInfo> info = image.namespaces().table().find(namespace);
@@ -21,6 +17,16 @@ public record InNamespace(int namespace, PlacementRecord change) implements Plac
     }
     ReplayResult result = change.replay(image.in(namespace));
     ClusterImage own = result.image();
+    long quota = NamespaceTable.authQuota(info.get());
+    if (change instanceof ChangeAuth
+        && image.featureLevel() >= Protocol.NAMESPACE_ISOLATION
+        && own.auth().bytes() > Math.max(quota, image.in(namespace).auth().bytes())) {
+      return ReplayResult.refused(
+          image,
+          ProposalResult.Reason.INVALID,
+          "quorate: users, roles and permissions of the namespace may have " + quota
+              + " bytes: delete some, or have the operator raise its --auth-quota");
+    }
     return new ReplayResult(
         image.withNamespaces(image
             .namespaces()

@@ -13,6 +13,7 @@ import io.quorate.model.Wire;
 import io.quorate.placement.history.History;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AuthRules;
+import io.quorate.proto.ServerTable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -53,6 +54,7 @@ public final class PlacementCodec {
   private static final byte RESTORE_CLUSTER = 15;
   private static final byte RAISE_FEATURE_LEVEL = 16;
   private static final byte NAMESPACE = 17;
+  private static final byte UPDATE_SERVERS = 18;
   private static final byte IMAGE = 100;
   private static final int CHECKSUM_BYTES = 4;
 
@@ -100,6 +102,13 @@ public final class PlacementCodec {
       });
     } else if (record instanceof RecordRevisionTime note) {
       return seal(REVISION_TIME, out -> HistoryCodec.write(out, note.sample()));
+    }
+    return encodeAdministration(record);
+  }
+
+  private static byte[] encodeAdministration(PlacementRecord record) {
+    if (record instanceof UpdateServers update) {
+      return seal(UPDATE_SERVERS, out -> writeBytes(out, update.table().toByteArray()));
     }
     if (record instanceof ChangeAuth auth) {
       return seal(CHANGE_AUTH, out -> writeBytes(out, auth.change().toByteArray()));
@@ -149,7 +158,8 @@ public final class PlacementCodec {
       writeFounding(out, image.founding());
       writePlanning(out, image.planning());
       HistoryCodec.write(out, image.history());
-      boolean namespaces = !image.namespaces().equals(Namespaces.NONE);
+      boolean servers = image.servers().getVersion() != 0;
+      boolean namespaces = servers || !image.namespaces().equals(Namespaces.NONE);
       boolean rebuilt = image.marks().termBase() != 0;
       if (!image.auth().equals(AuthImage.EMPTY) || rebuilt || namespaces) {
         // Omitted without users, so that earlier builds can read the snapshot.
@@ -160,6 +170,9 @@ public final class PlacementCodec {
       }
       if (namespaces) {
         NamespaceCodec.write(out, image.namespaces());
+      }
+      if (servers) {
+        writeBytes(out, image.servers().toByteArray());
       }
     });
   }
@@ -200,6 +213,9 @@ public final class PlacementCodec {
             new ClusterImage.Marks(marks.bound(), marks.compacted(), marks.auth(), in.readLong());
       }
       Namespaces namespaces = in.available() > 0 ? NamespaceCodec.readState(in) : Namespaces.NONE;
+      ServerTable servers = in.available() > 0
+          ? ServerTable.parseFrom(readBytes(in))
+          : ServerTable.getDefaultInstance();
       requireEnd(in, type);
       return new ClusterImage(
           clusterId,
@@ -213,7 +229,8 @@ public final class PlacementCodec {
           planning,
           history,
           auth,
-          namespaces);
+          namespaces,
+          servers);
     } catch (IOException e) {
       throw new CorruptDataException("the cluster image ends too early", e);
     }
@@ -238,6 +255,7 @@ public final class PlacementCodec {
       case RENEW_BARRIER -> new RenewGcBarrier(in.readUTF());
       case DROP_BARRIER -> new DeleteGcBarrier(in.readUTF(), in.readLong());
       case CHANGE_AUTH -> new ChangeAuth(AdministerRequest.parseFrom(readBytes(in)));
+      case UPDATE_SERVERS -> new UpdateServers(ServerTable.parseFrom(readBytes(in)));
       case NAMESPACE -> NamespaceCodec.readRecord(in);
       case RESTORE_CLUSTER -> RestoreCodec.read(in);
       case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.readLong());

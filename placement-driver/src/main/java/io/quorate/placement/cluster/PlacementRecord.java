@@ -11,6 +11,7 @@ public sealed interface PlacementRecord
         AllocateIds,
         ExtendRevisions,
         UpdateRegions,
+        UpdateServers,
         ChangeStoreState,
         UpdateSchedulerOverrides,
         Compact,

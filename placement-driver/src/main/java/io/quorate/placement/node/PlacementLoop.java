@@ -1,8 +1,7 @@
 package io.quorate.placement.node;
 
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.Bootstrap;
@@ -24,9 +23,6 @@ import io.quorate.placement.node.recovery.RecoveryHost;
 import io.quorate.proto.PlacementError;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -55,9 +51,8 @@ final class PlacementLoop implements AutoCloseable {
   private final MemberIdentityStore identity;
   private final FoundingGuard founding;
   private final LongSupplier draw;
-  private final ScheduledExecutorService thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("PD loop failed, retrying at the next tick", LOG::error);
+  private final TaskScheduler thread;
+  private final TaskScheduler.Task ticks;
   private final AtomicBoolean proposing = new AtomicBoolean();
 
   PlacementLoop(
@@ -81,28 +76,17 @@ final class PlacementLoop implements AutoCloseable {
     this.identity = identity;
     this.founding = founding;
     this.draw = draw;
-    thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("pd-" + config.memberId() + "-loop"));
+    thread = new TaskScheduler("pd-" + config.memberId() + "-loop");
+    ticks = thread.task("tick of PD", this::tick);
   }
 
   void start() {
-    long millis = config.tick().toMillis();
-    var unused = thread.scheduleWithFixedDelay(this::tickOrLog, 0, millis, TimeUnit.MILLISECONDS);
+    ticks.every(config.tick()).wake();
   }
 
   /** Runs a tick immediately after an event that may allow progress. */
   void wake() {
-    if (!thread.isShutdown()) {
-      thread.execute(this::tickOrLog);
-    }
-  }
-
-  private void tickOrLog() {
-    try {
-      tick();
-    } catch (RuntimeException e) {
-      failures.failed(e);
-    }
+    ticks.wake();
   }
 
   private void tick() {
@@ -206,8 +190,8 @@ final class PlacementLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.drain(thread, Duration.ofMillis(STOP_MILLIS))) {
-      thread.shutdownNow();
+    if (!thread.stop(Duration.ofMillis(STOP_MILLIS))) {
+      thread.interrupt(Duration.ZERO);
     }
   }
 }

@@ -3,12 +3,18 @@ package io.quorate.placement.node;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
 import io.quorate.concurrent.Termination;
+import io.quorate.health.ProcessHealth;
+import io.quorate.health.ProcessHealth.Condition;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.UpdateSchedulerOverrides;
 import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.member.MemberAddresses;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.placement.node.member.PlacementHandover;
+import io.quorate.placement.oracle.RevisionWindow;
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.WitnessedTerm;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.DiskSpaceLoop;
@@ -16,10 +22,12 @@ import io.quorate.raft.storage.RaftDatabase;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +49,7 @@ public final class PlacementNode implements AutoCloseable {
   private final Deque<AutoCloseable> parts;
   private final String address;
   private final Storage storage;
+  private final MemberAddresses addresses;
 
   /** The parts that keep the member's state on its disk. */
   record Storage(
@@ -52,7 +61,9 @@ public final class PlacementNode implements AutoCloseable {
       CompletableFuture<String> failure,
       Deque<AutoCloseable> parts,
       String address,
-      Storage storage) {
+      Storage storage,
+      MemberAddresses addresses) {
+    this.addresses = addresses;
     this.storage = storage;
     this.config = config;
     this.group = group;
@@ -63,17 +74,34 @@ public final class PlacementNode implements AutoCloseable {
 
   /** Describes a problem that does not stop the node; empty if there is none. */
   public String trouble() {
-    String stall = diskStall();
-    if (!stall.isEmpty()) {
-      return stall;
-    }
+    return Stream.of(diskStall(), abstention(), fullDisk())
+        .filter(reason -> !reason.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Returns the health of this member. Does not block. */
+  public ProcessHealth health() {
+    boolean led = group.log().leadership().leader().isPresent();
+    return ProcessHealth.GOOD
+        .with(Condition.FAULT, diskStall())
+        .with(Condition.NO_LEADER, led ? "" : "no placement driver is the leader")
+        .with(Condition.STARTING, abstention())
+        .with(Condition.STARTING, pendingStartup())
+        .with(Condition.DEGRADED, fullDisk());
+  }
+
+  private String abstention() {
     if (isJoining()) {
       return "this member has a new data directory and does not vote before it has caught up: start all other members";
     }
-    if (!group.log().membership().voters().contains(group.log().self())) {
-      return "this placement driver is not a voter of its group: run 'quorate pd add " + memberId()
-          + "', or stop it if it was removed";
-    }
+    return group.log().membership().voters().contains(group.log().self())
+        ? ""
+        : "this placement driver is not a voter of its group: run 'quorate pd add " + memberId()
+            + "', or stop it if it was removed";
+  }
+
+  private String fullDisk() {
     return storage.space().isFull()
         ? "the disk of " + config.dataDir() + " is nearly full: free space, see --disk-reserve"
         : "";
@@ -148,6 +176,11 @@ public final class PlacementNode implements AutoCloseable {
     return address;
   }
 
+  /** Takes the members of the group from a server, whose store may reach the leader before this member does. */
+  public void learn(List<MemberStatus> members) {
+    addresses.learn(members);
+  }
+
   public long memberId() {
     return config.memberId();
   }
@@ -155,6 +188,27 @@ public final class PlacementNode implements AutoCloseable {
   /** Returns the cluster state that this member has applied. It may be older than the leader's. */
   public ClusterImage image() {
     return group.image();
+  }
+
+  /** Reads the term of this member for a request to its leader. Empty unless it is a follower that can complete a majority. */
+  public Optional<WitnessedTerm> witness() {
+    ClusterImage applied = group.machine().image();
+    // The Raft terms of a rebuilt group start again. The base keeps them apart from those of the
+    // lost one.
+    return storage
+        .host()
+        .witness(group.log().group())
+        .filter(any -> applied.isBootstrapped() && !group.rebuild().isCollecting())
+        .map(witness -> witness.toWire(applied.marks().termBase()));
+  }
+
+  /** Returns the newest revision and the term, as in the oracle's responses, if this member believes that it is the leader. */
+  public Optional<RevisionWindow> unconfirmedRevision() {
+    long base = group.machine().image().marks().termBase();
+    return group
+        .oracle()
+        .unconfirmed()
+        .map(window -> new RevisionWindow(base + window.term(), window.counter(), window.bound()));
   }
 
   /** Returns whether this member believes that it is the leader and serves requests. */
@@ -183,6 +237,11 @@ public final class PlacementNode implements AutoCloseable {
         PlacementCodec.encode(new UpdateSchedulerOverrides(group.image().planning()));
     return new PlacementHandover(group.log(), probe, mayLead)
         .run(HANDOVER_TIMEOUT, config.electionTimeout());
+  }
+
+  /** Moves the leadership, if this member has it, to the preferred zone. */
+  void moveToZoneOf(Set<Long> members) {
+    handOver(replica -> members.contains(replica.store()));
   }
 
   /** Moves the leadership, if this member has it, away from its full disk. */

@@ -1,15 +1,12 @@
 package io.quorate.placement.node;
 
 import io.grpc.BindableService;
-import io.grpc.Server;
-import io.grpc.ServerCall;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.quorate.auth.Callers;
 import io.quorate.concurrent.DaemonThreads;
-import io.quorate.model.HostPort;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.metrics.PlacementMetrics;
 import io.quorate.placement.node.admin.AdminService;
@@ -26,6 +23,7 @@ import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.group.RebuildHost;
 import io.quorate.placement.node.member.FeatureLevelHost;
 import io.quorate.placement.node.member.FoundingGuard;
+import io.quorate.placement.node.member.HealthHost;
 import io.quorate.placement.node.member.Identity;
 import io.quorate.placement.node.member.MemberAddresses;
 import io.quorate.placement.node.member.MemberClient;
@@ -33,13 +31,14 @@ import io.quorate.placement.node.member.MemberDiskLoop;
 import io.quorate.placement.node.member.MemberIdentityStore;
 import io.quorate.placement.node.member.MemberJoinLoop;
 import io.quorate.placement.node.member.MemberService;
+import io.quorate.placement.node.member.PreferredZoneLoop;
+import io.quorate.placement.node.member.ServerService;
 import io.quorate.placement.node.recovery.RecoveryHost;
 import io.quorate.placement.node.recovery.RecoveryService;
 import io.quorate.placement.node.security.AuditInterceptor;
 import io.quorate.placement.node.security.AuthService;
 import io.quorate.placement.node.security.PasswordHost;
 import io.quorate.placement.node.security.PlacementAuthInterceptor;
-import io.quorate.placement.node.serve.CallThreads;
 import io.quorate.placement.node.serve.PlacementService;
 import io.quorate.placement.oracle.OracleHost;
 import io.quorate.placement.registry.RegistryHost;
@@ -58,8 +57,6 @@ import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.raft.transport.TransportConfig;
 import io.quorate.trace.RequestTracer;
 import io.quorate.trace.TracingInterceptor;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,10 +65,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.rocksdb.WriteBatch;
@@ -89,13 +84,7 @@ final class PlacementNodeAssembly {
 
   private static final GroupId GROUP = new GroupId(1);
   private static final int CALL_THREADS = 2;
-  /**
-   * Half of a client's shortest probe interval, since probes may arrive closer together than they
-   * were sent.
-   */
-  private static final Duration KEEP_ALIVE_PERMITTED = Duration.ofMillis(500);
 
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
   private static final long MB = 1 << 20;
   private static final long SNAPSHOT_AFTER_BYTES = 16 * MB;
   private static final long LOG_BYTES_MAX = 256 * MB;
@@ -105,7 +94,9 @@ final class PlacementNodeAssembly {
   private final Deque<AutoCloseable> open;
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final PlacementStateMachine machine = new PlacementStateMachine();
-  private final HostPort listen;
+  private final PlacementPort port;
+  private final MemberClient others;
+  private final LongSupplier draw = draw();
   private final Optional<SharedPorts> shared;
 
   PlacementNodeAssembly(
@@ -117,12 +108,11 @@ final class PlacementNodeAssembly {
     this.config = config;
     this.parts = parts;
     this.open = open;
-    listen = HostPort.parse("--listen", config.listen());
+    port = new PlacementPort(config, parts);
+    others = new MemberClient(parts.channels());
   }
 
   PlacementNode start(Duration foundingDelay) {
-    LongSupplier draw = draw();
-    MemberClient others = new MemberClient(parts.channels());
     MemberIdentityStore identity = MemberIdentityStore.open(
         config, draw, () -> others.states(config.memberId(), config.members()));
     open.push(identity);
@@ -149,29 +139,61 @@ final class PlacementNodeAssembly {
     open.push(join);
     join.start(disks, failure::complete);
     LoadHost loads = new LoadHost(group.registry(), config.load(), System::nanoTime);
+    MemberService members = memberService(group, addresses, disks, identity);
+    HealthHost health = new HealthHost(config, group, members::members);
+    ScheduleLoop scheduling =
+        new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
     List<BindableService> services = List.of(
         host.transportService(),
-        new PlacementService(config, group, recovery, levels, disks::disks, join::state),
-        new MemberService(
-            group, addresses, disks::heartbeats, identity::identity, config.electionTimeout()),
+        new PlacementService(config, group, recovery, levels, health, disks::disks, join::state),
+        members,
+        serverService(group, members, health, scheduling),
         recoveryService(group, recovery, levels),
         new AdminService(group, schedules),
         new LoadService(group, loads),
-        new NamespaceService(group),
         new HistoryService(config, group, history, System::currentTimeMillis));
-    FoundingGuard founding = foundingGuard(identity.identity(), foundingDelay);
-    String address = serve(group, services, founding, raftConfig);
+    FoundingGuard founding =
+        new FoundingGuard(foundingDelay, System::nanoTime, this::refuseFounding);
+    String address = serve(group, services, watch(founding, identity.identity()), raftConfig);
     addresses.listensAt(address);
     founding.onListening(() -> others.ping(address));
     NamespaceHost namespaces = namespaces(group);
     PlacementLoop loop = new PlacementLoop(
         config, group, history, namespaces, recovery, levels, loads, identity, founding, draw);
-    startLoops(group, schedules, loop);
+    startLoops(group, schedules, scheduling, loop);
     logStart(address, group.addresses());
     PlacementNode.Storage storage = new PlacementNode.Storage(identity, space, db, host);
-    PlacementNode node = new PlacementNode(config, group, failure, open, address, storage);
-    disks.start(node::leaveLeadershipTo);
+    PlacementNode node =
+        new PlacementNode(config, group, failure, open, address, storage, addresses);
+    startHandovers(node, group, disks);
     return node;
+  }
+
+  /** Starts the loops that move the leadership away from a full disk, and into the preferred zone. */
+  private void startHandovers(PlacementNode node, PlacementGroup group, MemberDiskLoop disks) {
+    disks.start(node::leaveLeadershipTo);
+    config
+        .scheduleConfig()
+        .preferredZones()
+        .ofCluster()
+        .ifPresent(zone ->
+            open.push(new PreferredZoneLoop(group, zone, disks::disks, node::moveToZoneOf)));
+  }
+
+  private MemberService memberService(
+      PlacementGroup group,
+      MemberAddresses addresses,
+      MemberDiskLoop disks,
+      MemberIdentityStore identity) {
+    return new MemberService(
+        group, addresses, disks::heartbeats, identity::identity, config.electionTimeout());
+  }
+
+  private ServerService serverService(
+      PlacementGroup group, MemberService members, HealthHost health, ScheduleLoop scheduling) {
+    ServerService servers = new ServerService(group, members, health, scheduling::wake);
+    open.push(servers);
+    return servers;
   }
 
   private MemberAddresses addresses(MemberIdentityStore identity) {
@@ -181,7 +203,7 @@ final class PlacementNodeAssembly {
       addresses.servesClientsAt(shared.get().clientAddress());
     } else {
       identity.requireOriginalMembers(config);
-      requireFreePort();
+      port.requireFree();
     }
     return addresses;
   }
@@ -207,10 +229,9 @@ final class PlacementNodeAssembly {
     return disks;
   }
 
-  private void startLoops(PlacementGroup group, ScheduleHost schedules, PlacementLoop loop) {
+  private void startLoops(
+      PlacementGroup group, ScheduleHost schedules, ScheduleLoop scheduling, PlacementLoop loop) {
     open.push(loop);
-    ScheduleLoop scheduling =
-        new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
     open.push(scheduling);
     machine.attach(new GroupEvents(group, schedules, loop, failure));
     loop.start();
@@ -245,23 +266,6 @@ final class PlacementNodeAssembly {
         Snapshots.smallState(machine));
   }
 
-  private void requireFreePort() {
-    if (listen.port() == 0) {
-      return;
-    }
-    try (ServerSocket probe = new ServerSocket()) {
-      probe.setReuseAddress(true);
-      probe.bind(listen.toSocketAddress());
-    } catch (IOException e) {
-      throw cannotListen(e);
-    }
-  }
-
-  private PlacementStartException cannotListen(IOException e) {
-    return new PlacementStartException("cannot listen on " + listen + " (" + rootMessage(e)
-        + "): stop the process that uses the port, or choose another --listen");
-  }
-
   private RaftDatabase database(MemberIdentityStore identity, DiskSpaceLoop space) {
     RaftDatabase db;
     try {
@@ -269,8 +273,8 @@ final class PlacementNodeAssembly {
     } catch (DataLossException e) {
       throw lostData(e.finding());
     } catch (IllegalStateException e) {
-      throw new PlacementStartException(
-          "the database in " + config.dataDir() + " cannot be opened: " + rootMessage(e));
+      throw new PlacementStartException("the database in " + config.dataDir()
+          + " cannot be opened: " + PlacementPort.rootMessage(e));
     }
     open.push(db);
     db.onFailure(failure::complete);
@@ -364,19 +368,20 @@ final class PlacementNodeAssembly {
         parts.key().isPresent());
   }
 
-  private FoundingGuard foundingGuard(Identity identity, Duration delay) {
-    return new FoundingGuard(
-        identity.groupName(),
-        delay,
-        () -> machine.image().isFounded(),
-        System::nanoTime,
-        failure::complete);
+  private ServerInterceptor watch(FoundingGuard founding, Identity identity) {
+    return founding.ofMember(identity.groupName(), () -> machine.image().isFounded());
+  }
+
+  private void refuseFounding(String caller) {
+    failure.complete(caller
+        + " calls this address, but the data directory has no cluster. Check that the right disk is mounted."
+        + " If the data is lost: list all members in --peers. " + MemberJoinLoop.REMEDY);
   }
 
   private String serve(
       PlacementGroup group,
       List<BindableService> services,
-      FoundingGuard founding,
+      ServerInterceptor founding,
       RaftConfig raftConfig) {
     ExecutorService calls = Executors.newFixedThreadPool(
         CALL_THREADS, DaemonThreads.named("pd-" + config.memberId() + "-call"));
@@ -386,18 +391,24 @@ final class PlacementNodeAssembly {
     List<ServerInterceptor> interceptors = interceptors(group, founding);
     List<ServerServiceDefinition> all = Stream.concat(
             services.stream(),
-            Stream.of(new AuthService(group, parts.key(), passwords, parts.tokenTtl())))
+            Stream.of(
+                new AuthService(group, parts.key(), passwords, parts.tokenTtl()),
+                new NamespaceService(
+                    group,
+                    parts
+                        .key()
+                        .map(key -> password -> passwords.hash(NamespaceKeys.DEFAULT, password)))))
         .map(service -> ServerInterceptors.interceptForward(service, interceptors))
         .toList();
     if (shared.isEmpty()) {
-      return listen(all, calls, raftConfig);
+      return port.listen(all, calls, raftConfig.maxMessageBytes(), open);
     }
     shared.get().serve(all, calls);
-    return advertised(listen.port());
+    return port.advertised();
   }
 
   /** Returns the interceptors in the order in which they see a call. */
-  private List<ServerInterceptor> interceptors(PlacementGroup group, FoundingGuard founding) {
+  private List<ServerInterceptor> interceptors(PlacementGroup group, ServerInterceptor founding) {
     List<ServerInterceptor> all = new ArrayList<>();
     parts.key().ifPresent(key -> all.add(Callers.proving(key, parts.certificates())));
     if (config.tracer() != RequestTracer.NONE) {
@@ -413,64 +424,8 @@ final class PlacementNodeAssembly {
     return all;
   }
 
-  private String listen(
-      List<ServerServiceDefinition> services, Executor calls, RaftConfig raftConfig) {
-    NettyServerBuilder builder = parts
-        .servers()
-        .at(listen.toSocketAddress())
-        .executor(calls)
-        .callExecutor(new HotCalls())
-        .maxInboundMessageSize(raftConfig.maxMessageBytes())
-        .keepAliveTime(config.keepAlive().interval().toMillis(), TimeUnit.MILLISECONDS)
-        .keepAliveTimeout(config.keepAlive().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)
-        .permitKeepAliveTime(KEEP_ALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
-        .permitKeepAliveWithoutCalls(true)
-        .addServices(services);
-    Server server = builder.build();
-    try {
-      server.start();
-    } catch (IOException e) {
-      throw cannotListen(e);
-    }
-    open.push(() -> stop(server));
-    return advertised(server.getPort());
-  }
-
-  /** Returns the address at which other processes reach this member. */
-  private String advertised(int port) {
-    String bound = listen.withPort(port).toString();
-    // With several members, the member list contains the address of each.
-    return config.advertise().isEmpty()
-        ? config.members().getOrDefault(config.memberId(), bound)
-        : config.advertise();
-  }
-
-  private static void stop(Server server) throws InterruptedException {
-    server.shutdownNow();
-    server.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
   private static LongSupplier draw() {
     SecureRandom random = new SecureRandom();
     return () -> random.nextLong() | 1;
-  }
-
-  private static String rootMessage(Throwable failure) {
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    String message = root.getMessage();
-    return message == null ? root.toString() : message;
-  }
-
-  /** Selects the calls that are processed on the connection's event loop. */
-  private static final class HotCalls implements io.grpc.ServerCallExecutorSupplier {
-
-    @Override
-    public <Q, A> @org.jspecify.annotations.Nullable Executor getExecutor(
-        ServerCall<Q, A> call, io.grpc.Metadata metadata) {
-      return CallThreads.staysOnEventLoop(call.getMethodDescriptor()) ? Runnable::run : null;
-    }
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.model.HostNames;
 import io.quorate.model.PlacementTraffic;
+import io.quorate.placement.node.security.PeerCertificateInterceptor;
 import io.quorate.placement.node.security.PeerNameInterceptor;
 import io.quorate.raft.transport.ChannelFactory;
 import java.net.SocketAddress;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,23 +85,22 @@ public record PlacementParts(
 
   /** Returns a copy with this setting of {@code certificates}. */
   public PlacementParts withCertificates(boolean naming) {
-    return new PlacementParts(servers, channels, metrics, key, naming, tokenTtl, backendQuota);
+    return with(builder -> builder.certificates = naming);
   }
 
   /** Returns a copy that connects to other members with these channels. They must be marked as {@link PlacementTraffic}. */
   public PlacementParts withChannels(ChannelFactory toMembers) {
-    return new PlacementParts(
-        servers, toMembers, metrics, key, certificates, tokenTtl, backendQuota);
+    return with(builder -> builder.channels = toMembers);
   }
 
   /** Returns a copy with this lifetime of users' tokens. */
   public PlacementParts withTokenTtl(Duration ttl) {
-    return new PlacementParts(servers, channels, metrics, key, certificates, ttl, backendQuota);
+    return with(builder -> builder.tokenTtl = ttl);
   }
 
   /** Returns a copy with this quota of {@code default}. */
   public PlacementParts withBackendQuota(long bytes) {
-    return new PlacementParts(servers, channels, metrics, key, certificates, tokenTtl, bytes);
+    return with(builder -> builder.backendQuota = bytes);
   }
 
   /**
@@ -113,8 +114,7 @@ public record PlacementParts(
     }
     ServerFactory restricted =
         address -> servers.at(address).intercept(new PeerNameInterceptor(names));
-    return new PlacementParts(
-        restricted, channels, metrics, key, certificates, tokenTtl, backendQuota);
+    return with(builder -> builder.servers = restricted);
   }
 
   private static void reportClock(String server, Duration ahead) {
@@ -154,7 +154,8 @@ public record PlacementParts(
     return new PlacementParts(
         // With a fixed window, gRPC sends no pings to measure the bandwidth.
         address -> NettyServerBuilder.forAddress(address, listening)
-            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW),
+            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
+            .intercept(new PeerCertificateInterceptor()),
         hostPort -> NettyChannelBuilder.forTarget(HostNames.target(hostPort), connecting)
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveWithoutCalls(true)
@@ -167,5 +168,27 @@ public record PlacementParts(
         metrics,
         key,
         /* certificates= */ false);
+  }
+
+  private PlacementParts with(Consumer<Builder> change) {
+    Builder builder = new Builder();
+    change.accept(builder);
+    return builder.build();
+  }
+
+  /** Mutable copy of the configuration. Not thread-safe; used within one call. */
+  private final class Builder {
+    private ServerFactory servers = PlacementParts.this.servers;
+    private ChannelFactory channels = PlacementParts.this.channels;
+    private MeterRegistry metrics = PlacementParts.this.metrics;
+    private Optional<ClusterKey> key = PlacementParts.this.key;
+    private boolean certificates = PlacementParts.this.certificates;
+    private Duration tokenTtl = PlacementParts.this.tokenTtl;
+    private long backendQuota = PlacementParts.this.backendQuota;
+
+    PlacementParts build() {
+      return new PlacementParts(
+          servers, channels, metrics, key, certificates, tokenTtl, backendQuota);
+    }
   }
 }

@@ -15,9 +15,12 @@ import io.quorate.proto.RevisionResponse;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.Witness;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -47,8 +50,10 @@ import org.slf4j.LoggerFactory;
  * the read began. Stores reject responses with a lower term than they have seen, which also bounds how long such a
  * response can be used.
  *
- * <p>Thread-safe. {@code lock} guards the state. Responses are sent without the lock; assigned revisions are sent by
- * the one thread that processes the current batch.
+ * <p><b>A witness</b> replaces the round: a follower in the caller's process whose term was read after the caller's operation began. It
+ * proves the same for the time at which it was read, which suffices above.
+ *
+ * <p>Thread-safe. {@code lock} guards the state. Responses are sent without the lock.
  */
 public final class OracleHost {
   private static final Logger LOG = LoggerFactory.getLogger(OracleHost.class);
@@ -153,6 +158,14 @@ public final class OracleHost {
     }
   }
 
+  /** Returns the window of this member, whose leadership is not confirmed; empty if it assigns no revisions. */
+  public Optional<RevisionWindow> unconfirmed() {
+    synchronized (lock) {
+      return Optional.ofNullable(window)
+          .filter(now -> now.counter() >= image.get().marks().termBase());
+    }
+  }
+
   /** Stops assigning revisions up to this number. The log must already contain a greater bound. */
   public void raise(long to) {
     synchronized (lock) {
@@ -165,6 +178,12 @@ public final class OracleHost {
 
   /** Answers the requests of one message, immediately or after leadership is confirmed. */
   public void handleRequests(OracleSink sink, List<RevisionRequest> requests) {
+    handleRequests(sink, requests, Optional.empty());
+  }
+
+  /** Same, for a message that may have a witness. It then does not wait for the confirmations of other messages. */
+  public void handleRequests(
+      OracleSink sink, List<RevisionRequest> requests, Optional<Witness> witness) {
     if (requests.isEmpty()) {
       return;
     }
@@ -180,9 +199,12 @@ public final class OracleHost {
     }
     PlacementError refusal = null;
     boolean drain = false;
+    boolean witnessed = false;
     synchronized (lock) {
       if (window == null) {
         refusal = notLeader();
+      } else if (witness.isPresent() && !exhausted) {
+        witnessed = true;
       } else if (waitingRequests + requests.size() > limits.waitingAsksMax()) {
         refusal = error(
             PlacementError.Code.BUSY,
@@ -195,6 +217,12 @@ public final class OracleHost {
     }
     if (refusal != null) {
       refuse(List.of(new PendingRevisionRequest(sink, requests)), refusal);
+    }
+    if (witnessed) {
+      List<PendingRevisionRequest> batch = List.of(new PendingRevisionRequest(sink, requests));
+      long startedAt = nanoTime.getAsLong();
+      var unused = log.readIndex(Set.of(witness.orElseThrow()))
+          .whenComplete((point, failure) -> settleOrLog(batch, startedAt, point, failure));
     }
     if (drain) {
       drain();

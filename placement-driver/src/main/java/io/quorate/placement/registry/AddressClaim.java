@@ -1,6 +1,8 @@
 package io.quorate.placement.registry;
 
+import io.quorate.model.HostPort;
 import io.quorate.model.LostAddress;
+import io.quorate.model.ServerMembers;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ChangeStoreState;
@@ -8,6 +10,7 @@ import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.RegisterStore;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -78,6 +81,46 @@ public sealed interface AddressClaim {
         holder + ", which sent a heartbeat " + reported.silence().toSeconds()
             + " s ago: its address can be taken over after " + timeout.toSeconds()
             + " s without heartbeats");
+  }
+
+  /**
+   * Returns a server on another machine that shows that the loopback client address of this one identifies no store. Both are
+   * then registered {@link #atPeerAddress}. Different loopback addresses stay: they may be ports that containers publish.
+   *
+   * @hidden
+   */
+  static Optional<StoreDescriptor> withSameLoopback(ClusterImage image, StoreDescriptor store) {
+    if (!isRemoteServer(store) || !HostPort.parse(store.clientAddress()).isLoopback()) {
+      return Optional.empty();
+    }
+    return image.stores().values().stream()
+        .filter(other -> other.state() != StoreDescriptor.State.RETIRED && isRemoteServer(other))
+        .filter(other -> other.incarnation() != store.incarnation()
+            && !other.peerAddress().equals(store.peerAddress()))
+        .filter(other -> other.clientAddress().equals(store.clientAddress())
+            || other.clientAddress().equals(other.peerAddress()))
+        .max(Comparator.comparing(other -> other.clientAddress().equals(store.clientAddress())));
+  }
+
+  private static boolean isRemoteServer(StoreDescriptor store) {
+    return store.labels().containsKey(ServerMembers.LABEL)
+        && !LostAddress.isLost(store.peerAddress())
+        && !HostPort.parse(store.peerAddress()).isLoopback();
+  }
+
+  /**
+   * Returns a server's store with its peer address as the address for the SDK.
+   *
+   * @hidden
+   */
+  static StoreDescriptor atPeerAddress(StoreDescriptor store) {
+    return new StoreDescriptor(
+        store.id(),
+        store.incarnation(),
+        store.peerAddress(),
+        store.peerAddress(),
+        store.labels(),
+        store.state());
   }
 
   /**

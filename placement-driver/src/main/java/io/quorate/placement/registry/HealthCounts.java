@@ -11,7 +11,7 @@ import io.quorate.proto.RegionAvailability;
  * @param leaderless regions without an available leader
  */
 public record HealthCounts(long storesUp, long storesFull, long readOnly, long leaderless) {
-  static HealthCounts of(ClusterHealth health) {
+  static HealthCounts of(ClusterLiveness health) {
     return new HealthCounts(
         health.storesUp(),
         health.fullStores().size(),

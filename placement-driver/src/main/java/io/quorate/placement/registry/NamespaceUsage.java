@@ -2,8 +2,10 @@ package io.quorate.placement.registry;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceSizes;
 import io.quorate.namespace.NamespaceTable;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceReport;
@@ -14,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Adds up what the stores have reported of each namespace. Valid while the tracker does not change. Not thread-safe. */
 public final class NamespaceUsage {
@@ -26,9 +29,8 @@ public final class NamespaceUsage {
 
   /** Returns whether the alarm of a namespace must be raised. An incomplete size can raise it, but not clear it. */
   public static boolean isFull(NamespaceStatus status) {
-    long quota = NamespaceTable.quota(status.getInfo());
-    return quota > 0
-        && (status.getLiveBytes() >= quota
+    return NamespaceSizes.lowerQuota(status.getInfo()) > 0
+        && (NamespaceSizes.used(status) >= 1
             || (status.getInfo().getNoSpace() && !status.getMeasured()));
   }
 
@@ -41,6 +43,7 @@ public final class NamespaceUsage {
       Optional<NamespaceReport.RegionSize> size = size(region);
       size.ifPresent(known -> status
           .setLiveBytes(status.getLiveBytes() + known.getLiveBytes())
+          .setHistoryBytes(status.getHistoryBytes() + known.getHistoryBytes())
           .setKeys(status.getKeys() + known.getKeys()));
       status
           .setRegions(status.getRegions() + 1)
@@ -65,6 +68,26 @@ public final class NamespaceUsage {
         .setRequestsPerSecond(requests)
         .setLatencyMicros(requests == 0 ? 0 : micros / requests)
         .build();
+  }
+
+  /** Returns the regions of dropped namespaces in which nothing is left. */
+  public Set<RegionId> emptiedRegions(NamespaceTable table) {
+    return tracker
+        .regions(KeyRange.of(NamespaceKeys.prefix(1), Bytes.EMPTY), Integer.MAX_VALUE)
+        .stream()
+        .filter(region -> table.isDropped(NamespaceKeys.of(region.descriptor().range())))
+        .filter(region ->
+            size(region).filter(NamespaceReport.RegionSize::getEmptied).isPresent())
+        .map(region -> region.descriptor().id())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns whether a region of a namespace was found to have versions. Stores of older versions do not tell, and count as such. */
+  public boolean hasVersions(NamespaceInfo info) {
+    return tracker.regions(NamespaceKeys.range(info.getId()), Integer.MAX_VALUE).stream()
+        .flatMap(region -> size(region).stream())
+        .anyMatch(
+            size -> size.getKeys() > 0 || size.getHistoryBytes() > 0 || !size.hasHistoryBytes());
   }
 
   private Optional<NamespaceReport.RegionSize> size(RegionInfo region) {

@@ -1,6 +1,7 @@
 package io.quorate.placement.registry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.health.RegionState;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -274,6 +275,7 @@ public final class RegistryHost {
         .setFloor(now.floor());
     if (heartbeatTracker != null) {
       health(heartbeatTracker).fullStores().forEach(full -> response.addFullStores(full.value()));
+      response.putAllDeletionRoom(LowDisks.deletionRoom(heartbeatTracker, alive()));
     }
     if (heartbeatTracker != null && heartbeatTracker.wasHeard(store)) {
       for (BootstrapRegion missing : heartbeatTracker.missing(now, store, limits.ordersMax())) {
@@ -325,7 +327,7 @@ public final class RegistryHost {
       return Optional.empty();
     }
     long now = nanoTime.getAsLong();
-    ClusterHealth health = health(open);
+    ClusterLiveness health = health(open);
     List<ClusterInfo.StoreInfo> stores = image.get().stores().values().stream()
         .map(store ->
             new ClusterInfo.StoreInfo(store, health.liveness(store.id()), open.stats(store.id())))
@@ -391,8 +393,8 @@ public final class RegistryHost {
     return located(open, open.region(id).map(List::of).orElse(List.of())).build();
   }
 
-  private ClusterHealth health(HeartbeatTracker open) {
-    return new ClusterHealth(open, image.get(), limits.liveness(), nanoTime.getAsLong());
+  private ClusterLiveness health(HeartbeatTracker open) {
+    return new ClusterLiveness(open, image.get(), limits.liveness(), nanoTime.getAsLong());
   }
 
   /**
@@ -403,7 +405,7 @@ public final class RegistryHost {
   }
 
   private LookupRegionsResponse.Builder located(HeartbeatTracker open, List<RegionInfo> regions) {
-    ClusterHealth health = health(open);
+    ClusterLiveness health = health(open);
     LookupRegionsResponse.Builder response = LookupRegionsResponse.newBuilder();
     health
         .requestLimits()
@@ -430,7 +432,12 @@ public final class RegistryHost {
    * leader.
    */
   public synchronized Optional<List<StoreStatus>> stores() {
-    return Optional.ofNullable(heartbeatTracker).map(open -> health(open).stores());
+    return Optional.ofNullable(heartbeatTracker).map(open -> health(open).stores(lines.keySet()));
+  }
+
+  /** Returns all regions in key order; empty if this member is not the leader. */
+  public synchronized Optional<List<RegionState>> regionStates() {
+    return Optional.ofNullable(heartbeatTracker).map(open -> health(open).regions());
   }
 
   /** Returns the available stores for the first regions, ordered by id. */

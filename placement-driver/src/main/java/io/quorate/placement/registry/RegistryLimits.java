@@ -1,6 +1,7 @@
 package io.quorate.placement.registry;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Limits of the registry.
@@ -34,18 +35,38 @@ public record RegistryLimits(
   }
 
   public RegistryLimits withLiveness(LivenessLimits changed) {
-    return new RegistryLimits(
-        changed,
-        lookupMax,
-        watchPendingMax,
-        watchersMax,
-        ordersMax,
-        vacancyPatience,
-        staleReplicaAge);
+    return with(builder -> builder.liveness = changed);
   }
 
   public RegistryLimits withStaleReplicaAge(Duration age) {
-    return new RegistryLimits(
-        liveness, lookupMax, watchPendingMax, watchersMax, ordersMax, vacancyPatience, age);
+    return with(builder -> builder.staleReplicaAge = age);
+  }
+
+  private RegistryLimits with(Consumer<Builder> change) {
+    Builder builder = new Builder();
+    change.accept(builder);
+    return builder.build();
+  }
+
+  /** Mutable copy of the configuration. Not thread-safe; used within one call. */
+  private final class Builder {
+    private LivenessLimits liveness = RegistryLimits.this.liveness;
+    private int lookupMax = RegistryLimits.this.lookupMax;
+    private int watchPendingMax = RegistryLimits.this.watchPendingMax;
+    private int watchersMax = RegistryLimits.this.watchersMax;
+    private int ordersMax = RegistryLimits.this.ordersMax;
+    private Duration vacancyPatience = RegistryLimits.this.vacancyPatience;
+    private Duration staleReplicaAge = RegistryLimits.this.staleReplicaAge;
+
+    RegistryLimits build() {
+      return new RegistryLimits(
+          liveness,
+          lookupMax,
+          watchPendingMax,
+          watchersMax,
+          ordersMax,
+          vacancyPatience,
+          staleReplicaAge);
+    }
   }
 }

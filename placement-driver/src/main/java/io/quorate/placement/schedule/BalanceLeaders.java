@@ -144,6 +144,7 @@ public final class BalanceLeaders implements Scheduler {
         schedulingPlan,
         region,
         store -> schedulingPlan.takesLeaders(store)
+            && schedulingPlan.view().keepsZone(region, leader, store)
             && !HotRegions.worsensLoad(
                 region.load().bytes(),
                 schedulingPlan.store(leader).tally().leaderLoad(),

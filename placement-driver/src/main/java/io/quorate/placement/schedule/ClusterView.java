@@ -1,5 +1,6 @@
 package io.quorate.placement.schedule;
 
+import io.quorate.model.KeyRange;
 import io.quorate.model.Peer;
 import io.quorate.model.PeerRole;
 import io.quorate.model.RegionId;
@@ -28,6 +29,7 @@ public final class ClusterView {
   private final int[][] led;
   private final int[] odd;
   private final Map<RegionId, Set<Long>> corruptReplicas;
+  private final PreferredZones zones;
   private final Busy busy;
   private final long nowNanos;
   private final long round;
@@ -55,6 +57,7 @@ public final class ClusterView {
       int[][] led,
       int[] odd,
       Map<RegionId, Set<Long>> corruptReplicas,
+      PreferredZones zones,
       Busy busy,
       long nowNanos,
       long round) {
@@ -65,6 +68,7 @@ public final class ClusterView {
     this.led = led;
     this.odd = odd;
     this.corruptReplicas = corruptReplicas;
+    this.zones = zones;
     this.busy = busy;
     this.nowNanos = nowNanos;
     this.round = round;
@@ -110,6 +114,7 @@ public final class ClusterView {
         census.led(),
         census.odd(),
         Map.of(),
+        PreferredZones.NONE,
         busy,
         nowNanos,
         round);
@@ -143,13 +148,59 @@ public final class ClusterView {
 
   private ClusterView with(StoreView[] changed, Busy nowBusy) {
     return new ClusterView(
-        changed, indexOfId, regions, held, led, odd, corruptReplicas, nowBusy, nowNanos, round);
+        changed,
+        indexOfId,
+        regions,
+        held,
+        led,
+        odd,
+        corruptReplicas,
+        zones,
+        nowBusy,
+        nowNanos,
+        round);
   }
 
   /** Returns the view with these damaged replicas: their data differs from their leaders'. */
   public ClusterView withDamaged(Map<RegionId, Set<Long>> replicas) {
     return new ClusterView(
-        stores, indexOfId, regions, held, led, odd, Map.copyOf(replicas), busy, nowNanos, round);
+        stores,
+        indexOfId,
+        regions,
+        held,
+        led,
+        odd,
+        Map.copyOf(replicas),
+        zones,
+        busy,
+        nowNanos,
+        round);
+  }
+
+  public ClusterView withZones(PreferredZones preferred) {
+    return new ClusterView(
+        stores,
+        indexOfId,
+        regions,
+        held,
+        led,
+        odd,
+        corruptReplicas,
+        preferred,
+        busy,
+        nowNanos,
+        round);
+  }
+
+  PreferredZones zones() {
+    return zones;
+  }
+
+  /** Returns whether a transfer for balance would not take the leader out of the region's preferred zone. */
+  boolean keepsZone(RegionInfo region, int from, int to) {
+    KeyRange range = region.descriptor().range();
+    return !zones.contains(range, stores[from].store())
+        || zones.contains(range, stores[to].store());
   }
 
   boolean hasCorrupt() {

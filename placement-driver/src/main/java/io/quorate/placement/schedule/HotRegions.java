@@ -159,6 +159,7 @@ public final class HotRegions implements Scheduler {
       int store = OperatorBuilder.healthyFollower(schedulingPlan, region, peer);
       if (store >= 0
           && schedulingPlan.takesLeaders(store)
+          && schedulingPlan.view().keepsZone(region, from, store)
           && (best < 0
               || schedulingPlan.store(store).tally().leaderLoad()
                   < schedulingPlan.store(best).tally().leaderLoad())) {

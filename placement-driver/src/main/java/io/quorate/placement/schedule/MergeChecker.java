@@ -154,7 +154,7 @@ public final class MergeChecker implements Scheduler {
     return HotRegions.isHot(region, scheduleConfig) ? Optional.of("is hot") : Optional.empty();
   }
 
-  private static Set<StoreId> stores(RegionInfo region) {
+  static Set<StoreId> stores(RegionInfo region) {
     return region.descriptor().peers().stream().map(Peer::store).collect(Collectors.toSet());
   }
 

@@ -130,9 +130,12 @@ public final class OperatorController {
   private void charge(Operator operator, long nowNanos) {
     double cost = SchedulingPlan.cost(operator.region());
     for (Step step : operator.steps()) {
-      if (step instanceof Step.AddLearner added) {
+      // An empty bucket is not charged: what passes the limit must not block the store for hours.
+      if (step instanceof Step.AddLearner added
+          && quota.left(added.store(), nowNanos).add() > 0) {
         quota.takeAdd(added.store(), cost, nowNanos);
-      } else if (step instanceof Step.Remove removed) {
+      } else if (step instanceof Step.Remove removed
+          && quota.left(removed.peer().store(), nowNanos).remove() > 0) {
         quota.takeRemove(removed.peer().store(), cost, nowNanos);
       }
     }
@@ -278,7 +281,7 @@ public final class OperatorController {
 
   /**
    * Returns why the step can no longer succeed. A transfer is cancelled as soon as its target is unavailable, since
-   * another store can take the leadership. A new replica is cancelled only when its store is down.
+   * another store can take the leadership. A new replica is cancelled only when its store is down or being drained.
    */
   private static Optional<String> failureReason(
       Step step, Predicate<StoreId> lost, Predicate<StoreId> silent) {
@@ -290,7 +293,7 @@ public final class OperatorController {
         ? add.store()
         : step instanceof Step.Promote promote ? promote.store() : StoreId.NONE;
     return !needed.equals(StoreId.NONE) && lost.test(needed)
-        ? Optional.of("store " + needed + " is down")
+        ? Optional.of("store " + needed + " is down or being drained")
         : Optional.empty();
   }
 

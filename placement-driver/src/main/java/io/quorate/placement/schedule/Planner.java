@@ -17,6 +17,7 @@ public final class Planner {
     return List.of(
         new EvictLeaders(),
         new ReplicaChecker(),
+        new GatherLeaders(),
         new Scatter(scattered),
         new MergeChecker(),
         new HotRegions(),

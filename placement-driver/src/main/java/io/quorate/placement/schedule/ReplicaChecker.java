@@ -5,12 +5,13 @@ import io.quorate.model.PeerRole;
 import io.quorate.placement.registry.RegionInfo;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the configured number of voters for every region, on available stores, as far apart as the location labels
- * allow. It corrects in this order: unneeded learners, lost replicas, missing replicas, surplus replicas, replicas on
+ * allow. It corrects in this order: unneeded learners, replicas of removed servers, lost replicas, missing replicas, surplus replicas, replicas on
  * draining stores, and badly placed replicas (as in TiKV's PD, schedule/checker/replica_checker.go).
  */
 public final class ReplicaChecker implements Scheduler {
@@ -144,14 +145,32 @@ public final class ReplicaChecker implements Scheduler {
       }
       List<Peer> peers = region.descriptor().peers();
       int voters = 0;
+      int lasting = 0;
       for (Peer peer : peers) {
         voters += peer.role() == PeerRole.VOTER ? 1 : 0;
+        lasting += peer.role() == PeerRole.VOTER && !isLost(region, peer) ? 1 : 0;
       }
       for (Peer peer : peers) {
         if (peer.role() == PeerRole.LEARNER) {
-          return learner(region, peer, voters);
+          boolean needed = lasting < wanted
+              && !isLost(region, peer)
+              && !isCorrupt(region, peer)
+              && !isOn(peer, StoreView::isDraining);
+          if (!needed || !isOn(peer, StoreView::isLearner)) {
+            return learner(region, peer, needed);
+          }
         }
       }
+      for (Peer peer : peers) {
+        if (isOn(peer, StoreView::isLeaving)) {
+          return leave(region, peer, voters);
+        }
+      }
+      return evaluateVoters(region, voters);
+    }
+
+    private SchedulingDecision evaluateVoters(RegionInfo region, int voters) {
+      List<Peer> peers = region.descriptor().peers();
       for (Peer peer : peers) {
         if (isCorrupt(region, peer)) {
           return replaceCorrupt(region, peer, voters);
@@ -161,18 +180,17 @@ public final class ReplicaChecker implements Scheduler {
         if (isLost(region, peer)) {
           return voters > wanted
               ? drop(region, peer, "failed, and above max-replicas")
-              : replace(region, peer, "lost");
+              : orOnLearner(replace(region, peer, "lost"), region, peer);
         }
       }
       if (voters < wanted) {
-        return add(region);
+        return orOnLearner(add(region), region, null);
       }
       if (voters > wanted) {
         return drop(region, worst(region), "above max-replicas");
       }
       for (Peer peer : peers) {
-        int store = schedulingPlan.view().indexOf(peer.store());
-        if (store >= 0 && schedulingPlan.store(store).isDraining()) {
+        if (isOn(peer, StoreView::isDraining)) {
           return replace(region, peer, "on a draining store");
         }
       }
@@ -180,13 +198,63 @@ public final class ReplicaChecker implements Scheduler {
     }
 
     /** Handles a learner that was left over from an incomplete move. */
-    private SchedulingDecision learner(RegionInfo region, Peer peer, int voters) {
-      if (voters < wanted && !isLost(region, peer) && !isCorrupt(region, peer)) {
+    private SchedulingDecision learner(RegionInfo region, Peer peer, boolean needed) {
+      if (needed) {
         return region.health().pending().contains(peer.replica())
             ? SchedulingDecision.nothing(() -> peer + " has not caught up yet")
             : planned(region, List.of(new Step.Promote(peer.store())), "a voter is missing");
       }
       return planned(region, List.of(new Step.Remove(peer)), "a learner that no operator needs");
+    }
+
+    private boolean isOn(Peer peer, Predicate<StoreView> kind) {
+      int store = schedulingPlan.view().indexOf(peer.store());
+      return store >= 0 && kind.test(schedulingPlan.store(store));
+    }
+
+    /** Moves the voter of a removed server. If no store can take it, the region shrinks, as a cluster of etcd does. */
+    private SchedulingDecision leave(RegionInfo region, Peer peer, int voters) {
+      if (voters <= wanted) {
+        SchedulingDecision moved = replace(region, peer, "on a removed server");
+        if (moved.isPlanned() || anyStore(region, peer, StoreFilterReason::isLimit) >= 0) {
+          return moved;
+        }
+      }
+      long well = region.descriptor().peers().stream()
+          .filter(other ->
+              other.role() == PeerRole.VOTER && !other.equals(peer) && isWell(region, other))
+          .count();
+      return well > (voters - 1) / 2
+          ? drop(region, peer, "on a removed server")
+          : SchedulingDecision.nothing(
+              () -> peer + " is on a removed server, but the other voters have no majority");
+    }
+
+    /** If no voting store takes a missing replica, a learner copies the region, and votes when its server is promoted. */
+    private SchedulingDecision orOnLearner(
+        SchedulingDecision repair, RegionInfo region, @Nullable Peer lost) {
+      int learner = repair.isPlanned()
+          ? -1
+          : anyStore(region, lost, reason -> reason == StoreFilterReason.LEARNER);
+      return learner < 0
+          ? repair
+          : planned(
+              region,
+              List.of(new Step.AddLearner(schedulingPlan.store(learner).id(), 0)),
+              "a replica is missing");
+    }
+
+    /** Returns a store that could hold a replica in the place of the old one, but for such a reason; -1 if there is none. */
+    private int anyStore(RegionInfo region, @Nullable Peer old, Predicate<StoreFilterReason> only) {
+      int[] others = schedulingPlan.storesOf(region, old);
+      for (int store = 0; store < schedulingPlan.storeCount(); store++) {
+        StoreFilterReason reason = OperatorBuilder.refusal(
+            schedulingPlan, scheduleConfig, isolation, others, region, store);
+        if (reason != null && only.test(reason) && !isolation.isTooClose(store, others)) {
+          return store;
+        }
+      }
+      return -1;
     }
 
     private boolean isCorrupt(RegionInfo region, Peer peer) {

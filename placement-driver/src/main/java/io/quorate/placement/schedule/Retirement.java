@@ -25,7 +25,8 @@ public final class Retirement {
     if (LostAddress.isLost(store.store().peerAddress()) && !knowsAllKeys(view)) {
       return false;
     }
-    if (GivenUp.isGivenUp(store.store()) && isRecoveryComplete(view)) {
+    boolean neverReturns = store.isLeaving() || LostAddress.isLost(store.store().peerAddress());
+    if (neverReturns && isRecoveryComplete(view)) {
       return true;
     }
     return store.liveness() == StoreDescriptor.State.DOWN

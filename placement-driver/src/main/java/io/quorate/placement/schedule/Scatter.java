@@ -168,6 +168,7 @@ public final class Scatter implements Scheduler {
       for (Peer peer : region.descriptor().peers()) {
         int store = OperatorBuilder.healthyFollower(schedulingPlan, region, peer);
         if (store >= 0
+            && schedulingPlan.view().keepsZone(region, leader, store)
             && leaders[leader] - leaders[store] > 1
             && (best < 0 || leaders[store] < leaders[best])) {
           best = store;

@@ -109,6 +109,7 @@ public final class ScheduleConfig {
   }
 
   private void check() {
+    var unused = PreferredZones.parse(names(Setting.PREFERRED_ZONE));
     if (ratio(Setting.HIGH_SPACE_RATIO) > ratio(Setting.LOW_SPACE_RATIO)) {
       throw new IllegalArgumentException("--high-space-ratio must not be above --low-space-ratio");
     }
@@ -153,6 +154,10 @@ public final class ScheduleConfig {
 
   public List<String> names(Setting setting) {
     return Objects.requireNonNull(names.get(setting), setting.key());
+  }
+
+  public PreferredZones preferredZones() {
+    return PreferredZones.parse(names(Setting.PREFERRED_ZONE));
   }
 
   /** Returns the original text of the value. */

@@ -105,18 +105,16 @@ final class SchedulingPlan {
   /** Returns whether the region is complete and healthy, so that it may be moved for balance. */
   boolean isWhole(RegionInfo region, ScheduleConfig scheduleConfig) {
     List<Peer> peers = region.descriptor().peers();
-    if (peers.size() != scheduleConfig.count(Setting.MAX_REPLICAS)
-        || !region.health().isWhole()) {
-      // With fewer stores than configured replicas, regions with a replica on every store may still
-      // move.
-      return region.health().isWhole() && peers.size() == servingStores(scheduleConfig);
-    }
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).role() != PeerRole.VOTER) {
         return false;
       }
     }
-    return true;
+    // With fewer stores than configured replicas, regions with a replica on every store may still
+    // move.
+    return region.health().isWhole()
+        && (peers.size() == scheduleConfig.count(Setting.MAX_REPLICAS)
+            || peers.size() == servingStores(scheduleConfig));
   }
 
   private int servingStores(ScheduleConfig scheduleConfig) {

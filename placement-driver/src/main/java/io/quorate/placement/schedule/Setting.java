@@ -23,6 +23,13 @@ public enum Setting {
       0,
       0,
       "Label of --location-labels whose values never hold two replicas of a region. Empty: best effort."),
+  PREFERRED_ZONE(
+      "preferred-zone",
+      Kind.NAMES,
+      "",
+      0,
+      0,
+      "Value of the store label zone where the leaders of PD and of the regions gather. NAMESPACE=ZONE sets it for the regions of one namespace."),
   LEADER_SCHEDULE_LIMIT(
       "leader-schedule-limit",
       Kind.COUNT,

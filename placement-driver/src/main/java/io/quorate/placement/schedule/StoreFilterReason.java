@@ -21,7 +21,8 @@ public enum StoreFilterReason {
   NO_BETTER("the replicas would not be spread better"),
   DISK_STALLED("its disk is stalled (--disk-stall-timeout)"),
   RAMPING_UP(
-      "it has just started or was too slow for a leader transfer, and receives leaders gradually");
+      "it has just started or was too slow for a leader transfer, and receives leaders gradually"),
+  LEARNER("its server is a learner, and receives only missing replicas");
 
   /**
    * With fewer regions, a fixed amount of free space is sufficient regardless of the ratio. This helps small clusters
@@ -35,6 +36,11 @@ public enum StoreFilterReason {
 
   StoreFilterReason(String description) {
     this.description = description;
+  }
+
+  /** Returns whether the store only has to wait for its turn. */
+  boolean isLimit() {
+    return this == SNAPSHOTS || this == PENDING || this == ADD_LIMIT;
   }
 
   public String words() {
@@ -56,7 +62,10 @@ public enum StoreFilterReason {
     if (store.tally().pending() >= scheduleConfig.count(Setting.MAX_PENDING_PEER_COUNT)) {
       return PENDING;
     }
-    return store.quota().add() <= 0 ? ADD_LIMIT : null;
+    if (store.quota().add() <= 0) {
+      return ADD_LIMIT;
+    }
+    return store.isLearner() ? LEARNER : null;
   }
 
   /** Returns why the store may not receive more leaders; null if it may. */

@@ -1,5 +1,6 @@
 package io.quorate.placement.schedule;
 
+import io.quorate.concurrent.TokenBucket;
 import io.quorate.model.StoreId;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,14 +14,9 @@ final class StoreQuota {
   /** Capacity of a bucket in seconds of its rate, at least one replica. */
   private static final double BURST_SECONDS = 10;
 
-  private static final class Bucket {
-    private double tokens;
-    private long filledNanos;
-  }
-
   private final ScheduleConfig scheduleConfig;
-  private final Map<StoreId, Bucket> add = new HashMap<>();
-  private final Map<StoreId, Bucket> remove = new HashMap<>();
+  private final Map<StoreId, TokenBucket> add = new HashMap<>();
+  private final Map<StoreId, TokenBucket> remove = new HashMap<>();
 
   StoreQuota(ScheduleConfig scheduleConfig) {
     this.scheduleConfig = scheduleConfig;
@@ -28,30 +24,24 @@ final class StoreQuota {
 
   StoreView.Quota left(StoreId store, long nowNanos) {
     return new StoreView.Quota(
-        bucket(add, Setting.STORE_LIMIT_ADD_PEER, store, nowNanos).tokens,
-        bucket(remove, Setting.STORE_LIMIT_REMOVE_PEER, store, nowNanos).tokens);
+        bucket(add, Setting.STORE_LIMIT_ADD_PEER, store, nowNanos).available(nowNanos),
+        bucket(remove, Setting.STORE_LIMIT_REMOVE_PEER, store, nowNanos).available(nowNanos));
   }
 
   void takeAdd(StoreId store, double cost, long nowNanos) {
-    bucket(add, Setting.STORE_LIMIT_ADD_PEER, store, nowNanos).tokens -= cost;
+    bucket(add, Setting.STORE_LIMIT_ADD_PEER, store, nowNanos).take(cost, nowNanos);
   }
 
   void takeRemove(StoreId store, double cost, long nowNanos) {
-    bucket(remove, Setting.STORE_LIMIT_REMOVE_PEER, store, nowNanos).tokens -= cost;
+    bucket(remove, Setting.STORE_LIMIT_REMOVE_PEER, store, nowNanos).take(cost, nowNanos);
   }
 
-  private Bucket bucket(Map<StoreId, Bucket> of, Setting setting, StoreId store, long nowNanos) {
+  private TokenBucket bucket(
+      Map<StoreId, TokenBucket> of, Setting setting, StoreId store, long nowNanos) {
     double perMinute = scheduleConfig.ratio(setting);
     double most = perMinute == 0 ? 0 : Math.max(1, perMinute / 60 * BURST_SECONDS);
-    Bucket bucket = of.computeIfAbsent(store, any -> {
-      Bucket full = new Bucket();
-      full.tokens = most;
-      full.filledNanos = nowNanos;
-      return full;
-    });
-    double arrived = perMinute / 60 * ((nowNanos - bucket.filledNanos) / 1e9);
-    bucket.tokens = Math.min(most, bucket.tokens + arrived);
-    bucket.filledNanos = nowNanos;
+    TokenBucket bucket = of.computeIfAbsent(store, any -> new TokenBucket(perMinute / 60, most));
+    bucket.setRate(perMinute / 60, most, nowNanos);
     return bucket;
   }
 }

@@ -1,7 +1,9 @@
 package io.quorate.placement.schedule;
 
+import io.quorate.model.LostAddress;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.proto.ServerMember;
 
 /**
  * A store as the schedulers see it.
@@ -13,6 +15,7 @@ import io.quorate.model.StoreId;
  * @param held number of replicas that it reports
  * @param quota what the store limits still allow to add and remove now
  * @param tally totals over the regions, including running operators
+ * @param role of the server in which it runs; a separate store is a voter
  */
 public record StoreView(
     StoreDescriptor store,
@@ -21,7 +24,21 @@ public record StoreView(
     boolean stopping,
     int held,
     Quota quota,
-    Tally tally) {
+    Tally tally,
+    ServerMember.Role role) {
+
+  /** Creates the view of a voter. */
+  public StoreView(
+      StoreDescriptor store,
+      StoreDescriptor.State liveness,
+      Disk disk,
+      boolean stopping,
+      int held,
+      Quota quota,
+      Tally tally) {
+    this(store, liveness, disk, stopping, held, quota, tally, ServerMember.Role.VOTER);
+  }
+
   /**
    * Size of the disk in bytes; all values are 0 before the first report.
    *
@@ -117,8 +134,20 @@ public record StoreView(
   /** Returns whether the replicas of the store must be replaced on other stores. */
   public boolean isGivenUp() {
     return store.state() == StoreDescriptor.State.RETIRED
+        || LostAddress.isLost(store.peerAddress())
         || (liveness == StoreDescriptor.State.DOWN
             && store.state() != StoreDescriptor.State.MAINTENANCE);
+  }
+
+  /** Returns whether its replicas must not vote yet. */
+  boolean isLearner() {
+    return role == ServerMember.Role.LEARNER;
+  }
+
+  /** Returns whether it must lose its replicas, also if no other store takes them. */
+  boolean isLeaving() {
+    return isDraining()
+        && (role == ServerMember.Role.LEAVING || role == ServerMember.Role.REPLACED);
   }
 
   public boolean isDraining() {
@@ -131,6 +160,6 @@ public record StoreView(
   }
 
   StoreView with(Quota left, Tally counted) {
-    return new StoreView(store, liveness, disk, stopping, held, left, counted);
+    return new StoreView(store, liveness, disk, stopping, held, left, counted, role);
   }
 }

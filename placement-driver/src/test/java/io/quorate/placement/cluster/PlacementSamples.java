@@ -21,6 +21,8 @@ import io.quorate.proto.AuthRules;
 import io.quorate.proto.AuthUser;
 import io.quorate.proto.ChangeNamespaceRequest;
 import io.quorate.proto.NamespaceSettings;
+import io.quorate.proto.ServerMember;
+import io.quorate.proto.ServerTable;
 import io.quorate.testing.GoldenSample;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,18 @@ import java.util.TreeMap;
 
 /** One value of every record in the placement driver's log, and its snapshots. */
 final class PlacementSamples {
+  private static final ServerTable SERVERS = ServerTable.newBuilder()
+      .setVersion(1)
+      .addServers(ServerMember.newBuilder()
+          .setMemberId(2)
+          .setName("m")
+          .addPeerUrls("http://m:2380")
+          .addClientUrls("http://m:2379")
+          .setStoreId(3)
+          .setPlacementId(4)
+          .setRole(ServerMember.Role.LEARNER))
+      .build();
+
   private static final KeyRange RANGE = KeyRange.of(utf8("a"), utf8("m"));
   private static final StoreDescriptor STORE = new StoreDescriptor(
       new StoreId(21),
@@ -102,12 +116,17 @@ final class PlacementSamples {
     change.getUserAddBuilder().setName("web").setHashedPassword("hash");
     add("change-auth", new ChangeAuth(change.build()));
     add("change-namespace", CREATE);
+    ChangeNamespaceRequest.Builder closed = CREATE.request().toBuilder().setIdentity(78);
+    closed.getRootBuilder().setPassword("hash").setCertificateName("admin");
+    closed.getCreateBuilder().setStorageQuotaBytes(79).setAuthQuotaBytes(80).setSuspended(true);
+    add("create-namespace-with-root", new ChangeNamespace(closed.build(), 76, 77));
     add("in-namespace", new InNamespace(1, new Compact(2, 3)));
     add(
         "restore-cluster-with-namespaces",
         new RestoreCluster(1, 2, 3, 4, new ClusterImage.Marks(7, 6, 5, 8), List.of(), 9));
     add("space-alarm", new SetSpaceAlarm(1, true, 2));
     add("open-namespace", new OpenNamespace(1, 2));
+    add("update-servers", new UpdateServers(SERVERS));
     add("raise-feature-level", new RaiseFeatureLevel(2));
     add(
         "restore-cluster",
@@ -122,6 +141,11 @@ final class PlacementSamples {
     samples.add(GoldenSample.of(
         "snapshot-with-namespaces",
         withNamespaces,
+        PlacementCodec::encodeImage,
+        PlacementCodec::decodeImage));
+    samples.add(GoldenSample.of(
+        "snapshot-with-servers",
+        ClusterImage.EMPTY.withServers(SERVERS),
         PlacementCodec::encodeImage,
         PlacementCodec::decodeImage));
     snapshot("snapshot", new ClusterImage.Marks(7, 6, 5), AuthImage.EMPTY);

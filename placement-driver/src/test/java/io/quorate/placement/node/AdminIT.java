@@ -226,6 +226,30 @@ class AdminIT {
     assertThat(caller.heartbeat(3, 103, List.of()).getError().getMessage()).contains("is retired");
   }
 
+  /** Otherwise the removal of a dead server would wait for the timeout of the move. */
+  @Test
+  void aDrainCancelsTheMovesToItsStore() throws Exception {
+    RegionDescriptor first = region();
+    report(first);
+    MovePeerRequest move = MovePeerRequest.newBuilder()
+        .setEnvelope(caller.envelope())
+        .setRegionId(first.getRegionId())
+        .setFromStore(3)
+        .setToStore(4)
+        .build();
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> admin.movePeer(move).getError().getMessage().isEmpty());
+    Peer learner = change(PlacementCommand.ChangePeer.Change.ADD_LEARNER).getPeer();
+    List<Peer> old = first.getPeersList();
+    report(with(first, List.of(old.get(0), old.get(1), old.get(2), learner)));
+    change(PlacementCommand.ChangePeer.Change.PROMOTE);
+
+    assertThat(change(4, ChangeStoreRequest.Change.DRAIN)).isEqualTo(PlacementError.Code.OK);
+
+    assertThat(change(PlacementCommand.ChangePeer.Change.REMOVE).getPeer()).isEqualTo(learner);
+  }
+
   private HeartbeatResponse heartbeatHolding(
       long store, long incarnation, long region, long replica) throws InterruptedException {
     BlockingQueue<HeartbeatResponse> received = new LinkedBlockingQueue<>();
@@ -350,7 +374,7 @@ class AdminIT {
                 .setEnvelope(caller.envelope())
                 .build())
             .getSchedulersList())
-        .hasSize(7);
+        .hasSize(8);
   }
 
   @Test

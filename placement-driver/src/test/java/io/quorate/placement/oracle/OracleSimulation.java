@@ -1,6 +1,7 @@
 package io.quorate.placement.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.placement.cluster.ProposalResult;
@@ -14,6 +15,7 @@ import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.Witness;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimGroup;
 import io.quorate.raft.sim.SimLog;
@@ -22,7 +24,9 @@ import io.quorate.testing.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 /**
  * Runs three PD members on a simulated log with elections, crashes, lost proposals, failed ReadIndex requests, and
@@ -118,6 +122,11 @@ class OracleSimulation {
     private long requests;
     private boolean faultFree;
 
+    /** Removes the key step of the argument: the witness was read before the request began. */
+    private boolean reusesWitnesses;
+
+    private Optional<Witness> lastWitness = Optional.empty();
+
     World(long seed, SimFaults faults) {
       scheduler = new SimScheduler(seed);
       List<ReplicaId> voters =
@@ -152,6 +161,7 @@ class OracleSimulation {
       int count =
           scheduler.random().nextInt(4) == 0 ? 0 : 1 + scheduler.random().nextInt(20);
       long startedAbove = order.atStart();
+      Optional<Witness> witness = witnessFor(member);
       boolean[] over = {false};
       OracleSink sink = response -> scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> {
         long revision = received(response, id, count, startedAbove);
@@ -163,12 +173,12 @@ class OracleSimulation {
       RevisionRequest request = RevisionRequest.newBuilder()
           .setAskId(id)
           .setCount(count)
-          .setSeen(seen)
+          .setSeen(reusesWitnesses ? 0 : seen)
           .build();
       scheduler.after(scheduler.pick(0, 5 * MILLISECOND), () -> {
         Member requested = members.get(member);
         if (requested != null) {
-          requested.oracle.handleRequests(sink, List.of(request));
+          requested.oracle.handleRequests(sink, List.of(request), witness);
         }
       });
       scheduler.after(100 * MILLISECOND, () -> {
@@ -177,6 +187,17 @@ class OracleSimulation {
           request(other(member), seen);
         }
       });
+    }
+
+    private Optional<Witness> witnessFor(int member) {
+      if (scheduler.chance(0.5)) {
+        return Optional.empty();
+      }
+      if (!reusesWitnesses || lastWitness.isEmpty() || scheduler.chance(0.1)) {
+        int follower = other(member);
+        lastWitness = Optional.of(group.witness(new ReplicaId(follower, follower)));
+      }
+      return lastWitness;
     }
 
     private int other(int member) {
@@ -238,6 +259,19 @@ class OracleSimulation {
         .as("answers resume once a leader stays")
         .isTrue();
     assertThat(world.responses).isGreaterThan(50);
+  }
+
+  @Test
+  void aWitnessThatIsOlderThanItsRequestBreaksTheOrder() {
+    assertThatThrownBy(() -> {
+          for (long seed = 1; seed <= 60; seed++) {
+            World world = new World(seed, SimFaults.bad());
+            world.reusesWitnesses = true;
+            world.scheduler.after(50 * MILLISECOND, world::torment);
+            world.scheduler.runUntil(6_000 * MILLISECOND);
+          }
+        })
+        .hasMessageContaining("all that was given before");
   }
 
   @Seeds(20)

@@ -7,7 +7,9 @@ import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.Witness;
 import io.quorate.raft.sim.SimScheduler;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -57,8 +59,17 @@ final class PausingLog<R> implements ReplicatedLog<R> {
 
   @Override
   public CompletableFuture<ReadPoint> readIndex() {
+    return paused(log.readIndex());
+  }
+
+  @Override
+  public CompletableFuture<ReadPoint> readIndex(Set<Witness> witnesses) {
+    return paused(log.readIndex(witnesses));
+  }
+
+  private CompletableFuture<ReadPoint> paused(CompletableFuture<ReadPoint> confirmation) {
     CompletableFuture<ReadPoint> late = new CompletableFuture<>();
-    var unused = log.readIndex().whenComplete((point, failure) -> {
+    var unused = confirmation.whenComplete((point, failure) -> {
       long pause = scheduler.chance(0.2) ? scheduler.pick(0, pauseMaxNanos) : 0;
       scheduler.after(pause, () -> {
         if (failure != null) {

@@ -3,6 +3,7 @@ package io.quorate.placement.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.LostAddress;
+import io.quorate.model.ServerMembers;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreDescriptor.State;
 import io.quorate.model.StoreId;
@@ -65,6 +66,36 @@ class AddressClaimTest {
     assertThat(old.incarnation()).isEqualTo(101);
     assertThat(old.state()).isEqualTo(State.DRAINING);
     assertThat(LostAddress.isLost(old.clientAddress())).isTrue();
+  }
+
+  @Test
+  void equalLoopbackAddressesOfServersOnDifferentMachinesIdentifyNoStore() {
+    StoreDescriptor first = server(1, "127.0.0.1:2379", "m1:2380");
+    image = image.with(new RegisterStore(first)).image();
+    assertThat(AddressClaim.withSameLoopback(image, server(2, "127.0.0.1:22379", "m2:2380")))
+        .as("a published port")
+        .isEmpty();
+    assertThat(AddressClaim.withSameLoopback(image, server(2, "127.0.0.1:2379", "m1:2380")))
+        .as("a new disk")
+        .isEmpty();
+    assertThat(AddressClaim.withSameLoopback(image, server(2, "127.0.0.1:2379", "127.0.0.1:2380")))
+        .as("one machine")
+        .isEmpty();
+
+    StoreDescriptor twin = AddressClaim.withSameLoopback(
+            image, server(2, "127.0.0.1:2379", "m2:2380"))
+        .orElseThrow();
+    image = image.with(new RegisterStore(AddressClaim.atPeerAddress(twin))).image();
+    assertThat(image.stores().values())
+        .extracting(StoreDescriptor::clientAddress)
+        .containsExactly("a:1", "b:1", "m1:2380");
+    assertThat(AddressClaim.withSameLoopback(image, server(3, "127.0.0.1:2379", "m3:2380")))
+        .isPresent();
+  }
+
+  private static StoreDescriptor server(long incarnation, String client, String peer) {
+    return new StoreDescriptor(
+        StoreId.NONE, incarnation, client, peer, Map.of(ServerMembers.LABEL, "m"), State.UP);
   }
 
   @Test

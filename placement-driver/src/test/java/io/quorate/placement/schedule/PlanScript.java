@@ -7,8 +7,10 @@ import io.quorate.model.PeerRole;
 import io.quorate.model.RegionId;
 import io.quorate.model.StoreDescriptor;
 import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.placement.ScriptRunner;
 import io.quorate.placement.registry.RegionLoad;
+import io.quorate.proto.ServerMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * new                                     an empty cluster with the default settings
  * set KEY VALUE                           one setting
  * store ID [LABEL=VALUE …] [STATE] [free=GIB] [stopping] [add=N] [remove=N]
+ * role ID ROLE                            of the store's server
  * region ID START END MIB STORE …         the first store is the leader; prefix ~: learner; suffix !: down; suffix ?: pending
  * damaged ID REPLICA …                    replicas whose data differs from the leader's
  * leaderless ID, hot ID WRITTEN READ, old ID
@@ -64,6 +67,9 @@ class PlanScript {
       }
       case "set" -> scheduleConfig = scheduleConfig.with(Map.of(words[1], words[2]));
       case "store" -> store(words);
+      case "role" ->
+        cluster.role(
+            Long.parseLong(words[1]), ServerMember.Role.valueOf(words[2].toUpperCase(Locale.ROOT)));
       case "region" -> region(words);
       case "damaged" ->
         cluster.corrupt(
@@ -88,7 +94,7 @@ class PlanScript {
         return String.join(
             "\n",
             SchedulingDiagnostics.region(
-                cluster.view(),
+                view(),
                 scheduleConfig,
                 Planner.rules(scattered),
                 Set.of(),
@@ -98,7 +104,7 @@ class PlanScript {
         return String.join(
             "\n",
             SchedulingDiagnostics.store(
-                cluster.view(), scheduleConfig, new StoreId(Long.parseLong(words[1]))));
+                view(), scheduleConfig, new StoreId(Long.parseLong(words[1]))));
       }
       default -> throw new IllegalArgumentException(words[0]);
     }
@@ -109,10 +115,14 @@ class PlanScript {
     List<Scheduler> rules = Planner.rules(scattered).stream()
         .filter(each -> rule.isEmpty() || each.name().startsWith(rule))
         .toList();
-    planned = Planner.plan(cluster.view(), scheduleConfig, rules, Set.of());
+    planned = Planner.plan(view(), scheduleConfig, rules, Set.of());
     StringBuilder text = new StringBuilder();
     planned.forEach(operator -> text.append(operator).append('\n'));
     return planned.isEmpty() ? "nothing" : text.toString();
+  }
+
+  private ClusterView view() {
+    return cluster.view().withZones(scheduleConfig.preferredZones().resolved(NamespaceTable.EMPTY));
   }
 
   private void busy(long id) {

@@ -12,10 +12,12 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.registry.RegionHealth;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegionLoad;
+import io.quorate.proto.ServerMember;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -64,6 +66,21 @@ final class SimPlacementCluster {
       throw new IllegalArgumentException("store " + id);
     }
     store(id, store.store().labels(), state, liveness, 1_000, false);
+  }
+
+  void role(long id, ServerMember.Role role) {
+    StoreView store = Objects.requireNonNull(stores.get(id));
+    stores.put(
+        id,
+        new StoreView(
+            store.store(),
+            store.liveness(),
+            store.disk(),
+            store.stopping(),
+            store.held(),
+            store.quota(),
+            store.tally(),
+            role));
   }
 
   /** Elects a new leader for each region whose leader's store is down, if a majority is up. */

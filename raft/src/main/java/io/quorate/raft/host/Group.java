@@ -1,18 +1,13 @@
 package io.quorate.raft.host;
 
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.EnumOutter;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
-import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.LogManager;
-import io.quorate.proto.GroupTerm;
 import io.quorate.raft.GroupId;
-import io.quorate.raft.LogEntry;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.StateMachine;
@@ -30,9 +25,6 @@ import io.quorate.raft.storage.PeerIds;
 import io.quorate.raft.storage.SharedLogStorage;
 import io.quorate.raft.storage.SharedMetaStorage;
 import io.quorate.raft.storage.SnapshotMetadata;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * One replica of a group: a jraft node with its storage, state machine and services. Thread-safe, except for the events
  * of its own apply stage. Owned by the {@link RaftHost}.
  */
-final class Group implements ReadIndexService.Group, GroupMachine.Events {
+final class Group implements GroupMachine.Events {
   private static final Logger LOG = LoggerFactory.getLogger(Group.class);
   private static final long STOP_SECONDS = 10;
 
@@ -62,6 +54,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   private final LeadershipView leadership;
   private final AppliedWait applied = new AppliedWait();
   private final ReadIndexService readIndexService;
+  private final GroupReads reads;
+  private final MembershipTracker memberships;
   private final QuorumCache quorums;
   private final GroupRequests requests;
   private final CampaignTrigger campaignTrigger;
@@ -75,11 +69,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   private volatile @Nullable LogManager logManager;
   private volatile JraftFields.@Nullable Parts parts;
-  private volatile Membership membership = Membership.ofVoters(List.of());
   private volatile @Nullable String ended;
   private volatile boolean ready;
-  /** Written only by the apply stage. */
-  private long membershipsReported;
 
   <R> Group(
       GroupId id,
@@ -98,14 +89,17 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
         new GroupSnapshots(id, host.peers(), host.database(), host.states(), host.ranges(), kind);
     this.leadership = new LeadershipView(self, meta::promisedTerm);
     this.machine = new GroupMachine<>(id, user, kind, host.config(), this, host.metrics());
+    this.reads = new GroupReads(this, host);
     this.readIndexService = new ReadIndexService(
-        this,
+        reads,
         host.checks(),
         applied,
         host.config().maxPendingReads(),
         host.config().barrierTimeout().toNanos());
     this.quorums = new QuorumCache(host.peers());
     this.node = new GroupNode(name, peer);
+    this.memberships = new MembershipTracker(
+        self, host.peers(), machine, () -> host.elections().execute(node::watchLeader));
     this.requests = new GroupRequests(this, node, meta, host);
     this.unapplied = new UnappliedEntries(host.entries());
     this.proposals = new Proposals(
@@ -161,7 +155,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   /** Called by the apply stage for every type of entry. */
   private void onApplied(long index) {
     if (!machine.broken()) {
-      reportMemberships(index);
+      memberships.report(logManager, index);
       applied.advance(index);
       unapplied.applied(index);
     }
@@ -192,49 +186,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   @Override
   public void applying(long index) {
-    reportMemberships(index - 1);
-  }
-
-  /**
-   * Reports membership changes. Called by the apply stage, in log order with the entries. jraft reports joint
-   * configurations only. Every stable configuration is reported, even if several of them are between two entries, so
-   * that all replicas see the same sequence.
-   */
-  private void reportMemberships(long upTo) {
-    LogManager entries = logManager;
-    if (entries == null || upTo <= membershipsReported) {
-      return;
-    }
-    Deque<ConfigurationEntry> changes = new ArrayDeque<>();
-    ConfigurationEntry at = entries.getConfiguration(upTo);
-    while (at.getId().getIndex() > membershipsReported) {
-      changes.push(at);
-      at = entries.getConfiguration(at.getId().getIndex() - 1);
-    }
-    membershipsReported = upTo;
-    for (ConfigurationEntry next : changes) {
-      if (!next.getConf().isEmpty() && next.getOldConf().isEmpty()) {
-        follow(entries, next.getId(), next.getConf());
-      }
-    }
-  }
-
-  private void follow(LogManager entries, LogId id, Configuration configuration) {
-    Membership now = host.peers().toMembership(configuration);
-    if (now.equals(membership)) {
-      return;
-    }
-    boolean promoted = membership.learners().contains(self) && now.voters().contains(self);
-    membership = now;
-    if (promoted) {
-      host.elections().execute(node::watchLeader);
-    }
-    Optional<LogEntry> recovery = RecoveryEntry.read(entries, id);
-    if (recovery.isPresent()) {
-      machine.recovered(recovery.get(), now);
-    } else {
-      machine.membership(id.getIndex(), id.getTerm(), now);
-    }
+    memberships.report(logManager, index - 1);
   }
 
   /**
@@ -242,12 +194,8 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
    */
   @Override
   public void loaded(SnapshotMetadata snapshot) {
-    membershipsReported = Math.max(membershipsReported, snapshot.index());
-    if (snapshot.previous().isEmpty() && !snapshot.membership().equals(membership)) {
-      membership = snapshot.membership();
-      if (ready) {
-        machine.membership(snapshot.index(), snapshot.term(), membership);
-      }
+    if (memberships.onSnapshot(snapshot) && ready) {
+      machine.membership(snapshot.index(), snapshot.term(), snapshot.membership());
     }
     applied.advance(snapshot.index());
     unapplied.applied(snapshot.index());
@@ -290,13 +238,11 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
     applied.end();
   }
 
-  @Override
-  public GroupId id() {
+  GroupId id() {
     return id;
   }
 
-  @Override
-  public ReplicaId self() {
+  ReplicaId self() {
     return self;
   }
 
@@ -330,7 +276,7 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
   }
 
   Membership membership() {
-    return membership;
+    return memberships.current();
   }
 
   long appliedIndex() {
@@ -354,6 +300,14 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
 
   ReadIndexService readIndexService() {
     return readIndexService;
+  }
+
+  GroupReads reads() {
+    return reads;
+  }
+
+  boolean hasStarted() {
+    return parts != null;
   }
 
   GroupRequests requests() {
@@ -417,52 +371,12 @@ final class Group implements ReadIndexService.Group, GroupMachine.Events {
             EnumOutter.ErrorType.ERROR_TYPE_LOG, new Status(RaftError.EIO, "%s", reason))));
   }
 
-  // Implementation of ReadIndexService.Group.
-
-  @Override
-  public Optional<Long> leadingTerm() {
-    long term = leadership.leadingTerm();
-    return term > 0 && parts != null ? Optional.of(term) : Optional.empty();
-  }
-
-  @Override
-  public boolean knowsLaterTerm(long term) {
-    return meta.promisedTerm() > term;
-  }
-
-  @Override
-  public long committedIndex() {
+  long committedIndex() {
     return started().ballots().getLastCommittedIndex();
   }
 
-  @Override
-  public Quorum quorum() {
+  Quorum quorum() {
     return quorums.newest(started().log());
-  }
-
-  @Override
-  public void requestConfirmation(ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
-    host.transport().link(voter.store()).confirm(query, onResponse);
-  }
-
-  @Override
-  public boolean isPrompt(ReplicaId voter) {
-    return host.transport().link(voter.store()).isPrompt();
-  }
-
-  @Override
-  public void onRoundRequested(List<ReplicaId> voters) {
-    voters.forEach(voter -> host.transport().link(voter.store()).flush());
-  }
-
-  @Override
-  public void inProgress(boolean any) {
-    host.roundInProgress(this, any);
-  }
-
-  /** Answers a ReadIndex request of another store. */
-  boolean refuses(GroupTerm request) {
-    return !ready || request.getReplicaId() != self.replica() || knowsLaterTerm(request.getTerm());
   }
 
   // Methods that the host calls.

@@ -193,7 +193,9 @@ final class HostInbound implements Inbound {
   @Override
   public boolean refuses(GroupTerm request) {
     Group group = groups.get(request.getGroupId());
-    return group == null || !participation.follows(request.getTerm()) || group.refuses(request);
+    return group == null
+        || !participation.follows(request.getTerm())
+        || group.reads().refuses(request);
   }
 
   @Override

@@ -13,10 +13,12 @@ import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicaProgress;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.Witness;
 import io.quorate.raft.host.election.Participation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -136,6 +138,11 @@ final class JraftLog<R> implements ReplicatedLog<R> {
         .ended()
         .map(reason -> JraftLog.<ReadPoint>failed(Kind.REFUSED, reason))
         .orElseGet(() -> group.readIndexService().arrive());
+  }
+
+  @Override
+  public CompletableFuture<ReadPoint> readIndex(Set<Witness> witnesses) {
+    return group.ended().isPresent() ? readIndex() : group.readIndexService().arrive(witnesses);
   }
 
   @Override

@@ -75,7 +75,7 @@ final class PreparedApply<R> implements StageLoop.Write {
 
   @Override
   public int bytes() {
-    return prepared.write().records().length();
+    return prepared.write().bytes();
   }
 
   @Override

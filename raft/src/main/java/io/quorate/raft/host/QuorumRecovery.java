@@ -96,7 +96,7 @@ public final class QuorumRecovery {
 
   /**
    * Makes the given voters the only members of the group, and this host's replica their leader. Call it on one replica
-   * only: the one with the most up-to-date log.
+   * only: the one with the most up-to-date log. It has no effect while that replica follows a leader, so repeat it until the group is recovered.
    *
    * @param voters that survived, this host's replica among them
    * @param first is applied together with the new members ({@link io.quorate.raft.StateMachine#onRecovered}), then again as a
@@ -115,7 +115,12 @@ public final class QuorumRecovery {
         }
         return;
       }
-      if (group.leadership().leader().isPresent()) {
+      // jraft names a leader whose process is gone until the election timeout.
+      if (group
+          .leadership()
+          .leader()
+          .filter(leader -> !group.elections().suspects(leader))
+          .isPresent()) {
         LOG.info(
             "recovery skipped, the group has a leader: group={} leader={}",
             id,

@@ -11,6 +11,7 @@ import io.quorate.raft.GroupSeed;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.Witness;
 import io.quorate.raft.host.election.Participation;
 import io.quorate.raft.host.snapshot.RangeSnapshotTransfer;
 import io.quorate.raft.host.snapshot.StateSnapshotTransfer;
@@ -29,6 +30,7 @@ import io.quorate.raft.transport.ChannelFactory;
 import io.quorate.raft.transport.PeerAddresses;
 import io.quorate.raft.transport.RaftTransport;
 import io.quorate.raft.transport.StoreIdentity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -362,6 +364,34 @@ public final class RaftHost implements AutoCloseable {
     stores.remove(config.storeId());
     stores.forEach(
         store -> messages.computeIfAbsent(store, id -> new ArrayList<>()).add(bound));
+  }
+
+  /**
+   * Reads the term of a follower for a request that is about to go to its leader. Empty if that would not save a round.
+   *
+   * @hidden
+   */
+  public Optional<Witness> witness(GroupId group) {
+    Group running = groups.get(group.value());
+    return running == null ? Optional.empty() : running.reads().witness();
+  }
+
+  /**
+   * Returns the measured round-trip times to the connected stores, by their ids.
+   *
+   * @hidden
+   */
+  public Map<Long, Duration> roundTrips() {
+    return transport.roundTrips();
+  }
+
+  /**
+   * Returns the measured round-trip time to a store; 0 if it is not known.
+   *
+   * @hidden
+   */
+  public long roundTripNanos(long store) {
+    return transport.roundTripNanos(store);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.raft.segment;
 
+import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -46,7 +47,8 @@ final class SegmentFile implements AutoCloseable {
   }
 
   static SegmentFile open(int number, Path path) throws IOException {
-    return new SegmentFile(number, path, AsynchronousFileChannel.open(path, FILE, CALLER));
+    return new SegmentFile(
+        number, path, AsynchronousFileChannel.open(path, FILE, CALLER, OwnerOnly.ofFile(path)));
   }
 
   static SegmentFile openReadOnly(int number, Path path) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorate.raft.segment;
 
+import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -141,7 +142,7 @@ public final class SegmentedLog implements AutoCloseable {
   public static SegmentedLog open(
       Path directory, Config config, LongUnaryOperator logStart, long synced, SyncListener onSynced)
       throws IOException {
-    Files.createDirectories(directory);
+    OwnerOnly.createDirectories(directory);
     ConcurrentSkipListMap<Integer, SegmentFile> segments = new ConcurrentSkipListMap<>();
     boolean complete = false;
     try {

@@ -3,6 +3,7 @@ package io.quorate.raft.storage;
 import io.quorate.api.Internal;
 import io.quorate.file.DurableFile;
 import io.quorate.file.FileStatus;
+import io.quorate.file.OwnerOnly;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -66,9 +67,10 @@ public final class DataDirectory implements AutoCloseable {
         requireEmpty(path, identityName, owner, option);
       }
       channel =
-          FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          OwnerOnly.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       FileLock lock = tryLock(channel);
       if (lock != null) {
+        OwnerOnly.warnIfOpen(path);
         return new DataDirectory(path, identityFile, channel, lock);
       }
       channel.close();

@@ -2,13 +2,10 @@ package io.quorate.raft.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.api.Internal;
-import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +25,7 @@ public final class DiskSpaceLoop implements AutoCloseable {
   private final Path directory;
   private final SpaceConfig config;
   private final BallastStore ballast;
-  private final ScheduledExecutorService thread;
+  private final TaskScheduler thread;
 
   @GuardedBy("this")
   private Consumer<Boolean> listener = DiskSpaceLoop::ignore;
@@ -44,16 +41,14 @@ public final class DiskSpaceLoop implements AutoCloseable {
     this.directory = directory;
     this.config = config;
     this.ballast = new BallastStore(directory);
-    this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("disk-space"));
+    this.thread = new TaskScheduler("disk-space");
   }
 
   /** Measures once. If the space is too small for opening a database, deletes the ballast file immediately. */
   public static DiskSpaceLoop open(Path directory, SpaceConfig config) {
     DiskSpaceLoop loop = new DiskSpaceLoop(directory, config);
     loop.measure();
-    long period = PERIOD.toMillis();
-    var unused =
-        loop.thread.scheduleWithFixedDelay(loop::measure, period, period, TimeUnit.MILLISECONDS);
+    loop.thread.task("measurement of the disk space", loop::measure).every(PERIOD);
     return loop;
   }
 
@@ -78,7 +73,7 @@ public final class DiskSpaceLoop implements AutoCloseable {
         listener.accept(full);
       }
     } catch (IOException | RuntimeException e) {
-      // Catch all exceptions: one failed reading must not stop the loop.
+      // The first measurement must not keep the process from starting.
       if (!unreadable) {
         LOG.warn("measuring the disk space failed: data={} cause={}", directory, e.toString());
       }
@@ -133,6 +128,6 @@ public final class DiskSpaceLoop implements AutoCloseable {
   @Override
   public void close() {
     removeListener();
-    thread.shutdownNow();
+    thread.interrupt(Duration.ZERO);
   }
 }

@@ -4,12 +4,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.api.Internal;
-import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.failure.ClosedException;
 import io.quorate.failure.DiskFailedException;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,14 +27,14 @@ public final class DiskWatchdogLoop implements AutoCloseable {
 
   private static final int CHECKS_PER_TIMEOUT = 10;
   private static final long MAX_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration PROBE_PERIOD = Duration.ofSeconds(1);
 
   private final RaftDatabase database;
   private final Duration timeout;
   private final long checkNanos;
   private final Consumer<Boolean> listener;
-  private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(2, DaemonThreads.named("disk-watchdog"));
+  private final TaskScheduler checks = new TaskScheduler("disk-watchdog");
+  private final TaskScheduler probes = new TaskScheduler("disk-probe");
   private final AtomicLong probesBegun = new AtomicLong();
   private final AtomicLong probesFinished = new AtomicLong();
   private final AtomicLong stalls = new AtomicLong();
@@ -65,10 +63,10 @@ public final class DiskWatchdogLoop implements AutoCloseable {
         .description("stalls of the disk")
         .register(metrics);
     // Each check counts as one period, however late it runs: a pause of the process is no stall.
-    var unusedChecks = loop.threads.scheduleWithFixedDelay(
-        loop::check, loop.checkNanos, loop.checkNanos, TimeUnit.NANOSECONDS);
-    var unusedProbes = loop.threads.scheduleWithFixedDelay(
-        loop::probe, PROBE_NANOS, PROBE_NANOS, TimeUnit.NANOSECONDS);
+    loop.checks
+        .task("check for a stalled disk", loop::check)
+        .every(Duration.ofNanos(loop.checkNanos));
+    loop.probes.task("disk probe", loop::probe).every(PROBE_PERIOD);
     return loop;
   }
 
@@ -113,6 +111,7 @@ public final class DiskWatchdogLoop implements AutoCloseable {
   @Override
   public void close() {
     // Not interrupted: that would close the file that a probe is syncing.
-    threads.shutdown();
+    checks.stop(Duration.ZERO);
+    probes.stop(Duration.ZERO);
   }
 }

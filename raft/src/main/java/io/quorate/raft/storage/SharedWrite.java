@@ -13,6 +13,11 @@ public interface SharedWrite {
   /** Returns the effects of the entries together with the applied index. */
   WriteBatchEncoder records();
 
+  /** Returns the heap that waits for the write. */
+  default int bytes() {
+    return records().length();
+  }
+
   /** Called before the write. Returns false to stay out of it. Must not block: other groups have already begun. */
   boolean tryBegin();
 

@@ -20,15 +20,21 @@ import java.util.function.Consumer;
 /**
  * Batches the ReadIndex requests to one store. At most one message is pending; groups that send a request meanwhile
  * share the next one. The size is bounded by the number of groups, since a newer request of a group replaces the older
- * one. Thread-safe.
+ * one. It also measures the round-trip time, by empty requests while there are no others. Thread-safe.
  */
 final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   private record PendingCheck(GroupTerm request, Consumer<Boolean> onResponse) {}
 
-  /** Answers take less than a millisecond. */
+  /** Time beyond two round trips after which an answer is late. The store itself needs less than a millisecond. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  private static final long MEASURE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** The round of an empty request. It does not hold up the real ones. */
+  private static final long MEASUREMENT = -1;
+
   private final BatchCounter sent;
+  private final RoundTripTime roundTrip = new RoundTripTime();
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -41,6 +47,15 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   private long round;
   /** When the pending message was sent; 0 if none is pending. */
   private volatile long sentNanos;
+
+  private volatile long lastSampleNanos = System.nanoTime() - MEASURE_EVERY_NANOS;
+
+  @GuardedBy("lock")
+  private boolean measurementDue;
+
+  /** When the pending empty request was sent; 0 if none is pending. */
+  @GuardedBy("lock")
+  private long measuringSinceNanos;
 
   /** @param sent counts messages and the groups in them */
   CheckLeaderBatcher(BatchCounter sent) {
@@ -60,7 +75,47 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
   /** Returns whether the pending message has waited for its answer for too long. */
   boolean isLate(long nowNanos) {
     long since = sentNanos;
-    return since != 0 && nowNanos - since > LATE_NANOS;
+    return since != 0 && nowNanos - since > LATE_NANOS + 2 * roundTrip.nanos();
+  }
+
+  /** Returns the round-trip time; 0 if it is not known yet. */
+  long roundTripNanos() {
+    return roundTrip.nanos();
+  }
+
+  /** Lets the next frame measure the round-trip time, if it is time for that. Returns whether it is. */
+  boolean measureIfDue(long nowNanos) {
+    if (nowNanos - lastSampleNanos < MEASURE_EVERY_NANOS) {
+      return false;
+    }
+    lock.lock();
+    try {
+      measurementDue = measuringSinceNanos == 0;
+      return measurementDue;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private boolean contributeMeasurement(RaftFrame.Builder frame) {
+    if (!measurementDue) {
+      return false;
+    }
+    measurementDue = false;
+    measuringSinceNanos = System.nanoTime() | 1;
+    frame.setCheckLeader(CheckLeaderRequest.newBuilder().setRound(MEASUREMENT));
+    return true;
+  }
+
+  /** @param sinceNanos 0 if the request was not pending */
+  @GuardedBy("lock")
+  private void sample(long sinceNanos) {
+    if (sinceNanos != 0) {
+      long now = System.nanoTime();
+      roundTrip.add(now - sinceNanos, now);
+      lastSampleNanos = now;
+    }
   }
 
   @Override
@@ -68,7 +123,7 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
     lock.lock();
     try {
       if (waiting.isEmpty() || !inProgress.isEmpty()) {
-        return false;
+        return contributeMeasurement(frame);
       }
       inProgress = new ArrayList<>(waiting.values());
       sentNanos = System.nanoTime() | 1;
@@ -92,9 +147,14 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
     boolean more;
     lock.lock();
     try {
+      if (response.getRound() == MEASUREMENT) {
+        sample(measuringSinceNanos);
+        measuringSinceNanos = 0;
+      }
       if (response.getRound() != round) {
         return false;
       }
+      sample(sentNanos);
       done = inProgress;
       inProgress = List.of();
       sentNanos = 0;
@@ -121,6 +181,7 @@ final class CheckLeaderBatcher implements OutboundBuffer.FrameContributor {
       sentNanos = 0;
       waiting = new LinkedHashMap<>();
       round++;
+      measuringSinceNanos = 0;
     } finally {
       lock.unlock();
     }

@@ -161,6 +161,22 @@ public final class PeerLink {
     return stream.ensure() && !confirms.isLate(System.nanoTime());
   }
 
+  /** Returns the measured round-trip time; 0 if it is not known. */
+  public long roundTripNanos() {
+    return confirms.roundTripNanos();
+  }
+
+  boolean isConnected() {
+    return stream.isUsable();
+  }
+
+  /** Measures the round-trip time now and then. Opens no connection for that. */
+  void measure(long nowNanos) {
+    if (stream.isUsable() && confirms.measureIfDue(nowNanos)) {
+      flush();
+    }
+  }
+
   public void bounds(List<TruncationBound> newest) {
     if (stream.ensure()) {
       outboundBuffer.offerBounds(newest);

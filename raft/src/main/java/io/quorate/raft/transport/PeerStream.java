@@ -101,6 +101,11 @@ final class PeerStream {
     return true;
   }
 
+  /** Returns whether a connection exists or is being opened. */
+  boolean isUsable() {
+    return usable;
+  }
+
   /** Returns whether the stream is open, and the other store's build sends store heartbeats. */
   boolean expectsHeartbeats() {
     return sendsHeartbeats;

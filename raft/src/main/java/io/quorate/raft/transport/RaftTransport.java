@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Manages all streams between this store and other stores. It has no thread of its own: the host of the groups calls
@@ -126,6 +127,20 @@ public final class RaftTransport implements AutoCloseable {
     return config.totalQueuedBytes() / 2 / Math.max(2, windows.size());
   }
 
+  /** Returns the measured round-trip time to a store; 0 if it is not known. */
+  public long roundTripNanos(long store) {
+    PeerLink link = links.get(store);
+    return link == null ? 0 : link.roundTripNanos();
+  }
+
+  /** Returns the round-trip times to the connected stores. */
+  public Map<Long, Duration> roundTrips() {
+    return links.values().stream()
+        .filter(link -> link.isConnected() && link.roundTripNanos() > 0)
+        .collect(
+            Collectors.toMap(PeerLink::store, link -> Duration.ofNanos(link.roundTripNanos())));
+  }
+
   /** The way to a store; never ends, but may be down. */
   public PeerLink link(long store) {
     PeerLink known = links.get(store);
@@ -171,6 +186,7 @@ public final class RaftTransport implements AutoCloseable {
     for (PeerLink link : links.values()) {
       link.flushIdle();
       link.expire(now);
+      link.measure(now);
     }
   }
 

@@ -12,6 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovers a group that permanently lost three of its five replicas. */
 class QuorumRecoveryIT {
@@ -30,8 +32,10 @@ class QuorumRecoveryIT {
     return store.host().recovery().logEnd(new GroupId(GROUP)).orElseThrow();
   }
 
+  /** Returns at once, so a replica may still only suspect its leader. */
   private static void awaitNoLeader(CounterCluster cluster, List<Long> stores) {
     await()
+        .pollInterval(Duration.ofMillis(1))
         .atMost(TIMEOUT)
         .until(() -> stores.stream()
             .allMatch(id -> cluster.store(id).log(GROUP).leadership().leader().isEmpty()));
@@ -41,7 +45,13 @@ class QuorumRecoveryIT {
   private static List<Long> loseTheMajority(CounterCluster cluster) {
     long leader = cluster.leader(GROUP).id();
     List<Long> left = ALL.stream().filter(id -> id != leader).limit(2).toList();
-    ALL.stream().filter(id -> !left.contains(id)).forEach(cluster::stop);
+    long last = end(cluster.store(leader)).index();
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> left.stream().allMatch(id -> end(cluster.store(id)).index() >= last));
+    // The leader comes last, so that the others cannot elect another one.
+    ALL.stream().filter(id -> id != leader && !left.contains(id)).forEach(cluster::stop);
+    cluster.kill(leader);
     awaitNoLeader(cluster, left);
     Comparator<Long> upToDate = Comparator.comparingLong(
             (Long id) -> end(cluster.store(id)).term())
@@ -75,6 +85,20 @@ class QuorumRecoveryIT {
       assertThat(cluster.read(GROUP, "a")).isEqualTo(12);
       assertThat(cluster.leader(GROUP).log(GROUP).membership().voters())
           .containsExactlyInAnyOrderElementsOf(replicas(left));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aSurvivorRecoversAsSoonAsItReportsNoLeader(int survivor) {
+    try (CounterCluster cluster = new CounterCluster(directory, 5, config -> config)) {
+      cluster.create(GROUP, ALL);
+      cluster.add(GROUP, "a", 3);
+      List<Long> left = loseTheMajority(cluster);
+
+      recover(cluster.store(left.get(survivor)), replicas(left));
+
+      assertThat(cluster.add(GROUP, "a", 4)).isEqualTo(7);
     }
   }
 

@@ -3,18 +3,24 @@ package io.quorate.raft.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.proto.GroupTerm;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.host.RaftHost;
+import io.quorate.raft.transport.PeerLink;
+import io.quorate.raft.transport.RaftTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Checks the guarantees of ReadIndex during changes of leader. */
 class ReadIndexServiceIT {
@@ -54,7 +60,7 @@ class ReadIndexServiceIT {
   }
 
   @Test
-  void readsSeeEveryAcknowledgedWriteAcrossLeaderChanges() {
+  void readsSeeEveryAcknowledgedWriteAcrossLeaderChanges() throws Exception {
     try (CounterCluster cluster = new CounterCluster(directory, 3, UnaryOperator.identity())) {
       cluster.create(1, EVERYWHERE);
       for (int round = 1; round <= 10; round++) {
@@ -68,7 +74,33 @@ class ReadIndexServiceIT {
             .until(() -> cluster.store(next).log(1).leadership().leading());
         assertThat(cluster.read(1, "n")).isEqualTo(round);
       }
+      assertOnlyTheCurrentTermIsConfirmed(cluster);
     }
+  }
+
+  /** A deposed leader that still reaches the other stores sends such requests. */
+  private static void assertOnlyTheCurrentTermIsConfirmed(CounterCluster cluster) throws Exception {
+    CounterStore leader = cluster.leader(1);
+    long term = leader.log(1).leadership().term();
+    CounterStore deposed = cluster.store(1 + leader.id() % 3);
+    RaftTransport transport = (RaftTransport) ReflectionSupport.tryToReadFieldValue(
+            RaftHost.class.getDeclaredField("transport"), deposed.host())
+        .get();
+    PeerLink link = transport.link(leader.id());
+    LongPredicate confirms = claimed -> {
+      CompletableFuture<Boolean> response = new CompletableFuture<>();
+      link.confirm(
+          GroupTerm.newBuilder()
+              .setGroupId(1)
+              .setReplicaId(CounterCluster.replica(leader.id(), 1).replica())
+              .setTerm(claimed)
+              .build(),
+          response::complete);
+      link.flush();
+      return response.join();
+    };
+    await().atMost(Duration.ofSeconds(60)).until(() -> confirms.test(term));
+    assertThat(confirms.test(term - 1)).isFalse();
   }
 
   @Test

@@ -130,6 +130,21 @@ class SegmentedLogTest {
   }
 
   @Test
+  void aWriteIsSyncedBeforeItReturns() throws Exception {
+    Path path = directory.resolve("synced");
+    try (SegmentedLog log = SegmentedLog.open(
+        path, new SegmentedLog.Config(8 << 10, 4, true), group -> 0, 0, position -> {})) {
+      GroupEntries entries = log.use(GROUP);
+      append(log, entries, 1, 1);
+      List<String> calls = ObservedChannel.callsOf(log);
+
+      append(log, entries, 2, 2);
+
+      assertThat(calls).containsExactly("write", "sync");
+    }
+  }
+
+  @Test
   void logIsCompleteAndWritableAfterARestart() throws IOException {
     Path copy = copy();
     try (SegmentedLog log = open(copy, synced)) {

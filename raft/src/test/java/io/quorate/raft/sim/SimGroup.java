@@ -5,9 +5,11 @@ import io.quorate.raft.GroupSeed;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.Witness;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,9 @@ public final class SimGroup<R> {
    * of them.
    */
   private final Deque<Bytes> uncertain = new ArrayDeque<>();
+
+  /** The highest term in which each replica has voted or followed. It survives a crash. */
+  private final Map<ReplicaId, Long> promised = new LinkedHashMap<>();
 
   private long lastIndex;
   private long term;
@@ -92,6 +97,7 @@ public final class SimGroup<R> {
       throw new IllegalArgumentException(replica + " does not run");
     }
     term++;
+    collectVotes(replica);
     leader = replica;
     // The next leader either commits an uncertain entry together with all entries before it, or
     // never. Its own no-op entry then replaces it in the log (Raft paper, 5.4.2).
@@ -113,6 +119,25 @@ public final class SimGroup<R> {
         scheduler.after(delay() * scheduler.pick(1, UNAWARE), () -> log.follow(now, replica));
       }
     }
+  }
+
+  /** Only a bare majority learns of the term. The previous leader is not among it, unless it is needed. */
+  private void collectVotes(ReplicaId candidate) {
+    List<ReplicaId> voters = seed.membership().voters();
+    voters.stream()
+        .sorted(Comparator.comparing((ReplicaId voter) -> !voter.equals(candidate))
+            .thenComparing(voter -> voter.equals(leader)))
+        .limit(voters.size() / 2 + 1)
+        .forEach(voter -> promise(voter, term));
+  }
+
+  void promise(ReplicaId replica, long inTerm) {
+    promised.merge(replica, inTerm, Math::max);
+  }
+
+  /** Reads the term of a replica. */
+  public Witness witness(ReplicaId replica) {
+    return new Witness(replica, promised.getOrDefault(replica, seed.term()));
   }
 
   /** Elects a random running replica, if there is one. */

@@ -11,11 +11,14 @@ import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.raft.StateMachine;
+import io.quorate.raft.Witness;
+import io.quorate.raft.host.read.Quorum;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -159,6 +162,20 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     return future;
   }
 
+  /** Uses only what the replica can know: unlike a round, it does not ask who really leads. */
+  @Override
+  public CompletableFuture<ReadPoint> readIndex(Set<Witness> witnesses) {
+    if (!leadership().leading()
+        || group.witness(self).term() > term
+        || !new Quorum(List.of(membership().voters())).isConfirmedByEach(witnesses, self, term)) {
+      return readIndex();
+    }
+    CompletableFuture<ReadPoint> future = new CompletableFuture<>();
+    waiting.add(new Waiting(group.leads(self, term) ? group.lastIndex() : known, term, future));
+    respondToWaiting();
+    return future;
+  }
+
   private void confirm(long inTerm, long index, CompletableFuture<ReadPoint> future) {
     if (crashed) {
       return;
@@ -226,6 +243,7 @@ public final class SimLog<R> implements ReplicatedLog<R> {
     loseLeadership();
     term = newTerm;
     leader = newLeader;
+    group.promise(self, newTerm);
     receiveAgain();
   }
 

@@ -2,6 +2,7 @@ package io.quorate.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.memory.MemoryBudget;
 import io.quorate.raft.GroupId;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,12 +38,20 @@ class LostFilesTest {
 
   /** Writes until a segment with this number is in use, and copies the files as a power failure leaves them. */
   private void writeUpToSegment(int number) throws Exception {
+    writeUpToSegment(number, /* released= */ 0);
+  }
+
+  /** @param released a segment that the cleaner must have released before the copy */
+  private void writeUpToSegment(int number, int released) throws Exception {
     try (RaftDatabase database = LogFixture.openWithSmallSegments(directory.resolve("live"))) {
       database.useSegments();
       SharedLogStorage log = LogFixture.log(database, 1);
       while (entries == 0 || !Files.exists(segment(database.directory(), number))) {
         log.appendEntry(LogFixture.data(++entries, 1, new byte[ENTRY_BYTES]));
       }
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> !Files.exists(segment(database.directory(), released)));
       LogFixture.copy(database, image);
     }
     Files.write(image.resolve(SyncedSequenceFile.FILE), new byte[0]);
@@ -127,7 +137,9 @@ class LostFilesTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 7})
   void directoryWithoutAnInventoryOpensUnlessItsOldestSegmentIsLost(int newest) throws Exception {
-    writeUpToSegment(newest);
+    // Without an inventory, a segment that waits for the cleaner cannot be told from a released
+    // one.
+    writeUpToSegment(newest, Math.max(0, newest - SegmentStore.SEGMENTS));
     Files.deleteIfExists(image.resolve("raft-log.inventory"));
 
     assertRefusedWithout(segments().get(0));

@@ -13,7 +13,7 @@ import java.util.List;
  * @param leases changes of lease records and of the index from leases to keys
  * @param locks changes of transaction locks and records
  * @param outcome outcome that the caller receives
- * @param deletions tombstones that are not among the mutations, in order; see {@link RegionView#deletionBudget}
+ * @param deletions tombstones that are not among the mutations, in order; see {@link RegionView#writeBudget}
  */
 public record ApplyResult(
     List<Mutation> mutations,
@@ -46,7 +46,7 @@ public record ApplyResult(
 
   /** Returns whether the command writes a version. */
   public boolean writes() {
-    return !mutations.isEmpty() || !deletions.isEmpty();
+    return !mutations.isEmpty() || deletions.stream().anyMatch(deletion -> deletion.keys() > 0);
   }
 
   /** Returns the same result with the write's idempotency key on every mutation. */
@@ -56,7 +56,8 @@ public record ApplyResult(
     }
     List<Mutation> named = new ArrayList<>(mutations.size());
     for (Mutation mutation : mutations) {
-      named.add(new Mutation(mutation.key(), mutation.version(), idempotencyKey));
+      named.add(
+          new Mutation(mutation.key(), mutation.version(), idempotencyKey, mutation.omitsValue()));
     }
     return new ApplyResult(named, leases, locks, outcome, deletions);
   }

@@ -10,11 +10,14 @@ import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.RangeResult;
+import io.quorate.region.mvcc.RangeSize;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +41,14 @@ public final class CommandExecution {
   /** Number of versions so far, including those of bulk deletions. */
   private int written;
 
-  /** Weight of the tombstones among the mutations. */
-  private long deletedWeight;
+  /** What remains of the {@link RegionView#writeBudget}. */
+  private long writeBudget;
+
+  /** Sub-revisions of the versions that omit their values. */
+  private final Set<Integer> omitted;
+
+  /** Heap that the whole result needs, including what was not retained. */
+  private long resultBytes;
 
   private long responseBytes;
   private long newestSeen;
@@ -49,7 +58,11 @@ public final class CommandExecution {
     this.before = before;
     this.applyPosition = applyPosition;
     this.pending = many ? new PendingVersions(before) : null;
-    this.state = pending == null ? before : pending;
+    this.omitted = many ? new HashSet<>() : Set.of();
+    this.state = pending == null
+        ? before
+        : new KeptValues(pending, before, applyPosition.revision(), omitted);
+    this.writeBudget = before.writeBudget();
     this.mutations = new ArrayList<>(many ? 8 : 1);
   }
 
@@ -78,6 +91,22 @@ public final class CommandExecution {
   /** Returns the newest version. Its value may be missing. */
   Version head(Bytes key) {
     return state.head(key);
+  }
+
+  /** Returns the value for the next put, which keeps that of the key's newest version. It is omitted beyond the budget. */
+  Bytes keepValue(Version newest) {
+    writeBudget -= newest.value().length();
+    if (pending == null || writeBudget >= 0 || newest.modRevision() >= revision()) {
+      return newest.value();
+    }
+    omitted.add(written);
+    return Bytes.EMPTY;
+  }
+
+  /** Counts a key of the result. Returns whether it may be kept in memory. */
+  boolean retain(KeyVersion kv) {
+    resultBytes += kv.heapBytes();
+    return resultBytes <= before.resultBudget();
   }
 
   /** Writes a value as successor of the key's newest version. */
@@ -109,7 +138,8 @@ public final class CommandExecution {
 
   private void addVersion(Bytes key, Version newest, Version version) {
     checkRevision(newest);
-    mutations.add(new Mutation(key, version));
+    mutations.add(new Mutation(
+        key, version, IdempotencyKey.NONE, pending != null && omitted.contains(written)));
     written++;
     if (pending != null) {
       pending.add(key, version);
@@ -125,45 +155,45 @@ public final class CommandExecution {
 
   /** Deletes the live keys of a range. */
   Result.Deleted delete(KeyRange range, boolean previous) {
+    List<KeyVersion> returned = new ArrayList<>(0);
     if (range.isSingle()) {
       Version newest = previous ? state.newest(range.start()) : state.head(range.start());
-      return delete(
-          newest.isLive() ? List.of(new KeyVersion(range.start(), newest)) : List.of(), previous);
-    }
-    LiveKeys found = find(range, previous);
-    return found
-        .all()
-        .map(all -> delete(all, previous))
-        .orElseGet(() -> deleteInBulk(found, previous));
-  }
-
-  private Result.Deleted delete(List<KeyVersion> found, boolean previous) {
-    for (KeyVersion kv : found) {
-      write(kv.key(), kv.version(), Version.tombstone(applyPosition.revision(), written));
-      deletedWeight += Mutation.weight(kv.key());
-    }
-    return new Result.Deleted(found.size(), previous ? found : List.of());
-  }
-
-  private Result.Deleted deleteInBulk(LiveKeys found, boolean previous) {
-    BulkDeletion deletion = found.asDeletion(applyPosition.revision(), written);
-    List<KeyVersion> versions = List.of();
-    if (previous && refusal == null) {
-      try (KeyWalk walk = state.walk(deletion.range(), VersionSource.NEWEST, /* values= */ true)) {
-        versions = new PackedVersions(walk);
+      if (!newest.isLive()) {
+        return new Result.Deleted(0, List.of());
       }
+      KeyVersion kv = new KeyVersion(range.start(), newest);
+      if (previous && retain(kv)) {
+        returned.add(kv);
+      }
+      delete(kv);
+      return new Result.Deleted(1, returned);
     }
+    LiveKeys found = find(range, previous, returned);
+    found.all().ifPresentOrElse(all -> all.forEach(this::delete), () -> deleteInBulk(found));
+    return new Result.Deleted(found.count(), returned);
+  }
+
+  private void delete(KeyVersion kv) {
+    write(kv.key(), kv.version(), Version.tombstone(applyPosition.revision(), written));
+    writeBudget -= Mutation.weight(kv.key());
+  }
+
+  private void deleteInBulk(LiveKeys found) {
+    BulkDeletion deletion = found.asDeletion(applyPosition.revision(), written);
     deletions.add(deletion);
     written += deletion.keys();
     if (pending != null) {
       pending.add(deletion);
     }
-    return new Result.Deleted(deletion.keys(), versions);
   }
 
-  /** Finds the keys to delete. Stops at a key that exceeds a limit. */
-  private LiveKeys find(KeyRange range, boolean values) {
-    LiveKeys found = new LiveKeys(before.deletionBudget() - deletedWeight);
+  /**
+   * Finds the keys to delete. Stops at a key that exceeds a limit.
+   *
+   * @param returned receives the keys with their values, if those are requested and may be retained
+   */
+  private LiveKeys find(KeyRange range, boolean values, List<KeyVersion> returned) {
+    LiveKeys found = new LiveKeys(writeBudget);
     if (range.isEmpty()) {
       return found;
     }
@@ -171,10 +201,13 @@ public final class CommandExecution {
       while (refusal == null && walk.next()) {
         if (walk.isLive()) {
           KeyVersion kv = new KeyVersion(walk.key(), walk.version());
-          found.add(kv);
+          found.add(new KeyVersion(kv.key(), kv.version().withoutValue()));
           checkRevision(kv.version());
           if (values) {
             count(kv.weight());
+            if (retain(kv)) {
+              returned.add(kv);
+            }
           }
           if (written + found.count() > MAX_DELETED) {
             refusal = Refusal.tooLarge(
@@ -188,19 +221,22 @@ public final class CommandExecution {
 
   RangeResult read(RangeQuery query) {
     long revision = query.revision() == 0 ? VersionSource.NEWEST : query.revision();
+    long allowed = MAX_ANSWER_BYTES - responseBytes;
+    long retainable = Math.max(0, Math.min(allowed, before.resultBudget() - resultBytes));
     Optional<RangeResult> result = MvccReader.range(
-        state,
-        query.withPageBytes(0),
-        revision,
-        new MvccReader.Bounds(MAX_ANSWER_BYTES - responseBytes, false));
+        state, query.withPageBytes(0), revision, new MvccReader.Bounds(retainable, false));
     if (result.isEmpty()) {
-      count(MAX_ANSWER_BYTES + 1);
+      RangeSize size = RangeSize.measure(state, query, revision, allowed);
+      count(size.peak() > allowed ? MAX_ANSWER_BYTES + 1 : size.weight());
+      resultBytes += size.peak() + size.keys() * KeyVersion.OBJECT_BYTES;
       return RangeResult.EMPTY;
     }
+    boolean retained = true;
     for (KeyVersion kv : result.get().items()) {
       count(kv.weight());
+      retained = retain(kv);
     }
-    return result.get();
+    return retained ? result.get() : RangeResult.EMPTY;
   }
 
   private void count(long bytes) {
@@ -223,7 +259,9 @@ public final class CommandExecution {
         mutations,
         leases,
         List.of(),
-        new Outcome.Done(applyPosition.revision(), result),
+        new Outcome.Done(
+            applyPosition.revision(),
+            resultBytes > before.resultBudget() ? new Result.Deferred(resultBytes) : result),
         deletions);
   }
 }

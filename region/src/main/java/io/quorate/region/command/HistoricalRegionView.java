@@ -52,9 +52,15 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
     return lastRevision();
   }
 
+  /** Nothing is written through this view. */
   @Override
-  public long deletionBudget() {
-    return now.deletionBudget();
+  public long writeBudget() {
+    return 0;
+  }
+
+  @Override
+  public long resultBudget() {
+    return now.resultBudget();
   }
 
   @Override

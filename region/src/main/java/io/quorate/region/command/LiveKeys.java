@@ -17,7 +17,7 @@ final class LiveKeys {
   private int count;
   private long keyBytes;
 
-  /** @param budget see {@link RegionView#deletionBudget} */
+  /** @param budget see {@link RegionView#writeBudget} */
   LiveKeys(long budget) {
     this.budget = budget;
   }
@@ -45,6 +45,7 @@ final class LiveKeys {
 
   /** Returns the deletion of the keys. There must be at least one. */
   BulkDeletion asDeletion(long revision, int firstSub) {
-    return new BulkDeletion(KeyRange.of(first, last.next()), revision, firstSub, count, keyBytes);
+    return new BulkDeletion(
+        KeyRange.of(first, last.next()), revision, firstSub, count, keyBytes, /* lease= */ 0);
   }
 }

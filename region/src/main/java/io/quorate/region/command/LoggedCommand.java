@@ -70,12 +70,16 @@ public record LoggedCommand(
       // Garbage collection may have removed what the first execution replaced.
       return new ApplyResult(List.of(), new Outcome.Forgotten(revision));
     }
-    ApplyResult before = command.apply(
-        new HistoricalRegionView(view, past.revision()), new ApplyPosition(index, past.revision()));
+    ApplyResult before = replay(command, view, new ApplyPosition(index, past.revision()));
     boolean same = before.outcome() instanceof Outcome.Done && before.writes() == past.changed();
     // The outcome may differ: a read in the command may name a revision that was compacted since.
     return new ApplyResult(
         List.of(), same ? before.outcome() : new Outcome.Forgotten(view.lastRevision()));
+  }
+
+  /** Evaluates an applied command again on the state that it saw. Its revision must be above the GC safe point. */
+  public static ApplyResult replay(Command command, RegionView now, ApplyPosition applied) {
+    return command.apply(new HistoricalRegionView(now, applied.revision()), applied);
   }
 
   /**

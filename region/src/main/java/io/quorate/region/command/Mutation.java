@@ -9,8 +9,13 @@ import io.quorate.region.mvcc.Version;
  * @param key user key
  * @param version version to write; a tombstone for a deletion
  * @param name idempotency key of the write
+ * @param omitsValue whether the version lacks its value, which is that of the version before; see {@link RegionView#writeBudget}
  */
-public record Mutation(Bytes key, Version version, IdempotencyKey name) {
+public record Mutation(Bytes key, Version version, IdempotencyKey name, boolean omitsValue) {
+  public Mutation(Bytes key, Version version, IdempotencyKey name) {
+    this(key, version, name, /* omitsValue= */ false);
+  }
+
   /** Creates a mutation of a write without an idempotency key. */
   public Mutation(Bytes key, Version version) {
     this(key, version, IdempotencyKey.NONE);

@@ -137,7 +137,7 @@ public record Put(
     Version before =
         previous || ignoreValue ? commandExecution.newest(key) : commandExecution.head(key);
     boolean live = before.isLive();
-    Bytes written = ignoreValue ? before.value() : value;
+    Bytes written = ignoreValue ? commandExecution.keepValue(before) : value;
     if (keepDeadline) {
       commandExecution.putKeepingDeadline(key, before, written, ttlMillis);
     } else {
@@ -148,7 +148,7 @@ public record Put(
           ignoreLease ? before.lease() : lease,
           ignoreLease ? before.ttlMillis() : ttlMillis);
     }
-    return previous && live
+    return previous && live && commandExecution.retain(new KeyVersion(key, before))
         ? new Result.PutDone(Optional.of(new KeyVersion(key, before)))
         : Result.PutDone.PLAIN;
   }

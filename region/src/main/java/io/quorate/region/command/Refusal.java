@@ -44,6 +44,10 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
   public static final Refusal NO_SPACE =
       of(RefusalCode.NO_SPACE, "etcdserver: mvcc: database space exceeded");
 
+  public static final Refusal TOO_MANY_LEASES = of(
+      RefusalCode.NO_SPACE,
+      "quorate: the memory for leases is in use; revoke leases, share one among keys, or raise --memory");
+
   public static final Refusal ROLLED_BACK =
       of(RefusalCode.ROLLED_BACK, "quorate: the transaction was rolled back");
   public static final Refusal TXN_UNKNOWN =
@@ -133,5 +137,19 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
   /** The request is valid, but exceeds a limit on its keys or its response. It may succeed in parts. */
   public static Refusal tooLarge(String message) {
     return of(RefusalCode.INVALID_ARGUMENT, message, new TxnKeyError.TooLarge());
+  }
+
+  /** Returns the refusal of a request whose response would need this much heap. */
+  public static Refusal responseExceedsMemory(long bytes) {
+    return tooLarge("quorate: the response needs " + bytes
+        + " bytes, more than this store's --request-memory; request fewer keys at a time");
+  }
+
+  /** Returns the refusal of a deletion whose records would fill a disk. */
+  public static Refusal deletionExceedsDisk(long fittingBytes) {
+    return of(
+        RefusalCode.NO_SPACE,
+        "quorate: a deletion needs disk space until the next compaction; delete at most "
+            + fittingBytes + " bytes of keys and of values up to 2 KiB, compact, and repeat");
   }
 }

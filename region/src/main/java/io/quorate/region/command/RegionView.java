@@ -38,10 +38,19 @@ public interface RegionView extends VersionSource {
   long lastStamp();
 
   /**
-   * Returns the total {@link Mutation#weight} up to which a command may list the tombstones of ranges. It returns further
-   * ones as {@link ApplyResult#deletions}. Has no influence on the outcome or on what is stored.
+   * Returns the size up to which a command may list what it takes from stored data: the tombstones of ranges and leases,
+   * by {@link Mutation#weight}, and the values that its puts keep. It returns the rest as {@link ApplyResult#deletions},
+   * or {@linkplain Mutation#omitsValue omits} it. Has no influence on the outcome or on what is stored.
    */
-  default long deletionBudget() {
+  default long writeBudget() {
+    return Long.MAX_VALUE;
+  }
+
+  /**
+   * Returns the {@link Result#heapBytes} up to which a command builds its result. A larger one is {@link Result.Deferred}.
+   * Has no influence on whether the command is refused, or on what is stored.
+   */
+  default long resultBudget() {
     return Long.MAX_VALUE;
   }
 

@@ -27,8 +27,8 @@ import java.util.function.ObjLongConsumer;
  *     level {@link Protocol#COPY_CHANGES}
  */
 /*
- * The outcome does not depend on how much garbage collection has removed on a replica. Tombstones above the GC safe
- * point exist on all replicas, and restored versions must be above it.
+ * The outcome does not depend on how much garbage collection has removed on a replica. Tombstones from the GC safe
+ * point on exist on all replicas. Older ones count as removed, and restored versions must be above it.
  */
 public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Command {
   /** Maximum number of versions in one command. */
@@ -132,7 +132,7 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
     List<LeaseChange> leases = new ArrayList<>(0);
     Map<Bytes, Version> written = new HashMap<>();
     for (KeyVersion kv : kvs) {
-      Version here = written.getOrDefault(kv.key(), view.head(kv.key()));
+      Version here = written.getOrDefault(kv.key(), replicatedHead(view, kv.key()));
       boolean wanted =
           newestWins ? kv.version().modRevision() > here.modRevision() : !here.isLive();
       if (wanted) {
@@ -148,7 +148,7 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
   @Override
   public Optional<Refusal> check(RegionView before, ApplyPosition applyPosition) {
     for (KeyVersion kv : kvs) {
-      Version here = before.head(kv.key());
+      Version here = replicatedHead(before, kv.key());
       Version incoming = kv.version();
       boolean known = newestWins
           ? here.modRevision() >= incoming.modRevision()
@@ -174,6 +174,12 @@ public record Restore(List<KeyVersion> kvs, boolean newestWins) implements Comma
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the key's newest version, unless it is a tombstone that some replica may have removed. */
+  private static Version replicatedHead(RegionView view, Bytes key) {
+    Version head = view.head(key);
+    return head.modRevision() < view.gcSafePoint() ? head.orAbsent() : head;
   }
 
   private static Optional<Refusal> invalid(String reason) {

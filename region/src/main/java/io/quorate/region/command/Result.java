@@ -21,6 +21,11 @@ public sealed interface Result extends ResultProperties {
     public Type type() {
       return Type.PUT_DONE;
     }
+
+    @Override
+    public long heapBytes() {
+      return previous.map(KeyVersion::heapBytes).orElse(0L);
+    }
   }
 
   /**
@@ -31,12 +36,17 @@ public sealed interface Result extends ResultProperties {
    */
   record Deleted(long deleted, List<KeyVersion> previous) implements Result {
     public Deleted {
-      previous = previous instanceof PackedVersions ? previous : List.copyOf(previous);
+      previous = List.copyOf(previous);
     }
 
     @Override
     public Type type() {
       return Type.DELETED;
+    }
+
+    @Override
+    public long heapBytes() {
+      return previous.stream().mapToLong(KeyVersion::heapBytes).sum();
     }
   }
 
@@ -64,6 +74,11 @@ public sealed interface Result extends ResultProperties {
     public Type type() {
       return Type.FOUND;
     }
+
+    @Override
+    public long heapBytes() {
+      return range.items().stream().mapToLong(KeyVersion::heapBytes).sum();
+    }
   }
 
   /** Result of a restore. */
@@ -90,6 +105,28 @@ public sealed interface Result extends ResultProperties {
     @Override
     public Type type() {
       return Type.TXN_DONE;
+    }
+
+    @Override
+    public long heapBytes() {
+      long bytes = 0;
+      for (Result result : results) {
+        bytes += result.heapBytes();
+      }
+      return bytes;
+    }
+  }
+
+  /**
+   * Stands for a result that exceeds the {@link RegionView#resultBudget}. The command has taken effect, and {@link
+   * LoggedCommand#replay} reads its result.
+   *
+   * @param heapBytes the budget that this needs
+   */
+  record Deferred(long heapBytes) implements Result {
+    @Override
+    public Type type() {
+      return Type.DEFERRED;
     }
   }
 

@@ -18,8 +18,14 @@ public interface ResultProperties {
     ROLLED_BACK,
     RELEASED,
     FORGOTTEN,
-    TXN_STATE
+    TXN_STATE,
+    DEFERRED
   }
 
   Type type();
+
+  /** Estimates the heap that the stored keys and values in the result take. */
+  default long heapBytes() {
+    return 0;
+  }
 }

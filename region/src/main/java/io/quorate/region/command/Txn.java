@@ -93,6 +93,23 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     return level;
   }
 
+  /** Returns the number of single keys whose values the branches return together. */
+  public int returnedValues() {
+    return operations().mapToInt(Txn::returnedValues).sum();
+  }
+
+  private static int returnedValues(Operation operation) {
+    if (operation instanceof Txn txn) {
+      return txn.returnedValues();
+    }
+    boolean returns = (operation instanceof Put put && put.previous())
+        || (operation instanceof DeleteRange delete
+            && delete.previous()
+            && delete.range().isSingle())
+        || (operation instanceof Read read && read.query().range().isSingle());
+    return returns ? 1 : 0;
+  }
+
   /** Returns whether no branch can write. */
   public boolean isReadOnly() {
     return readsOnly(success) && readsOnly(failure);
@@ -114,16 +131,20 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
    * this transaction if there are none.
    */
   public Txn refusingBelow(long compacted) {
-    return readsBelow(success, compacted) || readsBelow(failure, compacted)
+    return readsBelow(compacted)
         ? new Txn(compares, refusing(success, compacted), refusing(failure, compacted))
         : this;
+  }
+
+  /** Returns whether a read in any branch names an older revision. */
+  public boolean readsBelow(long revision) {
+    return readsBelow(success, revision) || readsBelow(failure, revision);
   }
 
   private static boolean readsBelow(List<Operation> operations, long compacted) {
     for (Operation operation : operations) {
       if (isBelow(operation, compacted)
-          || (operation instanceof Txn txn
-              && (readsBelow(txn.success, compacted) || readsBelow(txn.failure, compacted)))) {
+          || (operation instanceof Txn txn && txn.readsBelow(compacted))) {
         return true;
       }
     }

@@ -1,5 +1,6 @@
 package io.quorate.region.consistency;
 
+import io.quorate.model.Protocol;
 import io.quorate.raft.ReplicatedLog;
 import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.EntryResult;
@@ -7,12 +8,14 @@ import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.serve.call.LogFailures;
 import io.quorate.region.storage.RegionChecksum;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Proposes that all replicas of one region compare their checksums. Runs on the region's mailbox. */
 public final class ChecksumProposer {
   private final ReplicatedLog<EntryResult> raft;
   private final ConsistencyChecker checker;
+  private final LongSupplier featureLevel;
   private @Nullable Comparison comparing;
 
   /** A comparison of all replicas, proposed by the leader in this term. */
@@ -22,7 +25,16 @@ public final class ChecksumProposer {
     }
   }
 
+  /** @deprecated compares only versions and locks; pass the feature level */
+  @Deprecated
   public ChecksumProposer(ReplicatedLog<EntryResult> raft, ConsistencyChecker checker) {
+    this(raft, checker, () -> Protocol.FEATURE_LEVEL);
+  }
+
+  /** @param featureLevel returns that of the cluster */
+  public ChecksumProposer(
+      ReplicatedLog<EntryResult> raft, ConsistencyChecker checker, LongSupplier featureLevel) {
+    this.featureLevel = featureLevel;
     this.raft = raft;
     this.checker = checker;
   }
@@ -41,7 +53,8 @@ public final class ChecksumProposer {
   }
 
   private CompletableFuture<RegionChecksum.Sum> compare(long revision, long term) {
-    return raft.propose(ControlCodec.encode(new ComputeChecksum(revision)), term)
+    boolean full = featureLevel.getAsLong() >= Protocol.FULL_CHECKSUMS;
+    return raft.propose(ControlCodec.encode(new ComputeChecksum(revision, full)), term)
         .thenCompose(result -> checker.at(result.index()))
         .thenCompose(
             sum -> raft.propose(ControlCodec.encode(ConsistencyChecker.toVerify(sum)), term)

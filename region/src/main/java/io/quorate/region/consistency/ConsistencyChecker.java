@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.failure.CorruptDataException;
 import io.quorate.model.Bytes;
 import io.quorate.raft.LogException;
+import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.VerifyChecksum;
 import io.quorate.region.storage.RegionChecksum;
 import io.quorate.region.storage.RegionStore;
@@ -87,8 +88,14 @@ public final class ConsistencyChecker {
     }
   }
 
-  /** Starts to compute the checksum of the state at the entry. */
+  /** @deprecated covers only versions and locks; use {@link #compute(long, ComputeChecksum)} */
+  @Deprecated
   public void compute(long index, long revision) {
+    compute(index, new ComputeChecksum(revision));
+  }
+
+  /** Starts to compute the checksum of the state at the entry. */
+  public void compute(long index, ComputeChecksum request) {
     CompletableFuture<RegionChecksum.Sum> result = new CompletableFuture<>();
     synchronized (this) {
       newest = index;
@@ -96,7 +103,7 @@ public final class ConsistencyChecker {
     }
     @Nullable RegionChecksum[] begun = {null};
     // After a merge, the range contains data that this log does not describe.
-    store.whileAlive(() -> begun[0] = store.sum(index, revision));
+    store.whileAlive(() -> begun[0] = store.sum(index, request));
     RegionChecksum walk = begun[0];
     if (walk == null) {
       result.completeExceptionally(new LogException(

@@ -3,27 +3,22 @@ package io.quorate.region.engine;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.concurrent.Termination;
 import io.quorate.raft.mailbox.MailboxPool;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The threads that all regions of one store share. Their number does not depend on the number of regions.
  * Thread-safe.
  */
 final class EngineThreads {
-  private static final Logger LOG = LoggerFactory.getLogger(EngineThreads.class);
   private static final long CLOSE_WAIT_SECONDS = 10;
   private static final long IDLE_SECONDS = 10;
 
@@ -32,8 +27,8 @@ final class EngineThreads {
   private final ThreadPoolExecutor scans;
   private final ThreadPoolExecutor merges;
   private final ThreadPoolExecutor watches;
-  private final ScheduledExecutorService ticks;
-  private final long tickNanos;
+  private final TaskScheduler ticks;
+  private final Duration tick;
 
   EngineThreads(StoreEngineConfig config, MeterRegistry metrics) {
     // Each mailbox is in this queue at most once, so the number of regions limits its size.
@@ -69,8 +64,8 @@ final class EngineThreads {
         TimeUnit.SECONDS,
         new LinkedBlockingQueue<>(),
         DaemonThreads.numbered("region-watch"));
-    this.ticks = Executors.newSingleThreadScheduledExecutor(DaemonThreads.numbered("region-tick"));
-    this.tickNanos = config.tick().toNanos();
+    this.ticks = new TaskScheduler("region-tick-1");
+    this.tick = config.tick();
     Gauge.builder(
             "quorate.region.reads.queued", readers, pool -> pool.getQueue().size())
         .description("Large reads queued for a reader thread")
@@ -109,20 +104,16 @@ final class EngineThreads {
   }
 
   void everyTick(Runnable task) {
-    var unused = ticks.scheduleWithFixedDelay(task, tickNanos, tickNanos, TimeUnit.NANOSECONDS);
+    ticks.task("tick of the regions", task::run).every(tick);
   }
 
   /** Runs the task after a delay, see {@code Alarm}. Has no effect after the ticks were stopped. */
   void after(long nanos, Runnable task) {
-    try {
-      var unused = ticks.schedule(task, nanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("wake-up task rejected: store is stopping");
-    }
+    var unused = ticks.after(Duration.ofNanos(nanos), task);
   }
 
   void stopTicks() {
-    stop(ticks);
+    ticks.close();
     stop(merges);
   }
 

@@ -141,7 +141,7 @@ public final class StoreEngine implements AutoCloseable {
         background,
         new ActiveRegions());
     this.ticks = new EngineTicks(config, hosts, services, merges, raft);
-    this.compactions = new CompactionHost(store);
+    this.compactions = new CompactionHost(store, database, parts.space());
     this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions, background);
   }
 

@@ -1,15 +1,13 @@
 package io.quorate.region.history;
 
 import io.quorate.admission.BackgroundBudget;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
+import io.quorate.concurrent.TokenBucket;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.GcPass;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,14 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes old versions from a store's regions. Proposes GC safe points for the regions led here, deletes versions below
@@ -35,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on a thread of its own; target and progress are thread-safe.
  */
 public final class GcLoop implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(GcLoop.class);
-  private static final int CLOSE_SECONDS = 30;
 
   /**
    * Factor by which the tick is longer while there is nothing to remove, so that an idle store needs almost no
@@ -47,10 +38,20 @@ public final class GcLoop implements AutoCloseable {
   /** An idle store checks about so many replicas per tick, by skipping ticks. A new target ends that at once. */
   private static final int IDLE_REPLICAS_PER_TICK = 50;
 
+  /** Garbage of a region that is not worth a compaction even on a full disk. */
+  private static final int LITTLE_BYTES = 1 << 20;
+
+  private static final int LITTLE_VERSIONS = 1_000;
+
   /** Compacts the files of regions on a thread of its own, one at a time. */
   public interface Compactor {
     /** Starts a compaction unless one is in progress. Returns whether it was started. */
     boolean begin(RegionDescriptor region);
+
+    /** Returns whether the disk is so full that a little garbage is worth a compaction. */
+    default boolean isShortOfSpace() {
+      return false;
+    }
   }
 
   /** State of a replica without removable versions. It is checked again when one of the values has changed. */
@@ -77,9 +78,8 @@ public final class GcLoop implements AutoCloseable {
   private final Supplier<Collection<? extends GcReplica>> regions;
   private final Compactor compactor;
   private final BackgroundBudget budget;
-  private final ScheduledThreadPoolExecutor thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("garbage collection failed, retrying at the next tick", LOG::error);
+  private final TokenBucket proposals;
+  private final TaskScheduler thread;
   private final AtomicLong target = new AtomicLong();
   private volatile CleaningProgress progress = CleaningProgress.NONE;
   private volatile boolean closing;
@@ -98,7 +98,6 @@ public final class GcLoop implements AutoCloseable {
   private long written;
   private long removed;
   private double records;
-  private double safePointBudget;
 
   public GcLoop(
       CleaningLimits limits,
@@ -114,23 +113,17 @@ public final class GcLoop implements AutoCloseable {
       Compactor compactor,
       BackgroundBudget budget) {
     this.budget = budget;
+    this.proposals = new TokenBucket(limits.floorsPerSecond(), limits.floorsPerSecond());
     this.limits = limits;
     this.regions = regions;
     this.compactor = compactor;
-    this.thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("region-history"));
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    this.thread = new TaskScheduler("region-history");
   }
 
   public void start() {
-    again(limits.tick().toNanos());
-  }
-
-  private void again(long nanos) {
-    try {
-      var unused = thread.schedule(this::tickOrLog, nanos, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
-      // The loop was closed during the last tick.
-    }
+    thread
+        .task("garbage collection", this::tickUnlessIdle)
+        .every(() -> limits.tick().multipliedBy(isIdle() ? IDLE_TICK_FACTOR : 1));
   }
 
   /** Raises PD's GC safe point. It never decreases. Thread-safe. */
@@ -158,19 +151,16 @@ public final class GcLoop implements AutoCloseable {
     return progress;
   }
 
-  private void tickOrLog() {
+  private void tickUnlessIdle() {
     try {
       if (!skipsTick()) {
         tick();
       }
     } catch (RuntimeException | LinkageError e) {
-      // The top of the thread: one bad look must not end all later ones, nor a method that the
-      // database's bindings promise and do not have.
-      failures.failed(e);
+      // A pass that has failed begins again.
       passes.clear();
+      throw e;
     }
-
-    again(limits.tick().toNanos() * (isIdle() ? IDLE_TICK_FACTOR : 1));
   }
 
   private boolean isIdle() {
@@ -190,10 +180,7 @@ public final class GcLoop implements AutoCloseable {
   }
 
   private void tick() {
-    double seconds = limits.tick().toNanos() / 1e9;
 
-    safePointBudget =
-        Math.min(safePointBudget + limits.floorsPerSecond() * seconds, limits.floorsPerSecond());
     Map<Integer, Long> targets = new HashMap<>(namespaceTargets);
     targets.put(NamespaceKeys.DEFAULT, target.get());
     Collection<? extends GcReplica> all = regions.get();
@@ -237,13 +224,14 @@ public final class GcLoop implements AutoCloseable {
 
   private void proposeGcSafePoints(
       Collection<? extends GcReplica> all, Map<Integer, Long> targets) {
+    long now = System.nanoTime();
     for (GcReplica region : all) {
-      if (safePointBudget < 1) {
+      if (proposals.available(now) < 1) {
         return;
       }
       long to = targets.getOrDefault(namespace(region), 0L);
       if (region.isBehind(to) && region.leading()) {
-        safePointBudget--;
+        proposals.take(1, now);
         region.advanceFloor(to);
       }
     }
@@ -311,6 +299,14 @@ public final class GcLoop implements AutoCloseable {
 
   /** Starts a compaction for the region that has waited longest. */
   private void rewriteNext(Collection<? extends GcReplica> all) {
+    if (compactor.isShortOfSpace()) {
+      garbage.forEach((id, since) -> {
+        if (!passes.containsKey(id)
+            && (since.bytes() >= LITTLE_BYTES || since.removed() >= LITTLE_VERSIONS)) {
+          toRewrite.add(id);
+        }
+      });
+    }
     toRewrite.stream()
         .findFirst()
         .flatMap(id ->
@@ -355,8 +351,6 @@ public final class GcLoop implements AutoCloseable {
   @Override
   public void close() {
     closing = true;
-    if (!Termination.drain(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
-      throw new IllegalStateException("garbage collection did not stop in time");
-    }
+    thread.close();
   }
 }

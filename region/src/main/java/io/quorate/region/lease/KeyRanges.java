@@ -2,6 +2,7 @@ package io.quorate.region.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RangeSet;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * An immutable set of keys, stored as ranges.
+ * The stored form of a {@link RangeSet}: immutable, and of limited size.
  *
  * @param ranges in key order; no range overlaps or touches the next
  */
@@ -48,18 +49,12 @@ public record KeyRanges(List<KeyRange> ranges) {
     List<KeyRange> sorted = new ArrayList<>(ranges);
     sorted.add(range);
     sorted.sort(Comparator.comparing(KeyRange::start));
-    List<KeyRange> joined = new ArrayList<>();
+    RangeSet joined = RangeSet.of(sorted);
     int surplus = sorted.size() - MAX_RANGES;
-    for (KeyRange next : sorted) {
-      KeyRange last = joined.isEmpty() ? null : joined.get(joined.size() - 1);
-      if (last != null && (touches(last, next) || surplus > 0)) {
-        surplus--;
-        joined.set(joined.size() - 1, hull(last, next));
-      } else {
-        joined.add(next);
-      }
+    if (surplus > 0) {
+      joined.add(KeyRange.of(sorted.get(0).start(), sorted.get(surplus).end()));
     }
-    return new KeyRanges(joined);
+    return new KeyRanges(joined.ranges());
   }
 
   /** Returns the union of both sets. */
@@ -69,15 +64,6 @@ public record KeyRanges(List<KeyRange> ranges) {
       united = united.with(range);
     }
     return united;
-  }
-
-  private static boolean touches(KeyRange left, KeyRange right) {
-    return left.isUnbounded() || right.start().compareTo(left.end()) <= 0;
-  }
-
-  private static KeyRange hull(KeyRange left, KeyRange right) {
-    boolean leftEndsLast = KeyRange.compareEnds(left.end(), right.end()) >= 0;
-    return KeyRange.of(left.start(), leftEndsLast ? left.end() : right.end());
   }
 
   void write(ByteWriter out) {

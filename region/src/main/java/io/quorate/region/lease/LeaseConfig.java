@@ -1,6 +1,7 @@
 package io.quorate.region.lease;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Limits for leases.
@@ -43,28 +44,42 @@ public record LeaseConfig(
   }
 
   public LeaseConfig withCheckpointEvery(Duration every) {
-    return new LeaseConfig(
-        minTtlSeconds,
-        every,
-        maxNotes,
-        expiriesPerSecond,
-        grace,
-        maxIds,
-        maxRegistering,
-        callTimeout,
-        retryAfter);
+    return with(builder -> builder.checkpointEvery = every);
   }
 
   public LeaseConfig withGrace(Duration afterElections) {
-    return new LeaseConfig(
-        minTtlSeconds,
-        checkpointEvery,
-        maxNotes,
-        expiriesPerSecond,
-        afterElections,
-        maxIds,
-        maxRegistering,
-        callTimeout,
-        retryAfter);
+    return with(builder -> builder.grace = afterElections);
+  }
+
+  private LeaseConfig with(Consumer<Builder> change) {
+    Builder builder = new Builder();
+    change.accept(builder);
+    return builder.build();
+  }
+
+  /** Mutable copy of the configuration. Not thread-safe; used within one call. */
+  private final class Builder {
+    private long minTtlSeconds = LeaseConfig.this.minTtlSeconds;
+    private Duration checkpointEvery = LeaseConfig.this.checkpointEvery;
+    private int maxNotes = LeaseConfig.this.maxNotes;
+    private int expiriesPerSecond = LeaseConfig.this.expiriesPerSecond;
+    private Duration grace = LeaseConfig.this.grace;
+    private int maxIds = LeaseConfig.this.maxIds;
+    private int maxRegistering = LeaseConfig.this.maxRegistering;
+    private Duration callTimeout = LeaseConfig.this.callTimeout;
+    private Duration retryAfter = LeaseConfig.this.retryAfter;
+
+    LeaseConfig build() {
+      return new LeaseConfig(
+          minTtlSeconds,
+          checkpointEvery,
+          maxNotes,
+          expiriesPerSecond,
+          grace,
+          maxIds,
+          maxRegistering,
+          callTimeout,
+          retryAfter);
+    }
   }
 }

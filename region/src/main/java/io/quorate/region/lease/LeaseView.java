@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The lease records of a region, as commands see them. */
@@ -21,6 +22,15 @@ public interface LeaseView {
    * whether it is still attached.
    */
   List<Bytes> keys(long lease, KeyRange range, int limit);
+
+  /** Passes the same keys as {@link #keys} to a visitor, until it returns false. */
+  default void visitKeys(long lease, KeyRange range, Predicate<Bytes> visitor) {
+    for (Bytes key : keys(lease, range, Integer.MAX_VALUE)) {
+      if (!visitor.test(key)) {
+        return;
+      }
+    }
+  }
 
   /** Returns when the time to live of a key has started; empty if it has none. */
   default Optional<KeyExpiry> expiry(Bytes key) {

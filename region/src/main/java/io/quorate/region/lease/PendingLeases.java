@@ -2,34 +2,31 @@ package io.quorate.region.lease;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Shows lease changes that are not written yet on top of the stored records. Not thread-safe. */
 public final class PendingLeases implements LeaseView {
   private final LeaseView stored;
-  private final BiPredicate<Long, Bytes> detached;
+
   private final List<LeaseChange> changes = new ArrayList<>();
   private final Map<Long, LeaseChange.Home> ownedLeases = new HashMap<>();
   private final Map<Long, Registration> registrations = new HashMap<>();
   private final Map<Long, TreeMap<Bytes, Boolean>> keys = new HashMap<>();
   private final Map<Bytes, LeaseChange.Expiry> expiries = new HashMap<>();
   private long term;
+  private int ownedGrowth;
 
   public PendingLeases(LeaseView stored) {
-    this(stored, (lease, key) -> false);
-  }
 
-  /** @param detached returns whether a key has left a lease without a change that was added here */
-  public PendingLeases(LeaseView stored, BiPredicate<Long, Bytes> detached) {
-    this.detached = detached;
     this.stored = stored;
   }
 
@@ -41,6 +38,7 @@ public final class PendingLeases implements LeaseView {
   public void add(LeaseChange change) {
     changes.add(change);
     if (change instanceof LeaseChange.Home ownerChange) {
+      ownedGrowth += (ownerChange.now() == null ? 0 : 1) - (home(change.lease()) == null ? 0 : 1);
       ownedLeases.put(change.lease(), ownerChange);
     } else if (change instanceof LeaseChange.Registered registered) {
       registrations.put(change.lease(), registered.now());
@@ -49,6 +47,11 @@ public final class PendingLeases implements LeaseView {
     } else if (change instanceof LeaseChange.Key key) {
       keys.computeIfAbsent(change.lease(), lease -> new TreeMap<>()).put(key.key(), key.attached());
     }
+  }
+
+  /** Returns by how much the changes raise the number of owned leases; negative if they lower it. */
+  public int ownedGrowth() {
+    return ownedGrowth;
   }
 
   /** Returns all changes in the order in which they were added. */
@@ -71,34 +74,32 @@ public final class PendingLeases implements LeaseView {
   @Override
   public List<Bytes> keys(long lease, KeyRange range, int limit) {
     List<Bytes> found = new ArrayList<>();
-    KeyRange rest = range;
-    while (true) {
-      List<Bytes> page = indexed(lease, rest, limit);
-      page.stream()
-          .filter(key -> !detached.test(lease, key))
-          .limit(limit - found.size())
-          .forEach(found::add);
-      if (found.size() == limit || page.size() < limit) {
-        return found;
-      }
-      rest = KeyRange.of(page.get(limit - 1).next(), range.end());
+    if (limit > 0) {
+      visitKeys(lease, range, key -> found.add(key) && found.size() < limit);
     }
+    return found;
   }
 
-  private List<Bytes> indexed(long lease, KeyRange range, int limit) {
-    TreeMap<Bytes, Boolean> pending = keys.get(lease);
-    if (pending == null) {
-      return stored.keys(lease, range, limit);
-    }
-    // At most this many of the stored keys are detached by pending changes.
-    int enough = (int) Math.min(Integer.MAX_VALUE, (long) limit + pending.size());
-    TreeSet<Bytes> all = new TreeSet<>(stored.keys(lease, range, enough));
-    pending.forEach((key, attached) -> {
-      if (range.contains(key)) {
-        boolean unused = attached ? all.add(key) : all.remove(key);
+  @Override
+  public void visitKeys(long lease, KeyRange range, Predicate<Bytes> visitor) {
+    TreeMap<Bytes, Boolean> pending = keys.getOrDefault(lease, new TreeMap<>());
+    Deque<Bytes> attached = new ArrayDeque<>();
+    pending.forEach((key, isAttached) -> {
+      if (isAttached && range.contains(key)) {
+        attached.add(key);
       }
     });
-    return all.stream().limit(limit).toList();
+    boolean[] more = {true};
+    stored.visitKeys(lease, range, key -> {
+      while (more[0] && !attached.isEmpty() && attached.getFirst().compareTo(key) < 0) {
+        more[0] = visitor.test(attached.removeFirst());
+      }
+      more[0] = more[0] && (pending.containsKey(key) || visitor.test(key));
+      return more[0];
+    });
+    while (more[0] && !attached.isEmpty()) {
+      more[0] = visitor.test(attached.removeFirst());
+    }
   }
 
   @Override

@@ -58,6 +58,11 @@ final class KeyOrderCollector implements RangeCollector {
   }
 
   @Override
+  public long weight() {
+    return bytes;
+  }
+
+  @Override
   public Optional<RangeResult> result() {
     return tooLarge
         ? Optional.empty()

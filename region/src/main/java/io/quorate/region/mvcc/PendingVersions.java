@@ -72,13 +72,10 @@ public final class PendingVersions implements VersionSource {
         : Optional.empty();
   }
 
-  /** Returns the live versions of the key that bulk deletions have replaced. */
-  public List<Version> deletedInBulk(Bytes key) {
-    return IntStream.range(0, deletions.size())
-        .filter(number -> deletions.get(number).range().contains(key))
-        .mapToObj(number -> at(key, NEWEST, number))
-        .filter(Version::isLive)
-        .toList();
+  /** Returns the newest version that was added for the key up to the revision; null if there is none. Ignores bulk deletions. */
+  public @Nullable Version added(Bytes key, long revision) {
+    Pending pending = visible(byKey.get(key), revision, deletions.size());
+    return pending == null ? null : pending.version;
   }
 
   /** Returns whether the version is the last one that was added for its key. */
@@ -179,7 +176,7 @@ public final class PendingVersions implements VersionSource {
         : sorted.subMap(range.start(), true, range.end(), false);
     return inside.isEmpty()
         ? below
-        : new Merge(inside.entrySet().iterator(), below, revision, upTo);
+        : new Merge(inside.entrySet().iterator(), below, revision, values, upTo);
   }
 
   private static @Nullable Pending visible(@Nullable Pending newest, long revision, int upTo) {
@@ -201,6 +198,7 @@ public final class PendingVersions implements VersionSource {
     private final Iterator<Map.Entry<Bytes, Pending>> pending;
     private final KeyWalk base;
     private final long revision;
+    private final boolean values;
     private final int upTo;
     private @Nullable Bytes pendingKey;
     private Version pendingVersion = Version.NONE;
@@ -208,8 +206,14 @@ public final class PendingVersions implements VersionSource {
     private boolean onBase;
     private boolean fresh = true;
 
-    Merge(Iterator<Map.Entry<Bytes, Pending>> pending, KeyWalk base, long revision, int upTo) {
+    Merge(
+        Iterator<Map.Entry<Bytes, Pending>> pending,
+        KeyWalk base,
+        long revision,
+        boolean values,
+        int upTo) {
       this.pending = pending;
+      this.values = values;
       this.base = base;
       this.revision = revision;
       this.upTo = upTo;
@@ -224,7 +228,8 @@ public final class PendingVersions implements VersionSource {
         Pending shown = visible(entry.getValue(), revision, upTo);
         if (shown != null) {
           pendingKey = entry.getKey();
-          pendingVersion = shown.version;
+          // As a stored version: a sorted read counts the values that it gets.
+          pendingVersion = values ? shown.version : shown.version.withoutValue();
         }
       }
     }

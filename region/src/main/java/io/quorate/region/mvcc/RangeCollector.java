@@ -22,6 +22,9 @@ interface RangeCollector {
     throw new IllegalStateException("the keys must be added one by one");
   }
 
+  /** Returns the {@link KeyVersion#weight} of the keys that are kept so far. */
+  long weight();
+
   /** Returns the result, or empty if it exceeds the bounds. */
   Optional<RangeResult> result();
 
@@ -52,6 +55,11 @@ interface RangeCollector {
     @Override
     public void addCount(long keys) {
       count += keys;
+    }
+
+    @Override
+    public long weight() {
+      return 0;
     }
 
     @Override

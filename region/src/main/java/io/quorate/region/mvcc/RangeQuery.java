@@ -88,6 +88,11 @@ public record RangeQuery(
     return target != Target.KEY || order == Order.DESCEND;
   }
 
+  /** Returns whether the values are returned or compared. */
+  boolean needsValues() {
+    return !countOnly && (!keysOnly || target == Target.VALUE);
+  }
+
   /** Returns whether the query filters keys by their revisions. */
   public boolean isFiltered() {
     return minMod != 0 || maxMod != 0 || minCreate != 0 || maxCreate != 0;

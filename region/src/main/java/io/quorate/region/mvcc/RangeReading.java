@@ -31,9 +31,7 @@ public final class RangeReading implements AutoCloseable {
     RangeReading reading =
         new RangeReading(source, query.range(), revision, RangeCollector.of(query, bounds));
     if (!reading.collector.onlyCounts() || !reading.leaveToCounter(query.range())) {
-      boolean values =
-          !query.countOnly() && (!query.keysOnly() || query.target() == RangeQuery.Target.VALUE);
-      reading.walk = source.walk(query.range(), revision, values);
+      reading.walk = source.walk(query.range(), revision, query.needsValues());
     }
     return reading;
   }
@@ -81,6 +79,11 @@ public final class RangeReading implements AutoCloseable {
       walk = null;
     }
     return true;
+  }
+
+  /** Returns the {@link KeyVersion#weight} of the keys that are kept so far. */
+  public long weight() {
+    return collector.weight();
   }
 
   /** Returns the complete result, or empty if it exceeds the bounds and must not be truncated. */

@@ -46,6 +46,11 @@ final class SortingCollector implements RangeCollector {
   }
 
   @Override
+  public long weight() {
+    return bytes;
+  }
+
+  @Override
   public Optional<RangeResult> result() {
     if (bytes > maxBytes) {
       return Optional.empty();
@@ -60,7 +65,7 @@ final class SortingCollector implements RangeCollector {
   }
 
   /** Breaks ties by key, so that every replica returns the same result. */
-  private static Comparator<KeyVersion> order(RangeQuery query) {
+  static Comparator<KeyVersion> order(RangeQuery query) {
     Comparator<KeyVersion> by = switch (query.target()) {
       case KEY -> Comparator.comparing(KeyVersion::key);
       case VERSION -> Comparator.comparingLong(item -> item.version().version());

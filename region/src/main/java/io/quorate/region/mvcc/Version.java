@@ -54,7 +54,11 @@ public record Version(
   }
 
   public Version withoutValue() {
-    return new Version(modRevision, sub, createRevision, version, lease, Bytes.EMPTY, ttlMillis);
+    return withValue(Bytes.EMPTY);
+  }
+
+  public Version withValue(Bytes other) {
+    return new Version(modRevision, sub, createRevision, version, lease, other, ttlMillis);
   }
 
   public Version withTtl(long millis) {

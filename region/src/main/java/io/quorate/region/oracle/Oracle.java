@@ -2,6 +2,7 @@ package io.quorate.region.oracle;
 
 import io.quorate.model.Protocol;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,6 +42,14 @@ public interface Oracle {
    */
   default CompletableFuture<OracleState> current(List<String> traces) {
     return current();
+  }
+
+  /**
+   * Reads the revision of a PD member in this process that believes that it leads; empty if there is none. Only its revision and its
+   * term are set. The revision may be used if a later {@link #current} returns the same term.
+   */
+  default Optional<OracleState> unconfirmed() {
+    return Optional.empty();
   }
 
   /** Requests the ages of revisions. The default knows none. */

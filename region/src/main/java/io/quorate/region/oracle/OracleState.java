@@ -13,4 +13,9 @@ public record OracleState(
     long revision, long compacted, long authRevision, long featureLevel, long term) {
   /** State before the first response. */
   public static final OracleState UNKNOWN = new OracleState(0, 0, 0, 0, 0);
+
+  /** Returns this state with another revision that is known to be assigned. */
+  public OracleState withRevision(long other) {
+    return new OracleState(other, Math.min(compacted, other), authRevision, featureLevel, term);
+  }
 }

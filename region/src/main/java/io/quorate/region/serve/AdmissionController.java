@@ -5,6 +5,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
+import io.quorate.model.RequestKind;
 import io.quorate.model.RequestLimits;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.PutRequest;
@@ -16,10 +17,12 @@ import io.quorate.region.command.Put;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.command.TransactionCommand;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.lease.LeaseOwnerCommand;
 import io.quorate.region.command.txn.OnePhaseCommit;
 import io.quorate.region.command.txn.Prewrite;
 import io.quorate.region.command.txn.ResolveLocks;
 import io.quorate.region.oracle.Oracle;
+import io.quorate.region.oracle.OracleState;
 import io.quorate.region.order.Admission;
 import io.quorate.region.order.Footprint;
 import io.quorate.region.serve.call.Alarm;
@@ -42,8 +45,10 @@ import io.quorate.region.storage.RegionStore;
 import io.quorate.region.transaction.TxnLimits;
 import io.quorate.region.wire.Parsed;
 import io.quorate.region.wire.Requests;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Admits or rejects requests, and passes each on to the write, read, lease or transaction path. Runs on the region's mailbox. */
 @SuppressWarnings("deprecation") // Released hooks keep working.
@@ -57,6 +62,7 @@ final class AdmissionController {
   private final Oracle oracle;
   private final PermissionHook permissions;
   private final SpaceGate space;
+  private final DeletionAdmission deletionSpace;
   private final WriteThrottle throttle;
   private final Alarm alarm;
   private final BackgroundBudget budget;
@@ -92,6 +98,7 @@ final class AdmissionController {
     this.oracle = services.oracle();
     this.permissions = services.permissions();
     this.space = services.space();
+    this.deletionSpace = new DeletionAdmission(context, space.deletions());
     this.throttle = services.throttle();
     this.alarm = services.alarm();
     this.budget = services.background();
@@ -127,21 +134,13 @@ final class AdmissionController {
       background.admit(request, sink, (inTurn, respond) -> admit(inTurn, respond, deadline));
       return;
     }
-    if (isForeground(message)) {
+    if (RequestKind.of(message).isForeground()) {
       budget.onRequest(now);
       if (paths.writes().queued() + paths.reads().waiting() >= LONG_QUEUE) {
         budget.onQueueing(now);
       }
     }
     admit(request, sink, deadline);
-  }
-
-  /** Returns whether a client waits for the request. Stores also send the other kinds for their own work. */
-  private static boolean isForeground(Request request) {
-    return switch (request.getBodyCase()) {
-      case GET, PUT, UPDATE, APPEND, RANGE, DELETE_RANGE, TXN, PREWRITE, LEASE_GRANT -> true;
-      default -> false;
-    };
   }
 
   private void admit(RegionRequest request, Consumer<Response> sink, long deadline) {
@@ -166,97 +165,143 @@ final class AdmissionController {
       }
     } else if (parsed instanceof Parsed.Txns txns) {
       Call call = Call.of(request, sink, deadline, txns.footprint());
-      afterRevisionAssigned(txns.claims(), call, () -> {
-        if (!admitted(call, true)) {
-          return;
-        }
-        if (message.hasLockWait()) {
-          // The response is only a hint, so leadership need not be confirmed.
-          paths.lockWaits().answer(call);
-        } else {
-          paths.reads().addGet(call);
-        }
-      });
+      if (!waitsForRevision(call, txns.claims(), () -> admitTxnQuery(call))) {
+        admitTxnQuery(call);
+      }
     } else if (parsed instanceof Parsed.Write write) {
       Command command = paths.leases().withinBounds(write.command());
       Call call = Call.of(request, sink, deadline, command, context.descriptor().range());
       paths.leases().followRevocation(call);
-      long claims = command instanceof TransactionCommand txn ? txn.claims() : 0;
-      afterFeatureCheck(
-          command,
-          call,
-          () -> afterRevisionAssigned(claims, call, () -> afterThrottle(call, command)));
+      admitWrite(call, command, 0);
     }
   }
 
-  /**
-   * Continues when PD has assigned the revision that the request names. A lock or commit at a future revision would
-   * block all other requests. A revision slightly above the newest one known here is accepted without a request to PD,
-   * since other stores may learn of it first.
-   */
-  private void afterRevisionAssigned(long revision, Call call, Runnable next) {
-    if (revision <= oracle.newestKnown().revision() + TxnLimits.MAX_AHEAD) {
-      next.run();
+  private void admitTxnQuery(Call call) {
+    if (!admitted(call, true)) {
       return;
     }
-    var unused = oracle
-        .current()
-        .whenComplete((state, failure) -> context.post(() -> {
-          if (state == null) {
-            call.fail(context.errors().noOracle(String.valueOf(failure)));
-          } else if (revision > state.revision()) {
-            call.refuse(Refusal.FUTURE_REVISION);
-          } else {
-            next.run();
-          }
-        }));
+    if (call.request().message().hasLockWait()) {
+      // The response is only a hint, so leadership need not be confirmed.
+      paths.lockWaits().answer(call);
+    } else {
+      paths.reads().addGet(call);
+    }
+  }
+
+  /** A reason for a write to wait. */
+  private interface Wait {
+    /** Returns whether it has taken the call, and will run {@code resume} on the mailbox or respond itself. */
+    boolean takes(Call call, Command command, Runnable resume);
+  }
+
+  /** What a write may wait for, in this order. */
+  private final List<Wait> waits = List.of(
+      this::waitsForFeatureLevel,
+      this::waitsForRevision,
+      this::waitsForThrottle,
+      this::waitsForDeletion,
+      this::waitsForReservation);
+
+  /** Takes a write through the waits from the given one on. The checks follow without a pause, so they hold when it is queued. */
+  private void admitWrite(Call call, Command command, int firstWait) {
+    for (int i = firstWait; i < waits.size(); i++) {
+      int next = i + 1;
+      if (waits.get(i).takes(call, command, () -> admitWrite(call, command, next))) {
+        return;
+      }
+    }
+    if (admitted(call, true)
+        && hasDiskSpace(call, command)
+        && deletionSpace.admit(call)
+        && fitsAsResponse(call, command)
+        && mayGrant(call, command)
+        && mayLock(call, command)) {
+      route(call, command);
+    }
+  }
+
+  private boolean waitsForRevision(Call call, Command command, Runnable resume) {
+    return command instanceof TransactionCommand txn
+        && waitsForRevision(call, txn.claims(), resume);
   }
 
   /**
-   * Continues when the cluster has the feature level that the command needs. A replica with an older build could not
-   * read the log entry.
+   * PD must have assigned the revision that a request names. A lock or commit at a future revision would
+   * block all other requests, and keep the store from starting. From a trusted caller, a revision slightly above the newest one
+   * known here is accepted without a request to PD, since other stores may learn of it first.
    */
-  private void afterFeatureCheck(Command command, Call call, Runnable next) {
+  private boolean waitsForRevision(Call call, long revision, Runnable resume) {
+    long tolerance = call.request().message().getUntrusted() ? 0 : TxnLimits.MAX_AHEAD;
+    if (revision <= oracle.newestKnown().revision() + tolerance) {
+      return false;
+    }
+    checkWithOracle(
+        call,
+        resume,
+        state ->
+            revision > state.revision() ? Optional.of(Refusal.FUTURE_REVISION) : Optional.empty());
+    return true;
+  }
+
+  /** A replica with an older build could not read the log entry of a command of a higher feature level. */
+  private boolean waitsForFeatureLevel(Call call, Command command, Runnable resume) {
     int level = Math.max(
         command.featureLevel(),
         RequestLimits.featureLevel(Protocol.countedBytes(call.request().message())));
     if (level == Protocol.FEATURE_LEVEL || oracle.newestKnown().featureLevel() >= level) {
-      next.run();
-      return;
+      return false;
     }
+    checkWithOracle(
+        call,
+        resume,
+        state -> state.featureLevel() >= level
+            ? Optional.empty()
+            : Optional.of(Refusal.invalid(
+                "quorate: the request needs feature level " + level + ", the cluster has "
+                    + state.featureLevel() + ": upgrade all stores and placement drivers")));
+    return true;
+  }
+
+  private void checkWithOracle(
+      Call call, Runnable resume, Function<OracleState, Optional<Refusal>> check) {
     var unused = oracle
         .current()
         .whenComplete((state, failure) -> context.post(() -> {
           if (state == null) {
             call.fail(context.errors().noOracle(String.valueOf(failure)));
-          } else if (state.featureLevel() < level) {
-            call.refuse(Refusal.invalid(
-                "quorate: the request needs feature level " + level + ", the cluster has "
-                    + state.featureLevel() + ": upgrade all stores and placement drivers"));
           } else {
-            next.run();
+            check.apply(state).ifPresentOrElse(call::refuse, resume);
           }
         }));
   }
 
-  /** Admits a write when the store's throttle allows it. Only writes that add data wait, so commits and deletions pass. */
-  private void afterThrottle(Call call, Command command) {
+  /** Only writes that add data wait for the store's throttle, so commits and deletions pass. */
+  private boolean waitsForThrottle(Call call, Command command, Runnable resume) {
     long delay = command.addsData() && context.term() != 0
         ? throttle.reserve(call.bytes(), context.now())
         : 0;
-    if (delay == 0) {
-      admitWrite(call, command);
-    } else if (delay == WriteThrottle.REFUSED) {
+    if (delay == WriteThrottle.REFUSED) {
       call.fail(context.errors().busy("the store's compactions are behind its writes"));
-    } else {
-      alarm.after(delay, () -> context.post(() -> admitWrite(call, command)));
+    } else if (delay > 0) {
+      alarm.after(delay, () -> context.post(resume));
     }
+    return delay != 0;
   }
 
-  /** Returns whether the region holds too many locks or transaction records to accept another prewrite. */
+  private boolean waitsForDeletion(Call call, Command command, Runnable resume) {
+    return paths.deletions().delay(call, resume);
+  }
+
+  private boolean waitsForReservation(Call call, Command command, Runnable resume) {
+    return !(command instanceof TransactionCommand)
+        && paths.lockWaits().delay(call, command, resume);
+  }
+
+  /** Returns whether the region or its store holds too many locks or transaction records to accept another prewrite. */
   private boolean isFull(Command command) {
-    return command instanceof Prewrite
-        && (store.locks().size() >= TxnLimits.MAX_LOCKS
+    return command instanceof Prewrite prewrite
+        && (!store.lockMemory().admits(prewrite.lockHolder(), prewrite.weight(), context.now())
+            || store.locks().size() >= TxnLimits.MAX_LOCKS
             || store.locks().recordCount() >= TxnLimits.MAX_RECORDS);
   }
 
@@ -278,33 +323,30 @@ final class AdmissionController {
     }
   }
 
-  private void admitWrite(Call call, Command command) {
-    if (!paths.deletions().delay(call, () -> afterReservation(call, command))) {
-      afterReservation(call, command);
+  /** A grant of a lease that exists adds none, and may be the retry of the one that created it. */
+  private boolean mayGrant(Call call, Command command) {
+    if (command instanceof LeaseOwnerCommand.Grant grant
+        && !store
+            .leaseMemory()
+            .admits(NamespaceKeys.of(context.descriptor().range()), context.now())
+        && store.leases().home(grant.id()) == null) {
+      call.refuse(Refusal.TOO_MANY_LEASES);
     }
+    return !call.hasResponded();
   }
 
-  private void afterReservation(Call call, Command command) {
-    if (command instanceof TransactionCommand
-        || !paths.lockWaits().delay(call, command, () -> admitUnreserved(call, command))) {
-      admitUnreserved(call, command);
-    }
-  }
-
-  private void admitUnreserved(Call call, Command command) {
-    if (!admitted(call, true)) {
-      return;
-    }
-    if (isWithoutSpace(call, command)) {
-      call.refuse(Refusal.NO_SPACE);
-      return;
-    }
+  private boolean mayLock(Call call, Command command) {
     Optional<Refusal> conflict = reservationConflict(call, command);
     if (isFull(command)) {
-      call.fail(context.errors().busy("the region holds too many transaction locks"));
-    } else if (conflict.isPresent()) {
-      call.refuse(conflict.get());
-    } else if (command instanceof ResolveLocks resolve) {
+      call.fail(context.errors().busy("the region or its store holds too many transaction locks"));
+    } else {
+      conflict.ifPresent(call::refuse);
+    }
+    return !call.hasResponded();
+  }
+
+  private void route(Call call, Command command) {
+    if (command instanceof ResolveLocks resolve) {
       paths.deletions().resolve(call, resolve);
     } else if (LeaseRegistrar.namesLeases(command)) {
       paths.registrar().admit(call);
@@ -315,7 +357,10 @@ final class AdmissionController {
       paths.reads().addSnapshot(call, 0);
     } else if (mayBeReadOnly(command, call)
         && paths.writes().touchesNothing(call.footprint())
-        && store.tryReadOnly(command, Long.MAX_VALUE - 1).isPresent()) {
+        && store
+            .commands()
+            .tryReadOnly(command, Long.MAX_VALUE - 1, 0, /* resultBytes= */ 0)
+            .isPresent()) {
       // In the current state the command writes nothing. If this still holds at the revision of the
       // read, the read is the response.
       paths.reads().addSnapshot(call, 0);
@@ -325,16 +370,35 @@ final class AdmissionController {
   }
 
   /**
-   * Returns whether the write must be refused because disk space ran out. A retried write passes: an earlier attempt
+   * Refuses a write if disk space ran out. A retried write passes: an earlier attempt
    * may have been applied, and only the log shows it. At the quota of a namespace it ends as unknown instead, since any
    * client can call its writes retries.
    */
-  private boolean isWithoutSpace(Call call, Command command) {
+  private boolean hasDiskSpace(Call call, Command command) {
     RegionDescriptor region = store.epochState().descriptor();
-    return command.addsData()
+    if (command.addsData()
         && (call.idempotencyKey().repeated()
             ? space.isTenantOverQuota(region)
-            : space.refuses(region));
+            : space.refuses(region))) {
+      call.refuse(Refusal.NO_SPACE);
+    }
+    return !call.hasResponded();
+  }
+
+  /**
+   * Refuses a transaction before it writes if its many single values are more than the store can ever return. The caller can
+   * then read them apart.
+   */
+  private boolean fitsAsResponse(Call call, Command command) {
+    if (command instanceof Txn txn
+        && !call.canHold((long) txn.returnedValues() * limits.bytes())
+        && !txn.isReadOnly()) {
+      long bytes = store.commands().resultBytes(txn);
+      if (!call.canHold(bytes)) {
+        call.refuse(Refusal.responseExceedsMemory(bytes));
+      }
+    }
+    return !call.hasResponded();
   }
 
   /**
@@ -347,7 +411,7 @@ final class AdmissionController {
     }
     LockWaitLoop lockWaits = paths.lockWaits();
     if (command instanceof Prewrite prewrite) {
-      return lockWaits.check(prewrite.lockHolder().txn(), prewrite.what(), /* atOnce= */ false);
+      return lockWaits.check(prewrite.lockHolder(), prewrite.what());
     }
     return command instanceof OnePhaseCommit write
         ? lockWaits.check(write.txn(), write.what(), /* atOnce= */ true)

@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import io.quorate.admission.BackgroundBudget.Work;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.region.command.Refusal;
@@ -22,7 +23,7 @@ final class BackgroundRequests {
   }
 
   static boolean includes(Request request) {
-    return request.hasImportKeys() || request.hasRestore() || request.getRange().getBackground();
+    return RequestKind.of(request).isBackground() || request.getRange().getBackground();
   }
 
   /** Passes the request on in its turn. While clients are active, shortens it, or has its sender divide it. */
@@ -60,6 +61,7 @@ final class BackgroundRequests {
         request.user(),
         request.authRevision(),
         request.clientId(),
-        request.times());
+        request.times(),
+        request.memory());
   }
 }

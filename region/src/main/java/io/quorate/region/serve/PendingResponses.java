@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import io.quorate.model.RegionError;
+import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.raft.LogException;
@@ -94,7 +95,7 @@ final class PendingResponses {
     @Override
     public void end(String reason) {
       // A read has changed nothing. Any other request may have reached the log.
-      RegionError error = request.hasGet() || request.hasRange()
+      RegionError error = RequestKind.of(request).path() == RequestKind.Path.READ
           ? new RegionError.Unavailable(reason)
           : new RegionError.Indeterminate(reason);
       accept(Responses.of(error).setRequestId(request.getRequestId()).build());

@@ -1,5 +1,6 @@
 package io.quorate.region.serve;
 
+import io.quorate.admission.BackgroundPacer;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionEpoch;
@@ -21,7 +22,6 @@ import io.quorate.region.consistency.ChecksumProposer;
 import io.quorate.region.consistency.ConsistencyChecker;
 import io.quorate.region.history.GcReplica;
 import io.quorate.region.history.SafePointProposer;
-import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.membership.PeerChanges;
 import io.quorate.region.membership.ReplicaHealth;
@@ -49,8 +49,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One region's replica in service. Connects the request paths, the log and the state machine, and is their interface
@@ -59,7 +57,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe; does not block, except for {@link #measure}.
  */
 public final class RegionHost implements MergingRegion, WatchedRegion {
-  private static final Logger LOG = LoggerFactory.getLogger(RegionHost.class);
 
   private static final String STALLED = "the disk of this store is stalled";
 
@@ -76,6 +73,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
   private final ChecksumProposer checksums;
   private final SafePointProposer safePoints;
   private final LoadSample load;
+  private final ReplicaEvents events;
   private final PendingResponses pending = new PendingResponses(this::post);
 
   private RegionHost(
@@ -97,7 +95,7 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
         services.clock(),
         this::post,
         mailbox::put,
-        this::onFailed);
+        (reason, cause) -> events().onFailed(reason, cause));
 
     this.load = new LoadSample(machine.descriptor().id().value());
     this.paths = new RequestPaths(
@@ -117,8 +115,12 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     this.changes = new PeerChanges(raft, store, services.moves());
     this.splits = new SplitProposer(raft, store);
     this.merges = new MergeProposer(raft, store, changes);
-    this.checksums = new ChecksumProposer(raft, machine.consistencyChecker());
+    this.checksums = new ChecksumProposer(
+        raft,
+        machine.consistencyChecker(),
+        () -> services.oracle().newestKnown().featureLevel());
     this.safePoints = new SafePointProposer(raft);
+    this.events = new ReplicaEvents(this, machine, context, paths, splits, services.listener());
   }
 
   /** Starts to serve a replica whose log already runs on the state machine. */
@@ -295,9 +297,11 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     return machine.consistencyChecker().result();
   }
 
-  /** Measures the data by a scan without values. Blocks on disk I/O. */
+  /** Measures the data by a scan without values, within the store's budget for background work. Blocks on disk I/O. */
   public KeySizeHistogram measure(long maxVersions) {
-    KeySizeHistogram size = machine.store().measure(maxVersions);
+    KeySizeHistogram size = machine
+        .store()
+        .measure(maxVersions, new BackgroundPacer(services.background())::pauseIfDue);
     machine.size().learn(size, approximateBytes());
     return size;
   }
@@ -352,51 +356,11 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
 
   /** Rejects new requests and ends pending ones. The log must have been stopped before, so that all proposals end. */
   public void close() {
-    post(this::loseLeadership);
+    post(events::loseLeadership);
     post(() -> watches().onLeadershipLost(/* stopped= */ true));
     post(paths::abandon);
     mailbox.close();
     pending.close();
-  }
-
-  // ------------------------------------------------------------------ called by the state machine
-
-  void onDescriptorChanged() {
-    services.listener().onChanged(this);
-  }
-
-  /** Called on the apply thread before the split takes effect. */
-  void beforeSplit(Outcome.Split incoming) {
-    context.errors().splitChildren(incoming.children());
-  }
-
-  /** Called on the apply thread after a split took effect. */
-  void onSplit() {
-    LOG.info(
-        "region was split: region={} epoch={} range={}",
-        descriptor().id(),
-        descriptor().epoch(),
-        descriptor().range());
-    machine.watchers().reshaped(context.errors().epochMismatch());
-    post(() -> {
-      paths.onRangeChanged();
-      if (context.term() != 0) {
-        splits.nudge(context.term());
-      }
-    });
-    services.listener().onChanged(this);
-  }
-
-  /** Called on the apply thread after a merge step changed the range, or froze or thawed the region. */
-  void onMergeStep(MergeStep step, Outcome.Merge done) {
-    LOG.info(
-        "merge step applied: region={} epoch={} step={}",
-        done.region().id(),
-        done.region().epoch(),
-        step);
-    context.errors().onMerged(done.region().range());
-    post(paths::onRangeChanged);
-    services.listener().onChanged(this);
   }
 
   /** Called after the region was merged into its left neighbour. */
@@ -405,60 +369,13 @@ public final class RegionHost implements MergingRegion, WatchedRegion {
     post(paths::onEnded);
   }
 
-  /** Called on the apply thread. */
-  void onLeases(List<LeaseChange.Home> changes) {
-    post(() -> paths.onLeasesChanged(changes));
-  }
-
-  /** Called on the apply thread. */
-  void onExpiries(List<LeaseChange.Expiry> changes) {
-    post(() -> paths.expirer().onChanged(changes));
-  }
-
-  void onLeading(long newTerm) {
-    post(() -> {
-      if (newTerm > context.term()) {
-        context.setTerm(newTerm);
-        LOG.info("became leader: region={} term={}", descriptor().id(), newTerm);
-        paths.onLeading(newTerm);
-      }
-    });
-    services.listener().onChanged(this);
-  }
-
-  void onLeadershipLost(long lostTerm) {
-    post(() -> {
-      if (lostTerm >= context.term()) {
-        loseLeadership();
-      }
-    });
-    services.listener().onChanged(this);
-  }
-
-  private void loseLeadership() {
-    if (context.term() != 0) {
-      LOG.info("lost leadership: region={} term={}", descriptor().id(), context.term());
-      context.setTerm(0);
-      paths.onLeadershipLost();
-    }
-    watches().onLeadershipLost(context.failure().isPresent());
+  ReplicaEvents events() {
+    return events;
   }
 
   /** Stops the replica permanently. */
   public void fail(String reason, @Nullable Throwable cause) {
     context.fail(reason, cause);
-  }
-
-  private void onFailed(String reason, @Nullable Throwable cause) {
-    LOG.error(
-        "replica stopped after a failure: region={} epoch={} cause={}",
-        descriptor().id(),
-        descriptor().epoch(),
-        reason,
-        cause);
-    post(this::loseLeadership);
-    machine.broken();
-    services.listener().onFailed(this, reason);
   }
 
   void post(Runnable task) {

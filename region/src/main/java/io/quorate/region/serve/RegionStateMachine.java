@@ -27,6 +27,8 @@ import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.split.SplitListener;
 import io.quorate.region.storage.ApplySession;
+import io.quorate.region.storage.EntryApplier;
+import io.quorate.region.storage.PreviousVersions;
 import io.quorate.region.storage.RegionChanges;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.watch.WatchFactory;
@@ -41,13 +43,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the committed entries of one region. Each entry sees the effects of earlier ones. A batch is one write to
- * storage, followed by its watch events. Runs on the log's apply thread; the counters are thread-safe.
+ * Applies the committed entries of one region. Each entry sees the effects of earlier ones. Each write to storage is
+ * followed by its watch events. Runs on the log's apply thread; the counters are thread-safe.
  */
 @SuppressWarnings("deprecation") // Released hooks keep working.
 public final class RegionStateMachine implements BatchingStateMachine<EntryResult> {
-  /** Weight of the tombstones that a batch lists on the heap: about 28,000 keys of 32 bytes. */
-  private static final long DELETION_BUDGET = 8 << 20;
 
   private final RegionStore store;
   private final ApplyHook hook;
@@ -58,6 +58,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
   private volatile Consumer<String> onCorruption = reason -> {};
   private volatile Runnable onBroken = () -> {};
   private final WatchHub watchers;
+  private final EntryApplier applier;
 
   @GuardedBy("this")
   private @Nullable RegionHost host;
@@ -114,6 +115,19 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     this.size = new SizeEstimate(store);
     this.consistencyChecker = new ConsistencyChecker(store, parts.readers(), this::damaged);
     this.watchers = parts.watchFactory().hub(store, reason -> onFailure(reason));
+    // A hook receives a list of all mutations.
+    long writeBytes = hook.equals(ApplyHook.NONE) ? store.applyBytes() : Long.MAX_VALUE;
+    this.applier = new EntryApplier(store, writeBytes, new EntryApplier.Listener() {
+      @Override
+      public void onVisible(ApplySession session) {
+        publish(session);
+      }
+
+      @Override
+      public void onApplied(ApplySession session) {
+        notifyHost(session);
+      }
+    });
   }
 
   /** Sets the listener for corrupt data, such as a checksum that differs from the leader's. */
@@ -150,7 +164,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       reason = failure;
     }
     if (term != 0) {
-      newHost.onLeading(term);
+      newHost.events().onLeading(term);
     }
     if (reason != null) {
       newHost.fail(reason, null);
@@ -173,7 +187,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     }
     watchers.replaced(new RegionError.Unavailable("replica was replaced by a snapshot"));
     if (attached != null) {
-      attached.onDescriptorChanged();
+      attached.events().onDescriptorChanged();
     }
   }
 
@@ -205,24 +219,18 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     int from = 0;
     for (int i = 0; i < entries.size(); i++) {
       if (ControlCodec.isControl(entries.get(i).data().unsafeArray())) {
-        applyCommands(entries.subList(from, i), results);
+        results.addAll(applier.apply(entries.subList(from, i), resultBytes()));
         results.add(new EntryResult(entries.get(i).index(), control(entries.get(i))));
         from = i + 1;
       }
     }
-    applyCommands(entries.subList(from, entries.size()), results);
+    results.addAll(applier.apply(entries.subList(from, entries.size()), resultBytes()));
     return results;
   }
 
-  private void applyCommands(List<LogEntry> entries, List<EntryResult> results) {
-    if (entries.isEmpty()) {
-      return;
-    }
-    try (ApplySession session = begin()) {
-      results.addAll(evaluate(session, entries));
-      session.commit(() -> publish(session, entries));
-      notifyHost(session);
-    }
+  /** Returns the heap for the results of one batch. Only a leader has callers that wait for them. */
+  private synchronized long resultBytes() {
+    return ledTerm == 0 ? 0 : store.applyBytes();
   }
 
   @Override
@@ -236,30 +244,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       }
     }
     consistencyChecker.check();
-    try (ApplySession session = begin()) {
-      List<EntryResult> results = evaluate(session, entries);
-      if (!session.bulkDeletions().isEmpty()) {
-        return Optional.empty();
-      }
-      return Optional.of(new Prepared<>(session.prepareCommit(), () -> {
-        session.finishCommit(() -> publish(session, entries));
-        notifyHost(session);
-        return results;
-      }));
-    }
-  }
-
-  private ApplySession begin() {
-    // A hook receives a list of all mutations.
-    return hook.equals(ApplyHook.NONE) ? store.begin(DELETION_BUDGET) : store.begin();
-  }
-
-  private static List<EntryResult> evaluate(ApplySession session, List<LogEntry> entries) {
-    List<EntryResult> results = new ArrayList<>(entries.size());
-    for (LogEntry entry : entries) {
-      results.add(new EntryResult(entry.index(), session.applyEntry(entry)));
-    }
-    return results;
+    return applier.prepare(entries, resultBytes());
   }
 
   /** Applies an entry that must be alone in its batch: all entries before it are written and visible. */
@@ -272,7 +257,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       return List.of(merge(entry, step));
     }
     if (read instanceof ComputeChecksum compute) {
-      consistencyChecker.compute(entry.index(), compute.revision());
+      consistencyChecker.compute(entry.index(), compute);
     } else if (read instanceof AdvanceGcSafePoint gcSafePoint) {
       store.changes().advanceGcSafePoint(entry.index(), entry.term(), gcSafePoint);
     } else if (read instanceof VerifyChecksum verify) {
@@ -303,7 +288,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     watchers.replaced(
         new RegionError.Unavailable("the region was recovered from its surviving replicas"));
     if (attached != null) {
-      attached.onDescriptorChanged();
+      attached.events().onDescriptorChanged();
     }
   }
 
@@ -317,14 +302,14 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     if (attached != null && store.changes().judge(split) instanceof Outcome.Split incoming) {
       // Remember the new regions before the first request is rejected, so that clients are
       // redirected to them.
-      attached.beforeSplit(incoming);
+      attached.events().beforeSplit(incoming);
     }
     RegionChanges.SplitResult splitResult =
         store.changes().split(entry.index(), entry.term(), split, splitListener.seeds());
     if (splitResult.outcome() instanceof Outcome.Split done) {
       size.forget();
       if (attached != null) {
-        attached.onSplit();
+        attached.events().onSplit();
       }
       splitListener.born(done, splitResult.born(), leads);
     }
@@ -353,12 +338,12 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       size.forget();
       // The last revision may now come from the right region. Without this call, later resolved
       // revisions would take effect only after the next write.
-      watchers.applied(entry.index(), store.lastRevision(), List.of());
+      watchers.applied(store.lastRevision(), List.of(), List.of(), PreviousVersions.UNKNOWN);
       hook.merged(done.region(), right);
       mergeListener.ended(right.id(), done.region());
     }
     if (attached != null) {
-      attached.onMergeStep(step, done);
+      attached.events().onMergeStep(step, done);
     }
     return outcome;
   }
@@ -386,19 +371,18 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     }
     attached.resolver().onApplied();
     if (!session.ownedLeases().isEmpty()) {
-      attached.onLeases(session.ownedLeases());
+      attached.events().onLeases(session.ownedLeases());
     }
     List<LeaseChange.Expiry> expiries = leads ? session.expiries() : List.of();
     if (!expiries.isEmpty()) {
-      attached.onExpiries(expiries);
+      attached.events().onExpiries(expiries);
     }
     if (session.changesLocks()) {
       attached.txns().turns().onApplied(session.lockChanges());
     }
   }
 
-  private void publish(ApplySession session, List<LogEntry> entries) {
-    long index = entries.get(entries.size() - 1).index();
+  private void publish(ApplySession session) {
     List<Mutation> mutations = session.mutations();
     List<Mutation> events = session.events();
     long bytes = 0;
@@ -421,8 +405,9 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
     writtenKeys.add(mutations.size());
     writtenBytes.add(bytes);
     session.restores().forEach(watchers::restored);
-    watchers.applied(index, store.lastRevision(), events, session.bulkDeletions());
-    hook.applied(store.descriptor(), index, events);
+    watchers.applied(
+        store.lastRevision(), events, session.unlistedChanges(), session.previousVersions());
+    hook.applied(store.descriptor(), store.appliedIndex(), events);
   }
 
   @Override
@@ -432,7 +417,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached = host;
     }
     if (store.changes().follow(index, term, membership) && attached != null) {
-      attached.onDescriptorChanged();
+      attached.events().onDescriptorChanged();
     }
   }
 
@@ -452,7 +437,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached = host;
     }
     if (attached != null) {
-      attached.onLeading(term);
+      attached.events().onLeading(term);
     }
   }
 
@@ -466,7 +451,7 @@ public final class RegionStateMachine implements BatchingStateMachine<EntryResul
       attached = host;
     }
     if (attached != null) {
-      attached.onLeadershipLost(term);
+      attached.events().onLeadershipLost(term);
     }
   }
 

@@ -25,6 +25,7 @@ import io.quorate.region.serve.watch.WatchAdmission;
 import io.quorate.region.serve.write.Handover;
 import io.quorate.region.serve.write.InFlightWrites;
 import io.quorate.region.serve.write.WriteLoop;
+import io.quorate.region.serve.write.WriteResponder;
 import io.quorate.region.split.LoadSample;
 import java.util.List;
 import java.util.function.Function;
@@ -68,12 +69,13 @@ final class RequestPaths {
     TxnAgeTracker ages = new TxnAgeTracker(context);
     this.responder = new OutcomeResponder(context.errors(), ages::age);
     this.inFlight = new InFlightWrites(context);
-    this.writes =
-        new WriteLoop(context, config, oracle, raft, services.alarm(), inFlight, responder);
+    WriteResponder applied = new WriteResponder(context, responder, services.scanThreads());
+    this.writes = new WriteLoop(context, config, oracle, raft, services.alarm(), inFlight, applied);
     this.handover = new Handover(context, raft, services.moves().handoverPause().toNanos());
     this.watches = watches.apply(inFlight);
-    InternalCommands commands =
-        new InternalCommands(context, writes, services.leases().config().callTimeout());
+    DeletionAdmission space = new DeletionAdmission(context, services.space().deletions());
+    InternalCommands commands = new InternalCommands(
+        context, space.before(writes), services.leases().config().callTimeout());
     BackgroundTurns turns = new BackgroundTurns(context, services.background(), services.alarm());
     this.leases = new LeaseLoop(context, services.leases(), commands, turns);
     this.leaseHandover = new LeaseHandover(
@@ -85,15 +87,7 @@ final class RequestPaths {
     this.txns = new TxnLoop(context, ages, writes);
 
     Resolver resolver = this.watches.resolver();
-    Reader reader = new Reader(
-        context,
-        config,
-        oracle,
-        services.readerThreads(),
-        services.scanThreads(),
-        writes,
-        resolver,
-        responder);
+    Reader reader = newReader(services, oracle, resolver);
     this.reads = new ReadLoop(
         context,
         config,
@@ -103,8 +97,8 @@ final class RequestPaths {
         inFlight,
         new ReadLoop.LeaderQueries(this::respondToLeaseQuery, txns::answer),
         services.readRounds());
-    DeletionSteps deletions =
-        new DeletionSteps(context, oracle, writes, commands, turns, reader::count);
+    DeletionSteps deletions = new DeletionSteps(
+        context, oracle, writes, commands, turns, reader::count, space::tryCharge);
     ElectionWait waiting = new ElectionWait(context, raft, config.maxWaitingReads());
     this.admission = new AdmissionController(
         context,
@@ -114,6 +108,18 @@ final class RequestPaths {
         load,
         raft.self().replica());
     this.activity = services.active().member(context.descriptor().id(), this::needsTicks);
+  }
+
+  private Reader newReader(StoreServices services, Oracle oracle, Resolver resolver) {
+    return new Reader(
+        context,
+        services.config(),
+        oracle,
+        services.readerThreads(),
+        services.scanThreads(),
+        writes,
+        resolver,
+        responder);
   }
 
   private void respondToLeaseQuery(Call call) {

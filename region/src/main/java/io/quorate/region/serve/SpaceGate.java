@@ -4,8 +4,10 @@ import io.quorate.model.RegionDescriptor;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import java.util.Collection;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Tracks which stores are out of disk space, and determines which regions refuse writes. Every replica stores the
@@ -13,8 +15,16 @@ import java.util.function.IntPredicate;
  */
 public final class SpaceGate {
   private volatile boolean self;
+  private volatile LongSupplier available = () -> Long.MAX_VALUE;
   private volatile Set<StoreId> stores = Set.of();
   private volatile IntPredicate overQuota = namespace -> false;
+
+  private final DeletionGate deletions = new DeletionGate();
+
+  /** Returns the gate for writes that free space in the end. */
+  public DeletionGate deletions() {
+    return deletions;
+  }
 
   /** Sets which namespaces have reached their quota. */
   public void setOverQuota(IntPredicate namespaces) {
@@ -24,6 +34,16 @@ public final class SpaceGate {
   /** Sets whether this store is out of space. */
   public void setSelf(boolean full) {
     self = full;
+  }
+
+  /** Sets the source of this store's free bytes. It must not block. */
+  public void setAvailable(LongSupplier bytes) {
+    available = bytes;
+  }
+
+  /** Returns the free bytes of this store if it is out of space. */
+  public OptionalLong shortage() {
+    return self ? OptionalLong.of(available.getAsLong()) : OptionalLong.empty();
   }
 
   boolean isSelfFull() {

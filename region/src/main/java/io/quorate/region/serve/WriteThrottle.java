@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.concurrent.TokenBucket;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -14,7 +15,7 @@ public final class WriteThrottle {
   private static final long MAX_DELAY_NANOS = 1_000_000_000;
 
   /** Unused time that may be made up for. Shorter delays would cost more than they save. */
-  private static final long BURST_NANOS = 10_000_000;
+  private static final double BURST_SECONDS = 0.01;
 
   /** The limit starts at least here: the backlog may come from regions that other stores lead. */
   private static final double MIN_START_RATE = 8 << 20;
@@ -30,7 +31,7 @@ public final class WriteThrottle {
   private double unlimitedRate;
 
   @GuardedBy("this")
-  private long freeAt;
+  private TokenBucket bytesLeft = new TokenBucket(0, 0);
 
   /**
    * Sets the limit from a new measurement. It falls in proportion to the backlog, from the rate before the backlog began.
@@ -42,11 +43,12 @@ public final class WriteThrottle {
     double measured = admitted.sumThenReset() / seconds;
     if (rate == 0) {
       unlimitedRate = (3 * unlimitedRate + measured) / 4;
-      freeAt = now;
+      bytesLeft = new TokenBucket(0, 0);
     }
     rate = backlog <= 0
         ? 0
         : Math.max(MIN_START_RATE, unlimitedRate) * Math.max(MIN_SHARE, 1 - backlog);
+    bytesLeft.setRate(rate, rate * BURST_SECONDS, now);
   }
 
   /** Returns the limit in bytes per second; 0 if there is none. */
@@ -56,18 +58,18 @@ public final class WriteThrottle {
 
   /** Reserves a turn. Returns the nanoseconds until it, or {@link #REFUSED}. */
   long reserve(int bytes, long now) {
-    double limit = rate;
-    if (limit == 0) {
+    if (rate == 0) {
       admitted.add(bytes);
       return 0;
     }
     synchronized (this) {
-      long wait = Math.max(freeAt - now, -BURST_NANOS);
+      // The limit may have ended meanwhile.
+      long wait = rate == 0 ? 0 : bytesLeft.delay(now);
       if (wait > MAX_DELAY_NANOS) {
         return REFUSED;
       }
-      freeAt = now + wait + (long) (bytes * 1e9 / limit);
-      return Math.max(0, wait);
+      bytesLeft.take(bytes, now);
+      return wait;
     }
   }
 }

@@ -30,6 +30,7 @@ import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.LockColumnFamilies;
 import io.quorate.region.storage.column.StoredLeases;
 import io.quorate.region.storage.dedupe.DedupeCache;
+import io.quorate.region.storage.dedupe.DedupeStore;
 import io.quorate.region.storage.dedupe.PendingDedupeEntries;
 import io.quorate.region.storage.format.HeadHints;
 import io.quorate.region.storage.format.RegionMeta;
@@ -37,11 +38,12 @@ import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockView;
 import io.quorate.region.transaction.PendingLocks;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Applies a batch of committed entries in one write. Each entry sees the effects of earlier ones. Apply thread only.
+ * Applies committed commands in one write. Each sees the effects of earlier ones. Apply thread only.
  * Without {@link #commit()}, or the write of {@link #prepareCommit}, it has no effect.
  */
 public final class ApplySession implements RegionView, AutoCloseable {
@@ -53,25 +55,19 @@ public final class ApplySession implements RegionView, AutoCloseable {
   private final RegionStore.State before;
   private final StoredVersions stored;
   private final PendingVersions pending;
-  private final List<Mutation> mutations = new ArrayList<>();
-  /** Mutations that are watch events: all except those restored from a backup. */
-  private final List<Mutation> events = new ArrayList<>();
-
-  /** For each mutation that is a put, the version that it replaces, if the change index records them. */
-  private final List<Version> replaced = new ArrayList<>();
-
-  private final boolean recordsReplaced;
+  private final SessionChanges changes;
   private final List<AppliedRestore> restores = new ArrayList<>(0);
   private final BulkDeletions deletions;
   private final PendingLeases leases;
   private final PendingDedupeEntries dedupeEntries;
   private final PendingLocks locks;
 
-  private long index;
-  private long term;
-  private long lastRevision;
-  private long bytes;
-  private long deletionBudget;
+  private final SessionPosition position;
+  private final SessionBudget budget;
+
+  /** Whether no command was applied yet. */
+  private boolean fresh = true;
+
   private boolean committed;
 
   /** Whether all mutations so far come from imports and restores. */
@@ -82,35 +78,31 @@ public final class ApplySession implements RegionView, AutoCloseable {
       RegionStore region,
       RocksView stored,
       RegionStore.State before,
-      long deletionBudget) {
-    this.deletionBudget = deletionBudget;
+      SessionBudget budget) {
+    this.budget = budget;
     this.store = store;
     this.region = region;
     this.stored = new StoredVersions(store.cache(), stored);
-    this.recordsReplaced = store.database().heads() != null;
+    this.changes = new SessionChanges(store.database());
     this.before = before;
     this.pending = new PendingVersions(this.stored);
-    this.deletions =
-        new BulkDeletions(store, before.descriptor().id(), pending, deletionBudget / 4);
-    this.leases = new PendingLeases(
-        new StoredLeases(store.database(), before.descriptor()), deletions::isDetached);
+    this.deletions = new BulkDeletions(store, before.descriptor(), pending);
+    this.leases = new PendingLeases(new StoredLeases(store.database(), before.descriptor()));
     DedupeCache recent = region.dedupeCache();
-    recent.open(before.position().lastRevision(), before.descriptor().epoch().version());
+    recent.open(
+        before.position().lastRevision(),
+        before.descriptor().epoch().version(),
+        () -> DedupeStore.newestRevision(store.database(), before.descriptor().range()));
     this.dedupeEntries = new PendingDedupeEntries(
         store.database(), store.idempotencyKeys(), before.descriptor().range(), recent, pending);
     this.locks = new PendingLocks(before.locks());
-    this.index = before.position().index();
-    this.term = before.position().term();
-    this.lastRevision = before.position().lastRevision();
+    this.position = new SessionPosition(before.descriptor().id(), before.position());
   }
 
-  /** Decodes and applies an entry. */
+  /** Decodes and applies an entry, like {@link #apply(long, long, LogCommands)}. */
   public List<Outcome> applyEntry(LogEntry entry) {
     HintedCommands hinted = LogCodec.decodeHinted(entry.data().unsafeArray());
-    stored.accept(
-        HeadHints.decode(hinted.hints(), hinted.entry().commands()),
-        region.recentWrites(),
-        pending);
+    acceptHints(hinted);
     return apply(entry.index(), entry.term(), hinted.entry());
   }
 
@@ -118,48 +110,88 @@ public final class ApplySession implements RegionView, AutoCloseable {
    * Applies the commands of an entry.
    *
    * @return their outcomes, in order
-   * @throws IllegalStateException if the entry was already applied
+   * @throws IllegalStateException if the entry was already applied, or exceeds the session's budget
    */
   public List<Outcome> apply(long entryIndex, long entryTerm, LogCommands commands) {
+    List<Outcome> outcomes = applySome(entryIndex, entryTerm, commands.commands());
+    if (outcomes.size() < commands.commands().size()) {
+      throw new IllegalStateException("log entry " + entryIndex + " needs several writes");
+    }
+    position.complete(entryIndex, entryTerm);
+    return outcomes;
+  }
+
+  /**
+   * Applies commands of an entry until the session must write, and returns their outcomes. A new session applies at least
+   * one. If some remain, the session must be committed, and a new one continues.
+   *
+   * @param from number of the commands that earlier sessions have applied
+   */
+  List<Outcome> applyFrom(LogEntry entry, HintedCommands hinted, int from) {
+    List<LoggedCommand> commands = hinted.entry().commands();
+    if (from == 0) {
+      acceptHints(hinted);
+    }
+    List<Outcome> outcomes =
+        applySome(entry.index(), entry.term(), commands.subList(from, commands.size()));
+    if (from + outcomes.size() == commands.size()) {
+      position.complete(entry.index(), entry.term());
+    } else if (!outcomes.isEmpty()) {
+      position.pause(entry, from, from + outcomes.size());
+    }
+    return outcomes;
+  }
+
+  private void acceptHints(HintedCommands hinted) {
+    stored.accept(
+        HeadHints.decode(hinted.hints(), hinted.entry().commands()),
+        region.recentWrites(),
+        pending);
+  }
+
+  private List<Outcome> applySome(long entryIndex, long entryTerm, List<LoggedCommand> commands) {
     if (committed) {
       throw new IllegalStateException("the session was already committed");
     }
-    if (entryIndex <= index) {
-      throw new IllegalStateException("region " + before.descriptor().id()
-          + " cannot apply log entry " + entryIndex + " after " + index);
-    }
-    index = entryIndex;
-    term = entryTerm;
+    position.requireNew(entryIndex);
     leases.enter(entryTerm);
-    stored.prefetch(commands.commands());
-    List<Outcome> outcomes = new ArrayList<>(commands.commands().size());
-    for (LoggedCommand loggedCommand : commands.commands()) {
-      ApplyResult applyResult = loggedCommand.apply(this, entryIndex);
-      addVersions(loggedCommand, applyResult);
-      bulkLoad &= !applyResult.writes()
-          || loggedCommand.command() instanceof Import
-          || loggedCommand.command() instanceof Restore;
-      if (loggedCommand.command() instanceof Restore restore
-          && applyResult.outcome() instanceof Outcome.Done) {
-        restores.add(new AppliedRestore(restore, loggedCommand.revision()));
+    stored.prefetch(commands);
+    List<Outcome> outcomes = new ArrayList<>(commands.size());
+    for (LoggedCommand command : commands) {
+      if (!fresh && mustWriteBefore(command)) {
+        break;
       }
-      dedupeEntries.add(loggedCommand, applyResult);
-      applyResult.leases().forEach(leases::add);
-      applyResult.locks().forEach(change -> dedupeEntries.noteCommit(change, locks));
-      applyResult.locks().forEach(locks::add);
-      bytes += 100L * applyResult.leases().size() + 200L * applyResult.locks().size();
-      // A response shows the state at its revision, so no later command may be applied at or below
-      // it. A transaction commits at its own revision, which may be smaller than the last one. If
-      // it is greater, it was still assigned before the revisions of all later commands.
-      if (applyResult.outcome() instanceof Outcome.Done done) {
-        lastRevision = Math.max(lastRevision, Math.max(loggedCommand.revision(), done.revision()));
-      } else if (applyResult.outcome() instanceof Outcome.Forgotten forgotten) {
-        // Replicas of older builds can still repeat the response of a write at the GC safe point.
-        lastRevision = Math.max(lastRevision, forgotten.newest());
+      ApplyResult result = command.apply(this, entryIndex);
+      if (!fresh && !result.deletions().isEmpty() && result.deletions().get(0).isOfLease()) {
+        break;
       }
-      outcomes.add(applyResult.outcome());
+      fresh = false;
+      add(command, result);
+      outcomes.add(result.outcome());
     }
     return outcomes;
+  }
+
+  /** A duplicate is recognized by the stored records alone, so that the borders of batches do not matter. */
+  private boolean mustWriteBefore(LoggedCommand command) {
+    return budget.isSpentInsideEntry()
+        || (budget.isLimited() && dedupeEntries.isPending(command.idempotencyKey()));
+  }
+
+  private void add(LoggedCommand command, ApplyResult result) {
+    addVersions(command, result);
+    bulkLoad &= !result.writes()
+        || command.command() instanceof Import
+        || command.command() instanceof Restore;
+    if (command.command() instanceof Restore restore && result.outcome() instanceof Outcome.Done) {
+      restores.add(new AppliedRestore(restore, command.revision()));
+    }
+    dedupeEntries.add(command, result);
+    result.leases().forEach(leases::add);
+    result.locks().forEach(change -> dedupeEntries.noteCommit(change, locks));
+    result.locks().forEach(locks::add);
+    budget.add(command.command(), result);
+    position.advance(command, result.outcome());
   }
 
   /** Adds the mutations and bulk deletions of a command in the order of their sub-revisions. */
@@ -178,15 +210,8 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   private void add(LoggedCommand command, Mutation mutation) {
-    boolean live = mutation.version().isLive();
-    replaced.add(recordsReplaced && live ? pending.head(mutation.key()) : Version.NONE);
+    changes.add(mutation, pending, /* restored= */ command.command() instanceof Restore);
     pending.add(mutation.key(), mutation.version());
-    mutations.add(mutation);
-    if (!(command.command() instanceof Restore)) {
-      events.add(mutation);
-    }
-    bytes += Mutation.weight(mutation.key()) + mutation.version().value().length();
-    deletionBudget -= live ? 0 : Mutation.weight(mutation.key());
   }
 
   /**
@@ -201,17 +226,39 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** Returns all mutations of the session so far, in order. */
   public List<Mutation> mutations() {
-    return Collections.unmodifiableList(mutations);
+    return changes.mutations();
   }
 
-  /** Returns the deletions whose keys are in no list of this session, see {@link RegionStore#begin(long)}. */
+  /** Returns the deletions whose keys are in no list of this session, see {@link RegionView#writeBudget}. */
   public List<BulkDeletion> bulkDeletions() {
-    return pending.deletions();
+    return deletions.all();
+  }
+
+  /** Returns the ranges with changes that are missing from the {@link #events}. Watchers must read those from disk. */
+  public List<KeyRange> unlistedChanges() {
+    return deletions.isEmpty()
+        ? changes.omitted()
+        : Stream.concat(
+                changes.omitted().stream(), deletions.all().stream().map(BulkDeletion::range))
+            .toList();
   }
 
   /** Returns the mutations that are watch events. */
   public List<Mutation> events() {
-    return Collections.unmodifiableList(events);
+    return changes.events();
+  }
+
+  /** Returns the versions before the {@link #events}. */
+  public PreviousVersions previousVersions() {
+    if (events().size() != mutations().size() || !deletions.isEmpty()) {
+      return PreviousVersions.UNKNOWN;
+    }
+    return mutation -> {
+      long revision = mutation.version().modRevision() - 1;
+      Version added = pending.added(mutation.key(), revision);
+      Version found = added != null ? added : stored.remembered(mutation.key());
+      return found != null && found.modRevision() <= revision ? found : null;
+    };
   }
 
   /** Returns the commands that wrote without events. */
@@ -265,35 +312,44 @@ public final class ApplySession implements RegionView, AutoCloseable {
   }
 
   private void writeAlone() {
-    SessionVersions versions = new SessionVersions(store, region, stored, pending, mutations);
+    SessionVersions versions = new SessionVersions(store, region, stored, pending, mutations());
     Ingestion ingestion = store.ingestion();
     List<Mutation> sorted = ingestion != null && bulkLoad && deletions.isEmpty()
         ? versions.sortedForIngestion()
         : List.of();
-    WriteBatchEncoder batch = records(/* ingested= */ !sorted.isEmpty());
-    new ApplyWrite(region, batch, () -> true, () -> updateMemory(versions)).writeAlone(records -> {
-      if (ingestion == null || sorted.isEmpty()) {
-        versions.addTo(records, /* owned= */ true);
-      } else {
-        versions.ingest(ingestion, sorted, records);
-      }
-      deletions.write(records, position());
-    });
+    WriteBatchEncoder first = newBatch(/* ingested= */ !sorted.isEmpty());
+    new ApplyWrite(region, first, () -> true, () -> updateMemory(versions), 0)
+        .writeAlone(records -> {
+          StagedWrite write =
+              new StagedWrite(store.database(), descriptor().id(), budget.partBytes(), records);
+          addRecords(write::next);
+          if (ingestion == null || sorted.isEmpty()) {
+            versions.addTo(write);
+          } else {
+            versions.ingest(ingestion, sorted, write.current());
+          }
+          deletions.addTo(write, budget.partBytes());
+          position.write(store.database(), write.current());
+          write.commit(position.get());
+        });
   }
 
   /**
    * Returns the write that {@link #commit()} would make. If the caller makes it, it must call {@link #finishCommit}. The
-   * session may be closed before both. It must have no {@link #bulkDeletions}.
+   * session may be closed before both. It must have no {@link #unlistedChanges}.
    */
   public SharedWrite prepareCommit() {
-    if (!deletions.isEmpty()) {
-      throw new IllegalStateException("a bulk deletion cannot share a write");
+    if (!unlistedChanges().isEmpty()) {
+      throw new IllegalStateException("a command beyond the budget cannot share a write");
     }
     committed = true;
-    SessionVersions versions = new SessionVersions(store, region, stored, pending, mutations);
-    WriteBatchEncoder batch = records(/* ingested= */ false);
-    versions.addTo(batch, /* owned= */ false);
-    return new ApplyWrite(region, batch, versions::isValid, () -> updateMemory(versions));
+    SessionVersions versions = new SessionVersions(store, region, stored, pending, mutations());
+    WriteBatchEncoder batch = newBatch(/* ingested= */ false);
+    addRecords(() -> batch);
+    versions.addTo(batch);
+    position.write(store.database(), batch);
+    return new ApplyWrite(
+        region, batch, versions::isValid, () -> updateMemory(versions), budget.retainedBytes());
   }
 
   /** Completes a commit after its write, see {@link #commit(Runnable)}. */
@@ -315,64 +371,57 @@ public final class ApplySession implements RegionView, AutoCloseable {
     return locks.changes();
   }
 
-  private RegionMeta.Position position() {
-    return new RegionMeta.Position(index, term, lastRevision);
-  }
-
   private void updateMemory(SessionVersions versions) {
-    if (events.size() == mutations.size() && deletions.isEmpty()) {
-      region.counts().applied(mutations, lastRevision);
+    RegionMeta.Position after = position.get();
+    if (events().size() == mutations().size() && deletions.isEmpty()) {
+      region.counts().applied(mutations(), after.lastRevision());
     } else {
       // Restored keys appear in the past, and the keys of a bulk deletion are not listed.
-      region.counts().reset(lastRevision);
+      region.counts().reset(after.lastRevision());
     }
-    versions.written(/* evict= */ bulkLoad || !deletions.isEmpty());
+    versions.written(/* evict= */ bulkLoad || !unlistedChanges().isEmpty());
     if (deletions.isEmpty()) {
-      region.recentWrites().add(index, pending.keys());
+      region.recentWrites().add(after.startedIndex(), pending.keys());
     } else {
-      region.recentWrites().reset(index);
+      region.recentWrites().reset(after.startedIndex());
     }
-    dedupeEntries.written(lastRevision);
+    dedupeEntries.written(after.lastRevision());
     if (changesLocks()) {
       region.limitSettledRevision(before.position().lastRevision());
     }
-    region.moveTo(before.at(position()));
+    region.leaseCount().add(leases.ownedGrowth());
+    region.moveTo(before.at(after));
   }
 
-  /** Encodes everything except the versions as bytes, so that one native call is enough. */
-  private WriteBatchEncoder records(boolean ingested) {
+  /** Records are encoded as bytes, so that one native call is enough. */
+  private WriteBatchEncoder newBatch(boolean ingested) {
+    long expected =
+        ingested ? budget.listedBytes() / 4 : budget.listedBytes() + stored.valueBytes();
+    return new WriteBatchEncoder(
+        (int) (256 + Math.min(Math.min(expected, budget.partBytes()), MAX_GUESS)));
+  }
+
+  /** Adds the records of changes, leases, retries and locks. */
+  private void addRecords(Supplier<WriteBatchEncoder> batch) {
     RegionId id = before.descriptor().id();
-    WriteBatchEncoder batch = new WriteBatchEncoder(
-        (int) Math.min(256 + (ingested ? bytes / 4 : bytes + stored.valueBytes()), MAX_GUESS));
-    for (int i = 0; i < mutations.size(); i++) {
-      Mutation mutation = mutations.get(i);
-      Version version = mutation.version();
-
-      batch.put(
-          store.database().changesId(),
-          ChangeRecord.key(id, version.modRevision(), version.sub()),
-          recordsReplaced && version.isLive()
-              ? ChangeRecord.encode(mutation, replaced.get(i))
-              : ChangeRecord.encode(mutation));
-    }
+    changes.write(id, batch);
     for (LeaseChange change : leases.changes()) {
-      LeaseColumnFamily.write(store.database(), batch, before.descriptor(), change);
+      LeaseColumnFamily.write(store.database(), batch.get(), before.descriptor(), change);
     }
-
-    dedupeEntries.write(batch);
+    dedupeEntries.write(batch.get());
     for (LockChange change : locks.changes()) {
-      LockColumnFamilies.write(store.database(), batch, id, change);
+      LockColumnFamilies.write(store.database(), batch.get(), id, change);
     }
-    batch.put(
-        store.database().metaId(),
-        RegionMeta.key(RegionMeta.APPLIED, id),
-        RegionMeta.position(position()));
-    return batch;
   }
 
   @Override
-  public long deletionBudget() {
-    return deletionBudget;
+  public long writeBudget() {
+    return budget.writeBytes();
+  }
+
+  @Override
+  public long resultBudget() {
+    return budget.resultBytes();
   }
 
   @Override
@@ -414,7 +463,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   @Override
   public long lastRevision() {
-    return lastRevision;
+    return position.lastRevision();
   }
 
   /** @deprecated use {@link #lastRevision} */

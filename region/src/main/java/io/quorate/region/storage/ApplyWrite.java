@@ -14,10 +14,19 @@ final class ApplyWrite implements SharedWrite {
   private final WriteBatchEncoder records;
   private final BooleanSupplier valid;
   private final Runnable updateMemory;
+  private final long resultBytes;
 
-  /** @param valid returns whether the records may still be written; called under the lock of the ownership */
+  /**
+   * @param valid returns whether the records may still be written; called under the lock of the ownership
+   * @param resultBytes size of the results that wait for the write
+   */
   ApplyWrite(
-      RegionStore region, WriteBatchEncoder records, BooleanSupplier valid, Runnable updateMemory) {
+      RegionStore region,
+      WriteBatchEncoder records,
+      BooleanSupplier valid,
+      Runnable updateMemory,
+      long resultBytes) {
+    this.resultBytes = resultBytes;
     this.valid = valid;
     this.region = region;
     this.records = records;
@@ -48,15 +57,20 @@ final class ApplyWrite implements SharedWrite {
   }
 
   @Override
+  public int bytes() {
+    return (int) Math.min(Integer.MAX_VALUE, records.length() + resultBytes);
+  }
+
+  @Override
   public boolean tryBegin() {
-    if (!region.ownership().tryAcquire()) {
+    if (!region.guard().ownership().tryAcquire()) {
       return false;
     }
     if (!valid.getAsBoolean()) {
-      region.ownership().release();
+      region.guard().ownership().release();
       return false;
     }
-    region.sequence().begin();
+    region.guard().sequence().begin();
     return true;
   }
 
@@ -66,9 +80,9 @@ final class ApplyWrite implements SharedWrite {
       if (written) {
         updateMemory.run();
       }
-      region.sequence().end();
+      region.guard().sequence().end();
     } finally {
-      region.ownership().release();
+      region.guard().ownership().release();
     }
   }
 }

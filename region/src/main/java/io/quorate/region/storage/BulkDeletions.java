@@ -1,7 +1,7 @@
 package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
-import io.quorate.model.RegionId;
+import io.quorate.model.RegionDescriptor;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.Mutation;
@@ -9,94 +9,118 @@ import io.quorate.region.mvcc.BulkDeletion;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.PendingVersions;
 import io.quorate.region.mvcc.Version;
-import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.LeaseColumnFamily;
-import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.storage.column.StoredLeases;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The bulk deletions of one {@link ApplySession}. Reads their keys again for the write, and writes their records in
- * parts. So the memory does not grow with the number of keys. Not thread-safe.
+ * The bulk deletions of the last command of an {@link ApplySession}. Reads their keys again for the write, and writes their
+ * records in parts. So the memory does not grow with the number of keys. Not thread-safe.
  */
 final class BulkDeletions {
   private final SharedStore store;
-  private final RegionId region;
+  private final RegionDescriptor region;
   private final PendingVersions pending;
-  private final long partBytes;
 
-  /** For each deletion, the idempotency key that its tombstones carry. */
-  private final List<IdempotencyKey> idempotencyKeys = new ArrayList<>(0);
+  private final List<BulkDeletion> all = new ArrayList<>(0);
 
-  /** @param partBytes size of the records that are kept in memory */
-  BulkDeletions(SharedStore store, RegionId region, PendingVersions pending, long partBytes) {
-    this.partBytes = partBytes;
+  /** The idempotency key that the tombstones carry. */
+  private IdempotencyKey name = IdempotencyKey.NONE;
+
+  /** Number of tombstones that the current deletion has written. */
+  private int written;
+
+  BulkDeletions(SharedStore store, RegionDescriptor region, PendingVersions pending) {
     this.store = store;
     this.region = region;
     this.pending = pending;
   }
 
+  /** Adds a deletion. That of a lease must be the only write of the session, since no read sees it before the commit. */
   void add(BulkDeletion deletion, IdempotencyKey idempotencyKey) {
-    pending.add(deletion);
-    idempotencyKeys.add(idempotencyKey.isPresent() ? idempotencyKey : IdempotencyKey.NONE);
+    if (!deletion.isOfLease()) {
+      pending.add(deletion);
+    }
+    all.add(deletion);
+    name = idempotencyKey.isPresent() ? idempotencyKey : IdempotencyKey.NONE;
+  }
+
+  List<BulkDeletion> all() {
+    return Collections.unmodifiableList(all);
   }
 
   boolean isEmpty() {
-    return idempotencyKeys.isEmpty();
-  }
-
-  /** Returns whether a deletion has detached the key from the lease, and no later put has attached it again. */
-  boolean isDetached(long lease, Bytes key) {
-    return !isEmpty()
-        && pending.deletedInBulk(key).stream().anyMatch(version -> version.lease() == lease)
-        && pending.at(key, VersionSource.NEWEST).lease() != lease;
+    return all.isEmpty();
   }
 
   /**
-   * Writes the other records of the session and then those of all deletions, and removes their keys from the cache. The
-   * region's write must have begun, so that no reader caches the keys again.
+   * Adds the records of all deletions, and removes their keys from the cache. The region's write must have begun, so that
+   * no reader caches the keys again.
+   *
+   * @param copyBytes size of the replaced versions that are kept in memory
    */
-  void write(WriteBatchEncoder others, RegionMeta.Position position) {
-    StagedWrite write = new StagedWrite(store.database(), region, partBytes, others);
+  void addTo(StagedWrite write, long copyBytes) {
     ReplacedHeads replaced =
-        new ReplacedHeads(store.database(), partBytes, store.database()::writeReplayable);
-    for (int number = 0; number < idempotencyKeys.size(); number++) {
-      add(write, replaced, number);
+        new ReplacedHeads(store.database(), copyBytes, store.database()::writeReplayable);
+    for (int number = 0; number < all.size(); number++) {
+      BulkDeletion deletion = all.get(number);
+      written = 0;
+      if (deletion.isOfLease()) {
+        addLease(write, replaced, deletion);
+      } else {
+        addRange(write, replaced, number);
+      }
+      if (written != deletion.keys()) {
+        throw new IllegalStateException("region " + region.id() + " counted " + deletion.keys()
+            + " keys for the deletion at revision " + deletion.revision() + ", but found "
+            + written);
+      }
     }
     replaced.finish();
-    write.commit(position);
   }
 
-  private void add(StagedWrite write, ReplacedHeads replaced, int number) {
-    VersionWrite versions = new VersionWrite(store);
-    BulkDeletion deletion = pending.deletions().get(number);
-
-    IdempotencyKey name = idempotencyKeys.get(number);
-    int keys = 0;
+  private void addRange(StagedWrite write, ReplacedHeads replaced, int number) {
     try (KeyWalk walk = pending.walkBefore(number)) {
       while (walk.next()) {
         if (walk.isLive()) {
           WriteBatchEncoder batch = write.next();
           Bytes key = walk.key();
-          Version tombstone = Version.tombstone(deletion.revision(), deletion.firstSub() + keys++);
-          Mutation mutation = new Mutation(key, tombstone, name);
-          batch.put(
-              store.database().changesId(),
-              ChangeRecord.key(region, tombstone.modRevision(), tombstone.sub()),
-              ChangeRecord.encode(mutation));
           Optional<Version> later = pending.writtenAfter(number, key);
           replaced.add(key, null);
-          versions.add(batch, mutation, /* newest= */ later.isEmpty());
-          detach(batch, key, walk.version(), later.orElse(tombstone));
-          store.cache().remove(key);
+          addTombstone(batch, all.get(number), key, /* newest= */ later.isEmpty());
+          detach(batch, key, walk.version(), later.orElse(Version.NONE));
         }
       }
     }
-    if (keys != deletion.keys()) {
-      throw new IllegalStateException("region " + region + " counted " + deletion.keys()
-          + " keys for the deletion at revision " + deletion.revision() + ", but found " + keys);
-    }
+  }
+
+  private void addLease(StagedWrite write, ReplacedHeads replaced, BulkDeletion deletion) {
+    new StoredLeases(store.database(), region)
+        .visitKeys(deletion.lease(), deletion.range(), key -> {
+          WriteBatchEncoder batch = write.next();
+          Version newest = pending.head(key);
+          if (newest.isLive() && newest.lease() == deletion.lease()) {
+            replaced.add(key, null);
+            addTombstone(batch, deletion, key, /* newest= */ true);
+          }
+          batch.delete(store.database().leaseId(), LeaseColumnFamily.key(deletion.lease(), key));
+          return true;
+        });
+  }
+
+  private void addTombstone(
+      WriteBatchEncoder batch, BulkDeletion deletion, Bytes key, boolean newest) {
+    Version tombstone = Version.tombstone(deletion.revision(), deletion.firstSub() + written++);
+    Mutation mutation = new Mutation(key, tombstone, name);
+    batch.put(
+        store.database().changesId(),
+        ChangeRecord.key(region.id(), tombstone.modRevision(), tombstone.sub()),
+        ChangeRecord.encode(mutation));
+    new VersionWrite(store).add(batch, mutation, newest);
+    store.cache().remove(key);
   }
 
   /** Removes the index entries of a deleted version, except those that the key's last version has written again. */

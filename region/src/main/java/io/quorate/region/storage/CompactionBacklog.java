@@ -20,7 +20,7 @@ public final class CompactionBacklog {
   /** Returns 0 if compactions keep up, and 1 at RocksDB's own limit. Reads only memory. */
   public static double of(SharedStore store) {
     List<String> families = new ArrayList<>(List.of(StoreDatabase.DATA, StoreDatabase.CHANGES));
-    if (store.database().heads() != null) {
+    if (store.database().layout().hasHeads()) {
       families.add(StoreDatabase.HEADS);
     }
     double backlog = 0;

@@ -168,7 +168,7 @@ public final class GcPass {
       GcCheckpoint to,
       Consumer<WriteBatch> more) {
     RegionId id = mark.region().id();
-    synchronized (region.gcLock()) {
+    synchronized (region.guard().gcLock()) {
       if (!region.isUnchanged(mark) || !Objects.equals(store.gcCheckpoint(id).orElse(null), from)) {
         return false;
       }

@@ -7,7 +7,6 @@ import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
-import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.VersionCursor;
 import io.quorate.region.storage.format.Head;
@@ -143,13 +142,13 @@ public final class HeadIndexer {
     if (!found.head().equals(stored)) {
       index.put(batch, found.key(), found.head());
     }
-    BlobFiles blobs = store.database().blobs();
+
     if (found.head().inPlace()) {
       byte[] place = VersionKey.encode(Keyspace.USER, found.key(), found.version());
       batch.delete(store.database().dataId(), place);
       movedBytes += place.length + found.head().valueBytes();
-    } else if (blobs != null) {
-      blobs.add(batch, found.key(), found.version());
+    } else if (store.database().hasVersionsInPlace()) {
+      store.database().blobs().add(batch, found.key(), found.version());
     }
   }
 

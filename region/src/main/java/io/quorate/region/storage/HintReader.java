@@ -28,9 +28,9 @@ public final class HintReader {
     this.versions = versions;
   }
 
-  /** Returns whether an entry with this many puts should have hints. */
-  public boolean isWorthReading(int puts) {
-    return puts >= store.layout().hintedPuts()
+  /** Returns whether an entry with this many keys to look up should have hints. */
+  public boolean isWorthReading(int keys) {
+    return keys >= store.layout().hintedPuts()
         && store.database().hasVersionsInPlace()
         && region.descriptor().peers().size() > 1;
   }

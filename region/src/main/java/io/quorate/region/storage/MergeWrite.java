@@ -2,9 +2,12 @@ package io.quorate.region.storage;
 
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.command.MergeState;
+import io.quorate.region.storage.column.RegionColumnRanges;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.transaction.LockChange;
 import io.quorate.region.transaction.LockTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,8 +79,17 @@ final class MergeWrite {
     MergeState after = before.merge().committed(merge.generation(), merge.right(), rights);
     RegionMeta.Position position = new RegionMeta.Position(
         index, term, Math.max(before.position().lastRevision(), right.lastRevision()));
+    // The empty region of a dropped namespace must not end the history of the neighbour that takes
+    // it.
+    boolean dropped = !NamespaceKeys.mayMerge(whole.range(), here.range());
+    long gcSafePoint = Math.max(before.gcSafePoint(), dropped ? 0 : right.gcSafePoint());
     MergedRegionRecords.Sides sides = new MergedRegionRecords.Sides(
-        store, left, merge.right().id(), before.position().lastRevision(), right.lastRevision());
+        store,
+        left,
+        merge.right().id(),
+        before.position().lastRevision(),
+        right.lastRevision(),
+        gcSafePoint);
     try (WriteBatch batch = new WriteBatch()) {
       store.database().putMeta(batch, RegionMeta.DESCRIPTOR, left, RegionMeta.descriptor(whole));
       store.database().putMeta(batch, RegionMeta.APPLIED, left, RegionMeta.position(position));
@@ -87,18 +99,24 @@ final class MergeWrite {
         heads.setStage(right.index().stage());
         ReplicaIndex.record(store, batch, left, heads.stage());
       }
+      if (dropped) {
+        // Only its leader is known to have collected all garbage, and replicas must be equal above
+        // the safe point.
+        RegionColumnRanges.delete(store.database(), batch, here.id(), here.range());
+      }
       store.end(batch, right.descriptor());
       store.database().write(batch);
     }
     return new RegionStore.State(
         whole,
         position,
-        Math.max(before.gcSafePoint(), right.gcSafePoint()),
+        gcSafePoint,
         after,
         whole.epoch().version(),
         LockTable.of(Stream.concat(
                 before.locks().part(before.descriptor().range()).stream(),
-                right.state().locks().part(here.range()).stream())
+                right.state().locks().part(here.range()).stream()
+                    .filter(change -> !dropped || change instanceof LockChange.MinStart))
             .toList()));
   }
 

@@ -25,9 +25,15 @@ final class MergedRegionRecords {
    *
    * @param leftRevision last revision of the left region
    * @param rightRevision last revision of the right region
+   * @param gcSafePoint of the merged region
    */
   record Sides(
-      SharedStore store, RegionId left, RegionId right, long leftRevision, long rightRevision) {}
+      SharedStore store,
+      RegionId left,
+      RegionId right,
+      long leftRevision,
+      long rightRevision,
+      long gcSafePoint) {}
 
   /** Adds the combined record of one kind to the batch, under the left region's id. */
   private interface Union {
@@ -47,19 +53,12 @@ final class MergedRegionRecords {
     ALL.forEach(union -> union.add(batch, sides));
   }
 
-  /** The GC safe point is the greater one of the two. */
   private static void gcSafePoint(WriteBatch batch, Sides sides) {
-    long gcSafePoint =
-        Math.max(readGcSafePoint(sides, sides.left()), readGcSafePoint(sides, sides.right()));
     sides
         .store()
         .database()
-        .putMeta(batch, RegionMeta.GC_SAFE_POINT, sides.left(), RegionMeta.number(gcSafePoint));
-  }
-
-  static long readGcSafePoint(Sides sides, RegionId region) {
-    byte[] record = sides.store().database().readMeta(RegionMeta.GC_SAFE_POINT, region);
-    return record == null ? 0 : RegionMeta.number(record, "GC safe point");
+        .putMeta(
+            batch, RegionMeta.GC_SAFE_POINT, sides.left(), RegionMeta.number(sides.gcSafePoint()));
   }
 
   /**

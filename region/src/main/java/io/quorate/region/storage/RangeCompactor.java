@@ -1,17 +1,21 @@
 package io.quorate.region.storage;
 
+import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.DataRange;
+import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.RegionColumnRanges;
 import io.quorate.region.storage.column.RegionColumnRanges.FamilySlice;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
@@ -29,7 +33,11 @@ public final class RangeCompactor {
   /** With more removed versions than this for each removed head, the garbage is that of overwrites. */
   private static final int VERSIONS_PER_DELETED_KEY = 32;
 
+  /** Size of the memtables from which a full store flushes them. */
+  private static final long UNFLUSHED_BYTES = 4 << 20;
+
   private final SharedStore store;
+  private final Supplier<OptionalLong> shortage;
   private final Set<CompactRangeOptions> running = ConcurrentHashMap.newKeySet();
   private volatile boolean stopped;
 
@@ -42,7 +50,34 @@ public final class RangeCompactor {
   private int deferrals;
 
   public RangeCompactor(SharedStore store) {
+    this(store, OptionalLong::empty);
+  }
+
+  /** @param shortage returns the free bytes of the disk while it is below its reserve */
+  public RangeCompactor(SharedStore store, Supplier<OptionalLong> shortage) {
     this.store = store;
+    this.shortage = shortage;
+  }
+
+  /** Returns whether a full disk lacks much of what deletions have written, so that its free space appears too large. */
+  public boolean needsFlush() {
+    return shortage.get().isPresent()
+        && store.database().property(StoreDatabase.DATA, "rocksdb.cur-size-active-mem-table")
+            >= UNFLUSHED_BYTES;
+  }
+
+  /**
+   * On a full disk, rewrites the heads of regions in which a range is being deleted. Their files still have the values that
+   * it has copied, and it waits for that space.
+   */
+  public void compactDeletedHeads() {
+    for (RegionStore region : store.allOpened()) {
+      if (shortage.get().isPresent()
+          && store.database().hasVersionsInPlace()
+          && region.locks().hasRangeLocks()) {
+        compact(HeadIndex.slice(region.descriptor().range()));
+      }
+    }
   }
 
   /**
@@ -97,9 +132,8 @@ public final class RangeCompactor {
 
   /** Starts or stops the rewriting of blob files, see {@link BlobFiles#limitGarbage}. */
   public void limitBlobGarbage() {
-    BlobFiles blobs = store.database().blobs();
-    if (blobs != null) {
-      blobs.limitGarbage();
+    if (store.database().hasVersionsInPlace()) {
+      store.database().blobs().limitGarbage(shortage.get());
     }
   }
 
@@ -134,10 +168,16 @@ public final class RangeCompactor {
   private void compact(FamilySlice slice) {
     // A compaction flushes all families if its range overlaps a memtable.
     if (bytes(slice) > 0 || slice.family().equals(StoreDatabase.DATA)) {
-      compact(
-          store.database().family(slice.family()),
-          slice.lower().unsafeArray(),
-          slice.upper().unsafeArray());
+      ColumnFamilyHandle family = store.database().family(slice.family());
+      byte[] from = slice.lower().unsafeArray();
+      // A compaction deletes its input only at its end. So a full disk takes one file at a time.
+      for (Bytes last : shortage.get().isPresent()
+          ? DataRange.fileEnds(store.database(), slice)
+          : List.<Bytes>of()) {
+        compact(family, from, last.unsafeArray());
+        from = last.next().unsafeArray();
+      }
+      compact(family, from, slice.upper().unsafeArray());
     }
   }
 

@@ -38,6 +38,14 @@ public final class RangeEvaluation implements AutoCloseable {
     return outcome;
   }
 
+  /** Returns the size of the keys and values that the read holds. */
+  public long heldBytes() {
+    if (reading != null) {
+      return reading.weight();
+    }
+    return outcome instanceof Outcome.Done done ? done.result().heapBytes() : 0;
+  }
+
   /** Reads to the end and closes the read. */
   Outcome finish() {
     try (this) {

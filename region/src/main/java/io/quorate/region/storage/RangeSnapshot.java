@@ -101,9 +101,11 @@ public final class RangeSnapshot implements RangeSnapshots.Pinned {
       }
     }
     Bytes applied = records.get(RegionMeta.APPLIED);
-    if (applied != null && RegionMeta.isUnfinished(applied.unsafeArray())) {
+    if (applied != null
+        && (RegionMeta.isUnfinished(applied.unsafeArray())
+            || RegionMeta.position(applied.unsafeArray()).isInsideEntry())) {
       throw new IllegalStateException(
-          "region " + region + " is writing a large deletion; the snapshot is requested again");
+          "region " + region + " is applying a large entry; the snapshot is requested again");
     }
     return new SnapshotDescription(records, withHeads);
   }

@@ -144,10 +144,10 @@ public final class RegionChanges {
       MergeWrite write = new MergeWrite(store, region.index(), before, done.region(), pending);
       // Exclude garbage collection, whose checkpoint must describe either the old region or the
       // merged one.
-      synchronized (region.gcLock()) {
-        region.sequence().begin();
+      synchronized (region.guard().gcLock()) {
+        region.guard().sequence().begin();
         region.moveTo(write.write(index, term));
-        region.sequence().end();
+        region.guard().sequence().end();
       }
       return new Outcome.Merge(done.region(), region.state().merge());
     }
@@ -185,13 +185,13 @@ public final class RegionChanges {
     SplitWrite write = new SplitWrite(store, seeds, before, done, region.index().stage());
     // End cache fills by readers that started before the split. Those for keys that leave this
     // store end permanently.
-    region.sequence().begin();
-    synchronized (region.gcLock()) {
-      region.moveTo(write.write(index, term, region.removalSequence()::begin));
+    region.guard().sequence().begin();
+    synchronized (region.guard().gcLock()) {
+      region.moveTo(write.write(index, term, region.guard().removalSequence()::begin));
     }
-    region.sequence().end();
+    region.guard().sequence().end();
     if (write.takesAway()) {
-      region.removalSequence().end();
+      region.guard().removalSequence().end();
     }
     return new SplitResult(outcome, write.children());
   }

@@ -2,14 +2,21 @@ package io.quorate.region.storage;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RegionId;
+import io.quorate.region.command.ComputeChecksum;
+import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.column.DataRange;
 import io.quorate.region.storage.column.HeadCheck;
+import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.dedupe.DedupeStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -19,18 +26,21 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
- * Computes the checksum of a region's versions at the moment of its creation, which must be on the apply thread. {@link
+ * Computes the checksum of a region's replicated records at the moment of its creation, which must be on the apply thread. {@link
  * #run} may be called later, on any thread. Must be closed, since it keeps RocksDB from dropping old data.
  */
 /*
  * The checksum includes the versions above the revision, and for each key the version visible at the revision, unless
  * it is a tombstone. Garbage collection never removes any of these, since the revision is not below the GC safe point.
+ * Other records are left out from the moment at which any release may remove them.
  */
 public final class RegionChecksum implements AutoCloseable {
   private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
   private final SharedStore store;
+  private final RegionStore.State state;
   private final KeyRange range;
+  private final boolean full;
   private final long index;
   private final long revision;
   private final boolean indexed;
@@ -49,12 +59,19 @@ public final class RegionChecksum implements AutoCloseable {
   public record Sum(long index, long revision, long sum, long count) {}
 
   /** @param indexed whether every key has its head */
-  RegionChecksum(SharedStore store, KeyRange range, long index, long revision, boolean indexed) {
+  RegionChecksum(
+      SharedStore store,
+      RegionStore.State state,
+      long index,
+      ComputeChecksum request,
+      boolean indexed) {
     this.indexed = indexed;
     this.store = store;
-    this.range = range;
+    this.state = state;
+    this.range = state.descriptor().range();
+    this.full = request.full();
     this.index = index;
-    this.revision = revision;
+    this.revision = Math.max(request.revision(), state.gcSafePoint());
     this.snapshot = store.database().db().getSnapshot();
   }
 
@@ -87,8 +104,13 @@ public final class RegionChecksum implements AutoCloseable {
             .setIterateLowerBound(lower)
             .setIterateUpperBound(upper)) {
       sumVersions();
-      sumAll(StoreDatabase.LOCK, options);
-      sumAll(StoreDatabase.TXN, options);
+      sumAll(StoreDatabase.LOCK, options, record -> true);
+      sumAll(StoreDatabase.TXN, options, record -> true);
+      if (full) {
+        sumAll(
+            StoreDatabase.DEDUPE, options, record -> DedupeStore.revision(record) > retryHorizon());
+        sumLeasesAndChanges();
+      }
 
     } catch (RocksDBException e) {
       throw store.database().readFailed("computing the region checksum", e);
@@ -111,22 +133,70 @@ public final class RegionChecksum implements AutoCloseable {
         }
         add(hash(place, versions.version(true)));
         count++;
+        if (full && VersionKey.revision(place) > retryHorizon()) {
+          add(VersionRecord.idempotencyHash(versions.recordStart()));
+        }
       }
     }
   }
 
-  /** Adds the locks and transaction records, which are identical on all replicas. They do not count as versions. */
-  private void sumAll(String family, ReadOptions options) throws RocksDBException {
+  /** Returns the revision above which all replicas recognize retries. */
+  private long retryHorizon() {
+    return IdempotencyKey.horizon(state.gcSafePoint(), state.position().lastRevision());
+  }
+
+  private void sumLeasesAndChanges() throws RocksDBException {
+    RegionId region = state.descriptor().id();
+    try (ReadOptions options =
+        new ReadOptions().setSnapshot(snapshot).setTotalOrderSeek(true).setFillCache(false)) {
+      LeaseColumnFamily.copy(
+          store.database(),
+          options,
+          region,
+          range,
+          one -> one.isLive() || one.isMark(state.gcSafePoint()),
+          this::add);
+      try (Slice end = new Slice(ChangeRecord.key(region, Long.MAX_VALUE, 0));
+          RocksIterator entry = store
+              .database()
+              .db()
+              .newIterator(
+                  store.database().family(StoreDatabase.CHANGES),
+                  options.setIterateUpperBound(end))) {
+        // Only those under the region's own id: a replica from a snapshot has none of former
+        // regions.
+        for (entry.seek(ChangeRecord.key(region, revision + 1, 0));
+            StoreDatabase.isValid(entry);
+            entry.next()) {
+          ChangeRecord.Change change = ChangeRecord.decode(entry.value());
+          if (range.contains(change.key())) {
+            add(entry.key(), change.key().unsafeArray());
+            add(change.delete() ? 1 : 0);
+          }
+        }
+      }
+    }
+  }
+
+  /** Adds records that are stored by key. They do not count as versions. */
+  private void sumAll(String family, ReadOptions options, Predicate<byte[]> included)
+      throws RocksDBException {
     try (RocksIterator entry =
         store.database().db().newIterator(store.database().family(family), options)) {
-      for (entry.seekToFirst(); entry.isValid(); entry.next()) {
-        CRC32C crc = new CRC32C();
-        crc.update(entry.key(), 0, entry.key().length);
-        crc.update(entry.value(), 0, entry.value().length);
-        add(crc.getValue());
+      for (entry.seekToFirst(); StoreDatabase.isValid(entry); entry.next()) {
+        byte[] record = entry.value();
+        if (included.test(record)) {
+          add(entry.key(), record);
+        }
       }
-      entry.status();
     }
+  }
+
+  private void add(byte[] key, byte[] record) {
+    CRC32C crc = new CRC32C();
+    crc.update(key, 0, key.length);
+    crc.update(record, 0, record.length);
+    add(crc.getValue());
   }
 
   private void add(long hash) {

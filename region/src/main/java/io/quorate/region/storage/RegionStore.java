@@ -4,6 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.region.command.Command;
+import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
@@ -19,6 +20,7 @@ import io.quorate.region.storage.column.NewestReader;
 import io.quorate.region.storage.column.StoredLeases;
 import io.quorate.region.storage.dedupe.DedupeCache;
 import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.transaction.LockMemory;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
 import java.io.IOException;
@@ -29,15 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** State of one region in the shared store. Reads are thread-safe; only the apply thread may use {@link #begin()}. */
 public final class RegionStore {
   private final SharedStore store;
-  private final ApplySequence sequence = new ApplySequence();
-  /** Changes when data is removed: odd during the removal, different after it. */
-  private final ApplySequence removalSequence = new ApplySequence();
-
+  private final DataGuard guard = new DataGuard();
   private final DedupeCache dedupeCache = new DedupeCache();
-
-  private volatile boolean retired;
-  /** Held while the GC checkpoint, or the data that it describes, is changed. */
-  private final Object gcLock = new Object();
 
   private final KeyCounts counts;
   private final RocksView versions;
@@ -45,11 +40,9 @@ public final class RegionStore {
   private final ReplicaIndex index;
   private final ReplicaSize size;
   private final RecentWrites recentWrites;
+  private final LeaseCount leaseCount;
   private volatile State state;
   private volatile long settledLimit = Long.MAX_VALUE;
-
-  /** Held while the region is written, also by its left neighbour during a merge. */
-  private final ReplicaOwnership replicaOwnership = new ReplicaOwnership();
 
   /**
    * State that apply changes. Readers always see it as a whole.
@@ -90,12 +83,13 @@ public final class RegionStore {
     this.size = new ReplicaSize(store.database());
     this.store = store;
     this.state = state;
+    this.leaseCount = new LeaseCount(store.database(), state.descriptor().range());
     this.recentWrites = new RecentWrites(state.position().index());
     this.counts = new KeyCounts(
         store.countedBlockKeys(), state.position().lastRevision(), store::hasCapacityForCounts);
     this.versions = new RocksView(
         store,
-        sequence,
+        guard.sequence(),
         key -> descriptor().range().contains(key),
         counts,
         this::gcSafePoint,
@@ -126,6 +120,11 @@ public final class RegionStore {
   /** Returns the index of the last entry whose effects are stored. */
   public long appliedIndex() {
     return state.position().index();
+  }
+
+  /** Returns the index of the last entry that may have visible effects. It may not be applied completely. */
+  public long startedIndex() {
+    return state.position().startedIndex();
   }
 
   /** Returns the size from which the versions of a bulk load are ingested as a file. */
@@ -185,9 +184,18 @@ public final class RegionStore {
     return begin(Long.MAX_VALUE);
   }
 
-  /** Like {@link #begin()}. Ranges beyond the {@link ApplySession#deletionBudget} become bulk deletions. */
-  public ApplySession begin(long deletionBudget) {
-    return new ApplySession(store, this, versions, state, deletionBudget);
+  /** Like {@link #begin()}, with a {@link ApplySession#writeBudget}. {@link EntryApplier} keeps to it for any entries. */
+  public ApplySession begin(long writeBytes) {
+    return begin(new SessionBudget(writeBytes, Long.MAX_VALUE));
+  }
+
+  ApplySession begin(SessionBudget budget) {
+    return new ApplySession(store, this, versions, state, budget);
+  }
+
+  /** Returns the heap at which apply writes what it has evaluated. */
+  public long applyBytes() {
+    return store.applyBytes();
   }
 
   /** Returns the newest applied version of the key. A cache hit needs no native call. */
@@ -240,9 +248,11 @@ public final class RegionStore {
 
   /** Evaluates a command as a read on the current state, see {@link ReadEvaluator#tryReadOnly}. */
   public Optional<Outcome> tryReadOnly(Command command, long current, long compacted) {
-    State now = state;
-    return ReadEvaluator.tryReadOnly(
-        new RevisionView(now, versions, current, compacted, leases()), command);
+    return commands().tryReadOnly(command, current, compacted, Long.MAX_VALUE);
+  }
+
+  public CommandReader commands() {
+    return new CommandReader(this, versions, store.database());
   }
 
   /**
@@ -250,53 +260,35 @@ public final class RegionStore {
    * mixture of old and new data, which {@link #isWholeSince} detects.
    */
   public void replace(Install install) throws IOException {
-    if (!replicaOwnership.acquire()) {
-      throw new IOException(descriptor() + " was merged into its left neighbour");
-    }
-    try {
-      replaceAlone(install);
-    } finally {
-      replicaOwnership.release();
-    }
-  }
-
-  private void replaceAlone(Install install) throws IOException {
-    removalSequence.begin();
-    sequence.begin();
-    KeyRange old = descriptor().range();
-    index.setStage(ReplicaIndex.Stage.PARTIAL);
-    synchronized (gcLock) {
+    boolean replaced = guard.replace(() -> {
+      KeyRange old = descriptor().range();
+      index.setStage(ReplicaIndex.Stage.PARTIAL);
       install.run();
       store.forget(old);
       State installed = store.load(descriptor().id());
       counts.reset(installed.position().lastRevision());
       recentWrites.reset(installed.position().index());
+      leaseCount.recount(installed.descriptor().range());
+      dedupeCache.invalidate();
       state = installed;
       index.setStage(ReplicaIndex.recorded(store, descriptor().id()));
+    });
+    if (!replaced) {
+      throw new IOException(descriptor() + " was merged into its left neighbour");
     }
-    // Skipped after a failure: the remaining data is no valid state, so all reads must keep
-    // failing.
-    sequence.end();
-    removalSequence.end();
   }
 
   /**
    * Called before the data is destroyed, when nothing is applied any more. Later reads fail {@link #isWholeSince}, and
    * do not fill the cache.
    */
-  public synchronized void retire() {
-    synchronized (gcLock) {
-      if (!retired) {
-        retired = true;
-        removalSequence.begin();
-        sequence.begin();
-      }
-    }
+  public void retire() {
+    guard.retire();
   }
 
   /** Runs a write of the region's state, unless the replica was merged or destroyed before. */
   public void whileAlive(Runnable write) {
-    replicaOwnership.whileAlive(write);
+    guard.ownership().whileAlive(write);
   }
 
   /**
@@ -307,7 +299,7 @@ public final class RegionStore {
    * @return whether the write was run
    */
   public boolean end(Runnable write) {
-    return replicaOwnership.end(() -> {
+    return guard.ownership().end(() -> {
       write.run();
       retire();
     });
@@ -315,7 +307,7 @@ public final class RegionStore {
 
   /** Returns the mark that a reader must take before it reads, see {@link #isWholeSince}. */
   public long readMark() {
-    return removalSequence.mark();
+    return guard.removalSequence().mark();
   }
 
   /**
@@ -324,7 +316,7 @@ public final class RegionStore {
    * this after reading.
    */
   public boolean isWholeSince(long mark) {
-    return removalSequence.isUnchanged(mark);
+    return guard.removalSequence().isUnchanged(mark);
   }
 
   /** Installation of a snapshot. */
@@ -349,7 +341,7 @@ public final class RegionStore {
 
   /** Returns whether range and data are still those of the mark. The result holds as long as the caller has the GC lock. */
   boolean isUnchanged(Mark mark) {
-    return !retired
+    return !guard.isRetired()
         && isWholeSince(mark.readMark())
         && descriptor().epoch().version() == mark.region().epoch().version();
   }
@@ -377,7 +369,7 @@ public final class RegionStore {
 
   /** Returns whether the replica was merged into another region or destroyed. */
   public boolean isOver() {
-    return replicaOwnership.isOver();
+    return guard.ownership().isOver();
   }
 
   /**
@@ -407,18 +399,23 @@ public final class RegionStore {
    * Pins the applied state for a checksum. The caller must close it. The revision is raised to the GC safe point, since
    * older versions may be removed.
    */
+  public RegionChecksum sum(long index, ComputeChecksum request) {
+    return new RegionChecksum(store, state, index, request, this.index.isComplete());
+  }
+
+  /** Like {@link #sum(long, ComputeChecksum)}, for all replicated records. */
   public RegionChecksum sum(long index, long revision) {
-    return new RegionChecksum(
-        store,
-        descriptor().range(),
-        index,
-        Math.max(revision, gcSafePoint()),
-        this.index.isComplete());
+    return sum(index, new ComputeChecksum(revision, /* full= */ true));
   }
 
   /** Measures the data by a scan without values. Blocks on disk I/O. */
   public KeySizeHistogram measure(long maxVersions) {
-    return SizeWalk.measure(store.database(), descriptor().range(), maxVersions);
+    return measure(maxVersions, () -> {});
+  }
+
+  /** Same, for a long scan that pauses between versions. */
+  public KeySizeHistogram measure(long maxVersions, Runnable afterVersion) {
+    return SizeWalk.measure(store.database(), descriptor().range(), maxVersions, afterVersion);
   }
 
   /** Returns the stored lease records and registrations of this region. */
@@ -442,6 +439,20 @@ public final class RegionStore {
     return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
   }
 
+  /** Returns the limit that the locks of all regions of the store share. */
+  public LockMemory lockMemory() {
+    return store.lockMemory();
+  }
+
+  /** Returns the limit that the leases of all regions of the store share. */
+  public LeaseMemory leaseMemory() {
+    return store.leaseMemory();
+  }
+
+  LeaseCount leaseCount() {
+    return leaseCount;
+  }
+
   /** Returns the locks and transaction records of the region. */
   public LockTable locks() {
     return state.locks();
@@ -462,22 +473,8 @@ public final class RegionStore {
     return changes;
   }
 
-  /** Returns the sequence that changes when data is removed, see {@link #isWholeSince}. */
-  ApplySequence removalSequence() {
-    return removalSequence;
-  }
-
-  /** Returns the lock that is held while the GC checkpoint, or the data that it describes, is changed. */
-  Object gcLock() {
-    return gcLock;
-  }
-
-  ReplicaOwnership ownership() {
-    return replicaOwnership;
-  }
-
-  ApplySequence sequence() {
-    return sequence;
+  DataGuard guard() {
+    return guard;
   }
 
   /** Numbers of live keys, to be told of what is applied. */
@@ -489,6 +486,7 @@ public final class RegionStore {
     if (!next.descriptor().range().equals(state.descriptor().range())) {
       counts.reset(next.position().lastRevision());
       recentWrites.reset(next.position().index());
+      leaseCount.recount(next.descriptor().range());
     }
     state = next;
   }

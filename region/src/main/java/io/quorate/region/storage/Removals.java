@@ -1,7 +1,6 @@
 package io.quorate.region.storage;
 
 import io.quorate.raft.storage.WriteBatchEncoder;
-import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.VersionCursor;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,8 +67,9 @@ final class Removals {
     if (!versions.isEmpty()) {
       WriteBatchEncoder records = new WriteBatchEncoder(64 * versions.size());
       versions.forEach(version -> records.delete(store.database().dataId(), version));
-      BlobFiles blobs = store.database().blobs();
-      long freed = blobs == null ? 0 : blobs.remove(records, mark.region().range(), versions);
+      long freed = store.database().hasVersionsInPlace()
+          ? store.database().blobs().remove(records, mark.region().range(), versions)
+          : 0;
       store.database().writeReplayable(records);
       region.size().blobsChanged(freed);
       blobBytes += freed;

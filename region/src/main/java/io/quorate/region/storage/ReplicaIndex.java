@@ -50,7 +50,7 @@ final class ReplicaIndex {
 
   static Stage recorded(SharedStore store, RegionId region) {
     byte[] record = store.database().readMeta(RegionMeta.INDEXED, region);
-    if (record == null || store.database().heads() == null) {
+    if (record == null || !store.database().layout().hasHeads()) {
       return Stage.PARTIAL;
     }
     return RegionMeta.number(record, "stage of heads") == Stage.CONVERTED.stored
@@ -141,7 +141,7 @@ final class ReplicaIndex {
   boolean whileUnchanged(RegionStore.Mark since, Runnable write) {
     boolean[] written = {false};
     region.whileAlive(() -> {
-      synchronized (region.gcLock()) {
+      synchronized (region.guard().gcLock()) {
         if (region.isUnchanged(since)) {
           write.run();
           written[0] = true;

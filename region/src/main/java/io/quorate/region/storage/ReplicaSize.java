@@ -1,7 +1,6 @@
 package io.quorate.region.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +29,10 @@ final class ReplicaSize {
   }
 
   synchronized long bytes(RegionStore.Mark now) {
-    BlobFiles blobs = database.blobs();
-    long files = blobs == null ? 0 : blobs.fileBytes();
-    if (blobs != null
-        && files > 0
-        && (!now.equals(measuredAt) || changedBytes.get() > blobBytes / PRECISION)) {
+    long files = database.hasVersionsInPlace() ? database.blobs().fileBytes() : 0;
+    if (files > 0 && (!now.equals(measuredAt) || changedBytes.get() > blobBytes / PRECISION)) {
       changedBytes.set(0);
-      blobBytes = blobs.estimate(now.region().range());
+      blobBytes = database.blobs().estimate(now.region().range());
       measuredAt = now;
     }
     return database.approximateBytes(now.region().range(), Math.min(files, blobBytes));

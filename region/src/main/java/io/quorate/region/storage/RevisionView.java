@@ -16,7 +16,8 @@ record RevisionView(
     VersionSource versions,
     long revision,
     long compacted,
-    LeaseView leases)
+    LeaseView leases,
+    long resultBudget)
     implements RegionView {
   @Override
   public RegionDescriptor descriptor() {
@@ -37,7 +38,7 @@ record RevisionView(
 
   /** Nothing is written through this view, so it needs no list of tombstones. */
   @Override
-  public long deletionBudget() {
+  public long writeBudget() {
     return 0;
   }
 

@@ -5,11 +5,13 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.PendingVersions;
+import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.format.Head;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The versions that one {@link ApplySession} lists, on their way to the database and to the cache. Not thread-safe. */
 final class SessionVersions {
@@ -40,24 +42,44 @@ final class SessionVersions {
     this.indexUpdates = region.index().updates();
   }
 
-  /**
-   * Adds the versions and those that they replace. Blocks on disk I/O.
-   *
-   * @param owned whether the caller holds the replica's ownership, so that copies may be written ahead
-   */
-  void addTo(WriteBatchEncoder batch, boolean owned) {
-    for (Mutation mutation : mutations) {
-      layout.add(batch, mutation, pending.isNewest(mutation.key(), mutation.version()));
+  /** Adds the versions and those that they replace to a write that is made later. Blocks on disk I/O. */
+  void addTo(WriteBatchEncoder batch) {
+    mutations.forEach(mutation -> add(batch, mutation));
+    replace(batch.length(), copies -> incomplete = true).finishIn(batch);
+  }
+
+  /** Like {@link #addTo(WriteBatchEncoder)}, for a caller that holds the replica's ownership. Copies may be written ahead. */
+  void addTo(StagedWrite write) {
+    mutations.forEach(mutation -> add(write.next(), mutation));
+    ReplacedHeads replaced = replace(write.current().length(), store.database()::writeReplayable);
+    if (write.isStaged()) {
+      // A reader must find each copy as soon as its head is replaced.
+      replaced.finish();
+    } else {
+      replaced.finishIn(write.current());
     }
-    ReplacedHeads replaced = new ReplacedHeads(
-        store.database(),
-        (long) batch.length() + EXTRA_COPY_BYTES,
-        owned ? store.database()::writeReplayable : copies -> incomplete = true);
+  }
+
+  private void add(WriteBatchEncoder batch, Mutation mutation) {
+    Bytes key = mutation.key();
+    Version version = mutation.version();
+    Mutation whole = mutation.omitsValue()
+        ? new Mutation(
+            key,
+            version.withValue(pending.at(key, version.modRevision() - 1).value()),
+            mutation.name())
+        : mutation;
+    layout.add(batch, whole, pending.isNewest(key, version));
+  }
+
+  private ReplacedHeads replace(long newBytes, Consumer<WriteBatchEncoder> writeAhead) {
+    ReplacedHeads replaced =
+        new ReplacedHeads(store.database(), newBytes + EXTRA_COPY_BYTES, writeAhead);
     for (Iterator<Bytes> keys = pending.keys().iterator(); keys.hasNext() && !incomplete; ) {
       Bytes key = keys.next();
       replaced.add(key, stored.known(key));
     }
-    replaced.finishIn(batch);
+    return replaced;
   }
 
   /** Returns whether the records that {@link #addTo} has added without the ownership are complete and still right. */

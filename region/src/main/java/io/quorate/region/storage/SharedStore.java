@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import io.quorate.failure.CorruptDataException;
+import io.quorate.memory.MemoryBudget;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -14,7 +15,9 @@ import io.quorate.region.storage.dedupe.IdempotencyKeySearch;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
+import io.quorate.region.transaction.LockMemory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +44,14 @@ public final class SharedStore implements AutoCloseable {
   private final IdempotencyKeySearch idempotencyKeys;
   private final int countedBlockKeys;
   private final int ingestBytes;
+  private final long applyBytes;
   private final LayoutLimits layout;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
+  private final LockMemory lockMemory = new LockMemory(
+      MemoryBudget.lockBytes(Runtime.getRuntime().maxMemory()),
+      () -> opened.values().stream().map(RegionStore::locks));
+  private final LeaseMemory leaseMemory =
+      new LeaseMemory(MemoryBudget.leaseBytes(Runtime.getRuntime().maxMemory()), opened.values());
   private final Object creationLock = new Object();
   private volatile @Nullable Ingestion ingestion;
   private volatile boolean collectsAtSafePoint;
@@ -67,6 +76,7 @@ public final class SharedStore implements AutoCloseable {
     this.cache = new NewestCache(config.cacheBytes());
     this.countedBlockKeys = config.countedBlockKeys();
     this.ingestBytes = config.ingestBytes();
+    this.applyBytes = config.applyBytes();
     this.layout = config.layout();
   }
 
@@ -115,6 +125,18 @@ public final class SharedStore implements AutoCloseable {
 
   int ingestBytes() {
     return ingestBytes;
+  }
+
+  LockMemory lockMemory() {
+    return lockMemory;
+  }
+
+  LeaseMemory leaseMemory() {
+    return leaseMemory;
+  }
+
+  long applyBytes() {
+    return applyBytes;
   }
 
   boolean collectsAtSafePoint() {
@@ -262,12 +284,18 @@ public final class SharedStore implements AutoCloseable {
 
   /** Opens a region that exists on this store. A region must not be opened twice at the same time. */
   public RegionStore open(RegionId region) {
-    return opened(new RegionStore(this, load(region), ReplicaIndex.recorded(this, region)));
+    RegionStore loaded = new RegionStore(this, load(region), ReplicaIndex.recorded(this, region));
+    EntryApplier.recover(this, loaded);
+    return opened(loaded);
   }
 
   RegionStore opened(RegionStore region) {
     opened.put(region.descriptor().id(), region);
     return region;
+  }
+
+  Collection<RegionStore> allOpened() {
+    return opened.values();
   }
 
   /** Returns the opened region, if it exists on this store. */

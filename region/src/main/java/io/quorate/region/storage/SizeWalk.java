@@ -16,7 +16,8 @@ final class SizeWalk {
    *
    * @param maxVersions number of versions after which the scan stops; the result then covers only these
    */
-  static KeySizeHistogram measure(StoreDatabase database, KeyRange range, long maxVersions) {
+  static KeySizeHistogram measure(
+      StoreDatabase database, KeyRange range, long maxVersions, Runnable afterVersion) {
     KeySizeHistogram.Builder marks = new KeySizeHistogram.Builder();
     boolean whole;
     try (VersionCursor versions = VersionCursor.uncached(database, range)) {
@@ -31,6 +32,7 @@ final class SizeWalk {
         marks.version(bytes);
         last = place;
         seen++;
+        afterVersion.run();
       }
       whole = !versions.isValid();
     }

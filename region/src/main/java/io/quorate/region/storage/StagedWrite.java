@@ -43,6 +43,16 @@ final class StagedWrite {
     return part;
   }
 
+  /** Returns the batch of the last records. */
+  WriteBatchEncoder current() {
+    return part;
+  }
+
+  /** Returns whether the records so far need more than one batch. */
+  boolean isStaged() {
+    return staged > 0;
+  }
+
   private void stage() {
     try (WriteBatch batch = new WriteBatch()) {
       if (staged == 0) {
@@ -56,7 +66,7 @@ final class StagedWrite {
     } catch (RocksDBException e) {
       throw StoreDatabase.failed("staging a write of region " + region, e);
     }
-    part = new WriteBatchEncoder(part.length());
+    part = new WriteBatchEncoder((int) Math.min(part.length(), partBytes));
   }
 
   /** Writes all records. */

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.raft.storage.FamilySpec;
 import io.quorate.region.mvcc.VersionKey;
+import io.quorate.region.storage.column.BlobFiles;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
@@ -23,7 +24,6 @@ public final class StoreFamilies {
   private static final int DATA_BLOCK_BYTES = 8 << 10;
   private static final int HEAD_BLOCK_BYTES = 4 << 10;
   private static final int SIZE_BLOCK_BYTES = 512;
-  private static final int BLOB_FILE_BYTES = 32 << 20;
 
   private StoreFamilies() {}
 
@@ -73,7 +73,7 @@ public final class StoreFamilies {
     options.useFixedLengthPrefixExtractor(VersionKey.PREFIX_BYTES);
     // BlobFiles switches the files and their garbage collection on.
     options
-        .setBlobFileSize(BLOB_FILE_BYTES)
+        .setBlobFileSize(BlobFiles.FILE_BYTES)
         .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
         .setBlobGarbageCollectionForceThreshold(0);
     if (options.tableFormatConfig() instanceof BlockBasedTableConfig table) {

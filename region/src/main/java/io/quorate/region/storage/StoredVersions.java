@@ -4,7 +4,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.command.Import;
 import io.quorate.region.command.LoggedCommand;
-import io.quorate.region.command.Put;
+import io.quorate.region.command.Mutation;
 import io.quorate.region.command.Restore;
 import io.quorate.region.command.lease.ExpireKeys;
 import io.quorate.region.mvcc.KeyVersion;
@@ -34,10 +34,14 @@ final class StoredVersions implements VersionSource {
   /** Size of the remembered values from which further heads are remembered without theirs. */
   private static final int MAX_VALUE_BYTES = 1 << 20;
 
+  /** Size of the remembered keys, by {@link Mutation#weight}, from which no further heads are remembered. */
+  private static final int MAX_KEY_BYTES = 2 << 20;
+
   private final NewestCache cache;
   private final RocksView stored;
   private final Map<Bytes, Head> heads = new HashMap<>();
   private int valueBytes;
+  private long keyBytes;
 
   /** Ranges without stored versions. */
   private final List<KeyRange> empty = new ArrayList<>();
@@ -51,8 +55,9 @@ final class StoredVersions implements VersionSource {
   void prefetch(List<LoggedCommand> commands) {
     List<Bytes> missing = new ArrayList<>();
     for (LoggedCommand logged : commands) {
-      if (logged.command() instanceof Put put) {
-        addIfMissing(put.key(), missing);
+      Bytes hinted = HeadHints.key(logged.command());
+      if (hinted != null) {
+        addIfMissing(hinted, missing);
       } else if (logged.command() instanceof ExpireKeys expire) {
         expire.keys().forEach(expired -> addIfMissing(expired.key(), missing));
       } else if (logged.command() instanceof Restore restore) {
@@ -72,18 +77,16 @@ final class StoredVersions implements VersionSource {
   /** Uses those hints that describe the stored state. */
   void accept(HeadHints hints, RecentWrites recent, PendingVersions pending) {
     // The leader may have applied entries that are only pending here.
-    if (pending.deletions().isEmpty()) {
-      Set<Bytes> written = pending.keys();
-      hints.heads().forEach((key, head) -> {
-        if (!written.contains(key) && recent.isUnchanged(key, hints.index())) {
-          remember(key, head);
-        }
-      });
-    }
+    Set<Bytes> written = pending.keys();
+    hints.heads().forEach((key, head) -> {
+      if (!written.contains(key) && recent.isUnchanged(key, hints.index())) {
+        remember(key, head);
+      }
+    });
   }
 
   private void read(List<Bytes> missing) {
-    for (int from = 0; from < missing.size(); from += BATCH_KEYS) {
+    for (int from = 0; from < missing.size() && keyBytes < MAX_KEY_BYTES; from += BATCH_KEYS) {
       List<Head> found =
           stored.heads(missing.subList(from, Math.min(missing.size(), from + BATCH_KEYS)));
       for (int i = 0; i < found.size(); i++) {
@@ -93,6 +96,10 @@ final class StoredVersions implements VersionSource {
   }
 
   private Head remember(Bytes key, Head head) {
+    if (keyBytes >= MAX_KEY_BYTES) {
+      return head;
+    }
+    keyBytes += Mutation.weight(key);
     Head kept = head.inPlace() && valueBytes < MAX_VALUE_BYTES ? head : head.withoutValue();
     valueBytes += kept.version().value().length();
     heads.put(key, kept);
@@ -118,6 +125,13 @@ final class StoredVersions implements VersionSource {
     }
     Head cached = cache.head(key);
     return cached == null ? null : remember(key, cached);
+  }
+
+  /** Returns the version that the key had when the session read it, if it is remembered with its value; otherwise null. */
+  @Nullable
+  Version remembered(Bytes key) {
+    Head head = heads.get(key);
+    return head != null && head.hasValue() ? head.version() : null;
   }
 
   /** One search answers for all keys of a bulk load into an empty range. */

@@ -5,11 +5,9 @@ import io.quorate.raft.storage.WriteBatchEncoder;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
-import io.quorate.region.storage.column.BlobFiles;
-import io.quorate.region.storage.column.HeadIndex;
+import io.quorate.region.storage.column.StorageLayout;
 import io.quorate.region.storage.format.Head;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the versions of one apply write in {@code data} and {@code heads}. Keeps the layout that the store had at its
@@ -17,26 +15,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionWrite {
   private final SharedStore store;
-  private final @Nullable HeadIndex heads;
-  private final @Nullable BlobFiles blobs;
+  private final StorageLayout layout;
   private long blobBytes;
 
   VersionWrite(SharedStore store) {
     this.store = store;
-    // In this order: a store with blob files has heads.
-    this.blobs = store.database().blobs();
-    this.heads = store.database().heads();
+    this.layout = store.database().layout();
   }
 
   /** Returns whether the store still has this layout. The {@link HeadIndexer} relies on it for every later write. */
   boolean isCurrent() {
-    return Objects.equals(blobs, store.database().blobs())
-        && Objects.equals(heads, store.database().heads());
+    return layout == store.database().layout();
   }
 
   /** Returns whether the version is stored only in its head while it is the newest. */
   boolean isInPlace(Mutation mutation) {
-    return blobs != null && store.layout().fitsInPlace(mutation.version());
+    return layout == StorageLayout.IN_PLACE && store.layout().fitsInPlace(mutation.version());
   }
 
   Head head(Mutation mutation) {
@@ -65,27 +59,31 @@ final class VersionWrite {
       batch.put(store.database().dataId(), dataKey(mutation), dataRecord(mutation));
       addLength(batch, mutation);
     }
-    if (newest && heads != null) {
-      heads.put(batch, mutation.key(), head(mutation));
+    if (newest && layout.hasHeads()) {
+      putHead(batch, mutation);
     }
   }
 
   /** Returns whether an {@link Ingestion} includes the heads. Older builds would not undo that. */
   boolean ingestsHeads() {
-    return blobs != null;
+    return layout == StorageLayout.IN_PLACE;
   }
 
   /** Adds what the files of an {@link Ingestion} do not contain. */
   void addIngested(WriteBatchEncoder batch, Mutation mutation) {
     addLength(batch, mutation);
-    if (heads != null && !ingestsHeads()) {
-      heads.put(batch, mutation.key(), head(mutation));
+    if (layout.hasHeads() && !ingestsHeads()) {
+      putHead(batch, mutation);
     }
   }
 
+  private void putHead(WriteBatchEncoder batch, Mutation mutation) {
+    Objects.requireNonNull(store.database().heads()).put(batch, mutation.key(), head(mutation));
+  }
+
   private void addLength(WriteBatchEncoder batch, Mutation mutation) {
-    if (blobs != null) {
-      blobBytes += blobs.add(batch, mutation.key(), mutation.version());
+    if (layout == StorageLayout.IN_PLACE) {
+      blobBytes += store.database().blobs().add(batch, mutation.key(), mutation.version());
     }
   }
 

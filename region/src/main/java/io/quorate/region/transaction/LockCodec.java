@@ -26,6 +26,9 @@ public final class LockCodec {
   private static final int KEEP_DEADLINE_FLAG = 32;
   private static final int KEEP_LEASE_FLAG = 64;
 
+  /** Above the 32 bits of a holder's time to live. */
+  private static final long YIELDING_FLAG = 1L << 32;
+
   /** The log contains positions in this list, so its order must never change. */
   private static final List<NumberChange.Kind> NUMBER_CHANGES =
       List.of(NumberChange.Kind.ADD, NumberChange.Kind.MIN, NumberChange.Kind.MAX);
@@ -100,11 +103,15 @@ public final class LockCodec {
     lockHolder.txn().write(out);
     out.putVarint(lockHolder.start())
         .putBytes(lockHolder.primary())
-        .putVarint(lockHolder.ttlMillis());
+        .putVarint(lockHolder.ttlMillis() | (lockHolder.yielding() ? YIELDING_FLAG : 0));
   }
 
   public static LockHolder readHolder(ByteReader in) {
-    return new LockHolder(TxnId.read(in), in.takeVarint(), in.takeBytes(), (int) in.takeVarint());
+    TxnId txn = TxnId.read(in);
+    long start = in.takeVarint();
+    Bytes primary = in.takeBytes();
+    long ttl = in.takeVarint();
+    return new LockHolder(txn, start, primary, (int) ttl, (ttl & YIELDING_FLAG) != 0);
   }
 
   /** Writes a planned write without its key. */

@@ -32,6 +32,13 @@ final class LockSet {
     return writes.size() + points.size() + wide.size();
   }
 
+  /** Returns one of the locks. The set must not be empty. */
+  Lock any() {
+    return !writes.isEmpty()
+        ? writes.firstEntry().getValue()
+        : points.isEmpty() ? wide.first() : points.first();
+  }
+
   boolean hasRangeLocks() {
     return rangeLocks > 0;
   }

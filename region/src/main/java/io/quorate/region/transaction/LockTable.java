@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -30,6 +31,9 @@ public final class LockTable implements LockView {
       Comparator.comparing(TxnRecord::key).thenComparing(TxnRecord::txn);
   static final Comparator<TxnRecord> BY_START =
       Comparator.comparingLong(TxnRecord::start).thenComparing(RECORDS);
+
+  /** Estimated heap of a lock with its entries in the table, without keys and value. */
+  private static final int LOCK_BYTES = 300;
 
   /** Empty table for views without a region. Never modified. */
   public static final LockView NOTHING = new LockTable();
@@ -55,6 +59,11 @@ public final class LockTable implements LockView {
 
   private volatile boolean rangeLocks;
   private volatile int locks;
+  private volatile long lockBytes;
+
+  @GuardedBy("this")
+  private long bytes;
+
   private volatile int committed;
   private volatile long lowest = Long.MAX_VALUE;
   private volatile long minStart;
@@ -73,6 +82,8 @@ public final class LockTable implements LockView {
       if (change instanceof LockChange.Write write) {
         put(write.key(), write.now());
       } else if (change instanceof LockChange.Read read) {
+        bytes +=
+            ((read.held() ? 1 : 0) - (all.contains(read.lock()) ? 1 : 0)) * heapBytes(read.lock());
         all.put(read.lock(), read.held());
         change(read.lock().txn(), own -> own.put(read.lock(), read.held()));
       } else if (change instanceof LockChange.Decision record) {
@@ -83,6 +94,7 @@ public final class LockTable implements LockView {
     }
     rangeLocks = all.hasRangeLocks();
     locks = all.size();
+    lockBytes = bytes;
     committed = commits.size();
     lowest = minCommits.isEmpty() ? Long.MAX_VALUE : minCommits.firstKey();
   }
@@ -91,11 +103,13 @@ public final class LockTable implements LockView {
   private void put(Bytes key, @Nullable WriteLock now) {
     WriteLock before = all.put(key, now);
     if (before != null) {
+      bytes -= heapBytes(before);
       minCommits.merge(before.minCommit(), -1, Integer::sum);
       minCommits.remove(before.minCommit(), 0);
       change(before.txn(), own -> own.put(key, null));
     }
     if (now != null) {
+      bytes += heapBytes(now);
       minCommits.merge(now.minCommit(), 1, Integer::sum);
       change(now.txn(), own -> own.put(key, now));
     }
@@ -132,6 +146,25 @@ public final class LockTable implements LockView {
   /** Returns the number of locks. */
   public int size() {
     return locks;
+  }
+
+  /** Estimates the heap of the locks. */
+  public long heapBytes() {
+    return lockBytes;
+  }
+
+  private static long heapBytes(Lock lock) {
+    return LOCK_BYTES
+        + (lock instanceof WriteLock write
+            ? (long) write.key().length()
+                + write.intent().value().length()
+                + Ranges.weight(write.spans())
+            : Ranges.weight(List.of(lock.range())));
+  }
+
+  /** Returns the oldest transaction with locks. */
+  synchronized Optional<LockHolder> oldest() {
+    return byHolder.values().stream().map(own -> own.any().lockHolder()).min(LockHolder.BY_AGE);
   }
 
   /** Returns the number of transaction records. */

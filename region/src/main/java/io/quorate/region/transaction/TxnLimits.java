@@ -20,7 +20,7 @@ public final class TxnLimits {
   public static final int DEFAULT_SCANNED = 1000;
 
   /**
-   * Maximum distance of a revision that a request names above the newest one known to the store. If it is exceeded, the
+   * Maximum distance of a revision that a trusted caller names above the newest one known to the store. If it is exceeded, the
    * store checks with the oracle whether the revision was assigned.
    */
   public static final long MAX_AHEAD = 1 << 16;

@@ -47,7 +47,7 @@ final class CatchUp {
    *
    * @param after position of the last change that is not needed
    * @param upTo last revision to read
-   * @param index applied index at which the store contains all changes up to {@code upTo}
+   * @param index number of the write after which the store contains all changes up to {@code upTo}
    * @param scope which changes are included
    */
   record Job(ChangeRevision after, long upTo, long index, Scope scope) {

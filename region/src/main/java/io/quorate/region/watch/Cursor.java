@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Progress of one watcher. A lagging watcher reads changes from disk. A live one receives applied changes in its queue.
- * If the queue exceeds its limit, it is dropped and the watcher lags again. Guarded by the lock of its hub, except for
+ * If the queue exceeds its limit, it is dropped and the watcher lags again. Guarded by the monitor of its {@link WatchState}, except for
  * members marked as thread-safe.
  */
 final class Cursor {
@@ -31,7 +31,7 @@ final class Cursor {
   /** Whether the watcher waits to be served by its connection. Thread-safe. */
   final AtomicBoolean scheduled = new AtomicBoolean();
 
-  private volatile @Nullable WatchHub hub;
+  private volatile @Nullable WatcherService service;
   private volatile Runnable wantResolved = () -> {};
 
   private State state = State.LAGGING;
@@ -68,15 +68,15 @@ final class Cursor {
     return connection;
   }
 
-  /** Returns the hub that admitted the watcher; null before. Thread-safe. */
+  /** Returns the service that admitted the watcher; null before. Thread-safe. */
   @Nullable
-  WatchHub hub() {
-    return hub;
+  WatcherService service() {
+    return service;
   }
 
-  void attach(WatchHub opened, Runnable newWantResolved) {
+  void attach(WatcherService opened, Runnable newWantResolved) {
     wantResolved = newWantResolved;
-    hub = opened;
+    service = opened;
   }
 
   /** Requests a newer resolved revision of the region. Thread-safe. */

@@ -6,6 +6,7 @@ import io.quorate.proto.WatchEvent;
 import io.quorate.region.command.Mutation;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.ChangeRevision;
+import io.quorate.region.storage.PreviousVersions;
 import io.quorate.region.wire.Responses;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +19,17 @@ final class Event {
   /** Size of an event in addition to its key and value, for limits. */
   private static final int OVERHEAD = 64;
 
-  /** Maximum size of a kept encoding, as a multiple of the weight. */
+  /** Maximum size of a kept encoding or previous value, as a multiple of the weight. */
   private static final int KEPT_WEIGHTS = 4;
 
   private final ChangeRevision position;
   private final Bytes key;
   private final Version version;
   private final boolean shared;
+
+  /** The version before this revision, until it is encoded; null if it must be read. */
+  private volatile @Nullable Version previous;
+
   private volatile @Nullable ByteString plain;
   private volatile @Nullable ByteString withPrevious;
 
@@ -36,18 +41,24 @@ final class Event {
 
   /** Creates an event for one watcher. */
   Event(Bytes key, Version version) {
-    this(key, version, /* shared= */ false);
+    this(key, version, null, /* shared= */ false);
   }
 
-  private Event(Bytes key, Version version, boolean shared) {
+  private Event(Bytes key, Version version, @Nullable Version previous, boolean shared) {
     this.shared = shared;
     this.position = new ChangeRevision(version.modRevision(), version.sub());
     this.key = key;
     this.version = version;
+    // It is not part of the weight: queues would overflow sooner, and their watchers would read
+    // everything from disk.
+    this.previous = previous != null && previous.value().length() < (KEPT_WEIGHTS - 1) * weight()
+        ? previous
+        : null;
   }
 
-  static Event of(Mutation mutation) {
-    return new Event(mutation.key(), mutation.version(), /* shared= */ true);
+  static Event of(Mutation mutation, PreviousVersions known) {
+    return new Event(
+        mutation.key(), mutation.version(), known.before(mutation), /* shared= */ true);
   }
 
   ChangeRevision position() {
@@ -90,13 +101,15 @@ final class Event {
   ByteString bytesWithPrevious(Versions versions, LongSupplier gcSafePoint) {
     ByteString known = withPrevious;
     if (known == null) {
-      Version previous = versions.at(key, position.revision() - 1);
-      known = previous.isLive() && gcSafePoint.getAsLong() < position.revision()
-          ? message().setPrevious(Responses.keyValue(key, previous)).build().toByteString()
+      Version kept = previous;
+      Version before = kept != null ? kept : versions.at(key, position.revision() - 1);
+      known = before.isLive() && gcSafePoint.getAsLong() < position.revision()
+          ? message().setPrevious(Responses.keyValue(key, before)).build().toByteString()
           : bytes();
       // Queues of other watchers may keep a shared event, and count only its weight.
       if (!shared || known.size() <= KEPT_WEIGHTS * weight()) {
         withPrevious = known;
+        previous = null;
       }
     }
     return known;

@@ -1,5 +1,6 @@
 package io.quorate.region.watch;
 
+import io.quorate.memory.MemoryPool;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
@@ -26,12 +27,15 @@ public final class WatchConnection {
   /** Number of responses after which the thread may serve another connection. */
   private static final int RESPONSES_PER_RUN = 32;
 
+  /** Estimated heap of an idle watch, without its keys. */
+  private static final int WATCH_BYTES = 1 << 10;
+
   private final WatchLimits limits;
   private final WatchSink sink;
   private final Executor threads;
   private final LongSupplier compacted;
   private final Consumer<WatchRegistration> router;
-  private final WatchFactory.Share share;
+  private final MemoryPool watchMemory;
   private final MemoryQuota memoryQuota;
   private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
   private final ConcurrentLinkedQueue<Cursor> scheduled = new ConcurrentLinkedQueue<>();
@@ -43,7 +47,7 @@ public final class WatchConnection {
 
   WatchConnection(
       WatchLimits limits,
-      WatchFactory.Share share,
+      MemoryQuota events,
       WatchSink sink,
       Executor threads,
       LongSupplier compacted,
@@ -53,8 +57,8 @@ public final class WatchConnection {
     this.threads = threads;
     this.compacted = compacted;
     this.router = router;
-    this.memoryQuota = new MemoryQuota(limits.connectionBytes(), share.events());
-    this.share = share;
+    this.memoryQuota = new MemoryQuota(limits.connectionBytes(), events);
+    this.watchMemory = sink.watchMemory();
   }
 
   // ------------------------------------------------------------------ calls from the client
@@ -79,15 +83,16 @@ public final class WatchConnection {
       sendFinal(refused(
           spec.id(),
           "a watch needs an id, a range that is not empty and a start revision above 0"));
-    } else if (cursors.size() >= limits.watches() || !share.freeWatches().tryAcquire()) {
+    } else if (cursors.size() >= limits.watches() || !watchMemory.tryReserve(heapBytes(spec))) {
       sendFinal(WatchResponse.newBuilder()
           .setWatchId(spec.id())
           .setMoved(Wire.error(new RegionError.ServerBusy(
               1000,
-              "the connection or its namespace already has " + limits.watches() + " watches")))
+              "the connection has " + limits.watches()
+                  + " watches, or the memory for watches is in use")))
           .build());
     } else if (cursors.putIfAbsent(spec.id(), cursor) != null) {
-      share.freeWatches().release();
+      watchMemory.release(heapBytes(spec));
       sendFinal(refused(spec.id(), "watch " + spec.id() + " already exists on this stream"));
     } else {
       router.accept(new WatchRegistration(this, cursor, region, epochVersion));
@@ -116,24 +121,24 @@ public final class WatchConnection {
     if (cursor == null) {
       return;
     }
-    WatchHub hub = cursor.hub();
-    if (hub == null) {
+    WatcherService service = cursor.service();
+    if (service == null) {
       // The region has not admitted the watch yet. If it does so later, entered() finds the watch
       // cancelled.
       if (remove(cursor)) {
         sendFinal(WatchResponse.newBuilder().setWatchId(id).setCancelled(true).build());
       }
     } else {
-      hub.cancel(cursor);
+      service.cancel(cursor);
     }
   }
 
   /** Requests a resolved revision for a watch. */
   public void progress(long id) {
     Cursor cursor = cursors.get(id);
-    WatchHub hub = cursor == null ? null : cursor.hub();
-    if (cursor != null && hub != null) {
-      hub.requestResolvedRevision(cursor);
+    WatcherService service = cursor == null ? null : cursor.service();
+    if (cursor != null && service != null) {
+      service.requestResolvedRevision(cursor);
     }
   }
 
@@ -147,18 +152,23 @@ public final class WatchConnection {
 
   private void leave(Cursor cursor) {
     remove(cursor);
-    WatchHub hub = cursor.hub();
-    if (hub != null) {
-      hub.drop(cursor);
+    WatcherService service = cursor.service();
+    if (service != null) {
+      service.drop(cursor);
     }
   }
 
   private boolean remove(Cursor cursor) {
     boolean removed = cursors.remove(cursor.spec().id(), cursor);
     if (removed) {
-      share.freeWatches().release();
+      watchMemory.release(heapBytes(cursor.spec()));
     }
     return removed;
+  }
+
+  private static long heapBytes(WatchSpec spec) {
+    return WATCH_BYTES
+        + 2L * (spec.range().start().length() + spec.range().end().length());
   }
 
   public int watches() {
@@ -245,18 +255,18 @@ public final class WatchConnection {
   }
 
   private void serve(Cursor cursor) {
-    WatchHub hub = cursor.hub();
-    if (hub == null) {
+    WatcherService service = cursor.service();
+    if (service == null) {
       return;
     }
     try {
-      if (hub.serve(cursor, sink) && cursor.scheduled.compareAndSet(false, true)) {
+      if (service.serve(cursor, sink) && cursor.scheduled.compareAndSet(false, true)) {
         scheduled.add(cursor);
       }
     } catch (RuntimeException e) {
       // Catch all exceptions: the failure of one region must not end the watches of others.
       LOG.error("watch failed: range={}", cursor.spec().range(), e);
-      hub.broken(cursor, e);
+      service.broken(cursor, e);
     }
   }
 }

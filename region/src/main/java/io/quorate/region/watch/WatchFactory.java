@@ -7,7 +7,6 @@ import io.quorate.memory.Spool;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.RegionStore;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -21,12 +20,9 @@ public final class WatchFactory {
   private final WatchMeters meters;
   private final ScanCache scans;
 
-  /** By namespace, as long as it has a connection. */
-  private final LoadingCache<Integer, Share> shares =
+  /** The events that the connections of a namespace may queue together, as long as it has a connection. */
+  private final LoadingCache<Integer, MemoryQuota> shares =
       Caffeine.newBuilder().weakValues().build(this::newShare);
-
-  /** What all connections of a namespace may use together. */
-  record Share(MemoryQuota events, Semaphore freeWatches) {}
 
   /** Creates a factory whose version scans use the JVM's temporary directory. */
   public WatchFactory(WatchLimits limits, MeterRegistry metrics) {
@@ -70,10 +66,9 @@ public final class WatchFactory {
         limits, shares.get(sink.namespace()), sink, threads, compacted, router);
   }
 
-  private Share newShare(int namespace) {
+  private MemoryQuota newShare(int namespace) {
     return namespace == NamespaceKeys.DEFAULT
-        ? new Share(memoryQuota, new Semaphore(Integer.MAX_VALUE))
-        : new Share(
-            new MemoryQuota(limits.storeBytes() / 2, memoryQuota), new Semaphore(limits.watches()));
+        ? memoryQuota
+        : new MemoryQuota(limits.storeBytes() / 2, memoryQuota);
   }
 }

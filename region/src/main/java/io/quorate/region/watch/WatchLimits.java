@@ -11,7 +11,7 @@ package io.quorate.region.watch;
  * @param sliceBytes size of the events sent to one watcher before the next one is served; a single event may exceed it
  * @param sliceChanges number of changes checked for one watcher before the next one is served
  * @param sweepChanges maximum number of changes that one step of a version scan sorts in memory
- * @param watches maximum number of watches per connection, and per namespace other than {@code default}; more are refused
+ * @param watches maximum number of watches per connection; more are refused
  * @param threads number of threads that read and encode events
  */
 public record WatchLimits(

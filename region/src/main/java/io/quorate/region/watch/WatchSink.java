@@ -1,5 +1,6 @@
 package io.quorate.region.watch;
 
+import io.quorate.memory.MemoryPool;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.WatchResponse;
 
@@ -20,5 +21,10 @@ public interface WatchSink {
   /** Returns the namespace of the client. */
   default int namespace() {
     return NamespaceKeys.DEFAULT;
+  }
+
+  /** Returns the pool that the watches of this stream are charged to. */
+  default MemoryPool watchMemory() {
+    return MemoryPool.unlimited("watches");
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.region.wire;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseKeepAliveRequest;
 import io.quorate.proto.LeaseResponse;
@@ -25,10 +26,7 @@ public final class LeaseMessages {
 
   /** Returns whether the request is a query about leases that needs no log entry. */
   public static boolean isQuery(Request request) {
-    return switch (request.getBodyCase()) {
-      case LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE, LEASE_LIST, LEASE_KEYS, KEY_TIME_TO_LIVE -> true;
-      default -> false;
-    };
+    return RequestKind.of(request).path() == RequestKind.Path.LEASE_QUERY;
   }
 
   static Parsed parse(Request request) {

@@ -41,6 +41,9 @@ public final class Requests {
   /** Maximum number of transactions whose locks one read may ignore. */
   private static final int MAX_PAST = 256;
 
+  /** Later puts count on from a restored version, and must not overflow it. */
+  private static final long MAX_RESTORED_VERSION = Long.MAX_VALUE / 2;
+
   private Requests() {}
 
   /** Same as {@link #parse(Request, RequestLimits)}, with the default limits. */
@@ -159,6 +162,11 @@ public final class Requests {
     List<KeyVersion> versions = new ArrayList<>(request.getKvsCount());
     for (KeyValue kv : request.getKvsList()) {
       int place = versions.size();
+      if (kv.getVersion() > MAX_RESTORED_VERSION
+          || (place < request.getSubsCount() && request.getSubs(place) < 0)) {
+        throw new Refused(Refusal.invalid("quorate: key " + Bytes.of(kv.getKey())
+            + " has a version or a position that no cluster reaches"));
+      }
       versions.add(new KeyVersion(
           Bytes.of(kv.getKey()),
           new Version(

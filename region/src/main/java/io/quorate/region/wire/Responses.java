@@ -90,6 +90,7 @@ public final class Responses {
       case RELEASED -> response.setResolveLocks(released((Result.Released) result));
       case FORGOTTEN -> response.setForgetTxn(ForgetTxnResponse.getDefaultInstance());
       case TXN_STATE -> response.setTxnState(TxnMessages.state((Result.TxnState) result, 0));
+      case DEFERRED -> throw new IllegalArgumentException("a deferred result must be read first");
     };
   }
 
@@ -110,7 +111,8 @@ public final class Responses {
           ROLLED_BACK,
           RELEASED,
           FORGOTTEN,
-          TXN_STATE ->
+          TXN_STATE,
+          DEFERRED ->
         throw new IllegalArgumentException(
             "no operation of a transaction has the result " + result.type());
     };

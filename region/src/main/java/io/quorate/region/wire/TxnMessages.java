@@ -3,6 +3,7 @@ package io.quorate.region.wire;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.NumberChange;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.AppendRequest;
 import io.quorate.proto.CheckTxnRequest;
@@ -46,14 +47,14 @@ import java.util.Set;
 
 /** Converts between messages of distributed transactions and commands, outcomes and locks. Stateless. */
 public final class TxnMessages {
+  /** The keys of a deleted range count on from its position, and must not overflow it. */
+  private static final int MAX_RANGE_SUB = Integer.MAX_VALUE / 2;
+
   private TxnMessages() {}
 
   /** Returns whether the request is a query about transactions that may not need a log entry. */
   public static boolean isQuery(Request request) {
-    return switch (request.getBodyCase()) {
-      case CHECK_TXN, TXN_HEARTBEAT, SCAN_LOCKS, LOCK_WAIT -> true;
-      default -> false;
-    };
+    return RequestKind.of(request).path() == RequestKind.Path.TXN_QUERY;
   }
 
   static Parsed parse(Request request) {
@@ -128,7 +129,8 @@ public final class TxnMessages {
     if (request.getSpansCount() > TxnLimits.MAX_SPANS) {
       throw malformed("a transaction may have at most " + TxnLimits.MAX_SPANS + " spans");
     }
-    LockHolder lockHolder = new LockHolder(txn, start, key(Bytes.of(request.getPrimary())), ttl);
+    LockHolder lockHolder =
+        new LockHolder(txn, start, key(Bytes.of(request.getPrimary())), ttl, request.getYielding());
     return new Parsed.Write(new Prewrite(
         lockHolder, what, request.getSpansList().stream().map(Wire::range).toList()));
   }
@@ -138,7 +140,9 @@ public final class TxnMessages {
     Set<Bytes> keys = new HashSet<>();
     for (TxnMutation mutation : mutations) {
       Bytes key = key(Bytes.of(mutation.getKey()));
-      if (!keys.add(key) || mutation.getSub() < 0) {
+      if (!keys.add(key)
+          || mutation.getSub() < 0
+          || (mutation.hasDeleteRange() && mutation.getSub() > MAX_RANGE_SUB)) {
         throw malformed("key " + key + " is listed twice or has no position in the prewrite");
       }
       writes.add(write(key, mutation));

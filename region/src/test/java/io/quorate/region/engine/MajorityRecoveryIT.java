@@ -96,7 +96,10 @@ class MajorityRecoveryIT {
               // On a slow machine it may be over by now.
               || survivor(cluster, LEFT).mergeState().decision(generation).isPresent());
       cluster.stop(2);
-      await().atMost(TIMEOUT).until(() -> !survivor(cluster, LEFT).leading());
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              !survivor(cluster, LEFT).leading() && !survivor(cluster, RIGHT).leading());
 
       recover(cluster, RIGHT);
       recover(cluster, LEFT);

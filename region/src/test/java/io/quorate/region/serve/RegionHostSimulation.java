@@ -24,7 +24,7 @@ class RegionHostSimulation {
   @RegisterExtension
   static final SimDisks DISKS = new SimDisks();
 
-  @Seeds(30)
+  @Seeds(60)
   void healthyRegionRespondsOnceToEachRequest(long seed) {
     SimScheduler scheduler = new SimScheduler(seed);
     SimRegion region = new SimRegion(
@@ -45,7 +45,7 @@ class RegionHostSimulation {
         .hasSize(240);
   }
 
-  @Seeds(100)
+  @Seeds(200)
   void nothingIsLostOrTornOnABadDay(long seed) {
     SimScheduler scheduler = new SimScheduler(seed);
     SimOracle oracle = new SimOracle(scheduler, 0.03, 4_000_000);

@@ -9,6 +9,7 @@ import io.quorate.region.oracle.OracleState;
 import io.quorate.region.oracle.RevisionBatch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The placement driver's revision counter in simulated time, with one port per store. Its leader changes, with a new
@@ -20,6 +21,10 @@ final class SimOracle {
   private final long maxDelayNanos;
   private long revision = 1;
   private long term = 1;
+  private long delayedRevision;
+
+  /** What a PD member in the process of a store reports. */
+  Supplier<Optional<OracleState>> unconfirmed = Optional::empty;
 
   SimOracle(SimScheduler scheduler, double lost, long maxDelayNanos) {
     this.scheduler = scheduler;
@@ -35,6 +40,16 @@ final class SimOracle {
 
   long revision() {
     return revision;
+  }
+
+  OracleState state() {
+    return new OracleState(revision, 0, 0, Protocol.FEATURE_LEVEL_MAX, term);
+  }
+
+  /** Makes the next request for the current revision arrive late. Returns a revision that is assigned by then. */
+  long delayNextCurrent() {
+    delayedRevision = revision + 1_000;
+    return delayedRevision;
   }
 
   Port port(long highestSeen) {
@@ -83,7 +98,10 @@ final class SimOracle {
     public CompletableFuture<OracleState> current() {
       CompletableFuture<OracleState> future = new CompletableFuture<>();
       long seen = memory.newest().revision();
-      scheduler.after(delay(), () -> {
+      long least = delayedRevision;
+      delayedRevision = 0;
+      scheduler.after(least == 0 ? delay() : 10 * maxDelayNanos, () -> {
+        revision = Math.max(revision, least);
         if (scheduler.chance(lost)) {
           fail(future);
           return;
@@ -100,8 +118,9 @@ final class SimOracle {
       return future;
     }
 
-    private OracleState state() {
-      return new OracleState(revision, 0, 0, Protocol.FEATURE_LEVEL_MAX, term);
+    @Override
+    public Optional<OracleState> unconfirmed() {
+      return unconfirmed.get();
     }
 
     private void fail(CompletableFuture<?> future) {

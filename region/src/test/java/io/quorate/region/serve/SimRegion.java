@@ -21,6 +21,8 @@ import io.quorate.raft.sim.SimScheduler;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.LogCommands;
+import io.quorate.region.command.Outcome;
+import io.quorate.region.command.Result;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.lease.LeaseConfig;
 import io.quorate.region.membership.MoveLimits;
@@ -169,9 +171,9 @@ final class SimRegion {
 
   /** Checks that all replicas get the same results from the same entries. */
   private final class Recorder implements StateMachine<EntryResult> {
-    private final StateMachine<EntryResult> machine;
+    private final RegionStateMachine machine;
 
-    Recorder(StateMachine<EntryResult> machine) {
+    Recorder(RegionStateMachine machine) {
       this.machine = machine;
     }
 
@@ -185,13 +187,31 @@ final class SimRegion {
       List<EntryResult> results = machine.apply(entries);
       for (int i = 0; i < entries.size(); i++) {
         LogCommands commands = LogCodec.decode(entries.get(i).data().unsafeArray());
-        Effect effect = new Effect(commands, results.get(i));
+        Effect effect = new Effect(commands, withResults(commands, results.get(i)));
         Effect other = effects.putIfAbsent(entries.get(i).index(), effect);
         assertThat(other == null ? effect : other)
             .as("ReplicasApplyAlike at %s", entries.get(i).index())
             .isEqualTo(effect);
       }
       return results;
+    }
+
+    /** Reads the results that a follower does not build. */
+    private EntryResult withResults(LogCommands commands, EntryResult applied) {
+      List<Outcome> outcomes = new ArrayList<>(applied.outcomes());
+      for (int i = 0; i < outcomes.size(); i++) {
+        if (outcomes.get(i) instanceof Outcome.Done done
+            && done.result() instanceof Result.Deferred deferred) {
+          outcomes.set(
+              i,
+              machine
+                  .store()
+                  .commands()
+                  .replay(
+                      commands.commands().get(i).command(), done.revision(), deferred.heapBytes()));
+        }
+      }
+      return new EntryResult(applied.index(), outcomes);
     }
 
     @Override

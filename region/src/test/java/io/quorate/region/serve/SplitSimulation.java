@@ -38,12 +38,12 @@ class SplitSimulation {
   @RegisterExtension
   static final SimDisks DISKS = new SimDisks();
 
-  @Seeds(50)
+  @Seeds(100)
   void nothingIsLostOrServedTwiceAcrossSplits(long seed) {
     new Run(seed, false).play();
   }
 
-  @Seeds(100)
+  @Seeds(200)
   void nothingIsLostOrServedTwiceAcrossSplitsAndMerges(long seed) {
     new Run(seed, true).play();
   }

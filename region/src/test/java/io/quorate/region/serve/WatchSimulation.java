@@ -40,17 +40,17 @@ class WatchSimulation {
   @RegisterExtension
   static final SimDisks DISKS = new SimDisks();
 
-  @Seeds(30)
+  @Seeds(60)
   void everyWatcherGetsTheHistory(long seed) {
     new Run(seed, false, false).play();
   }
 
-  @Seeds(30)
+  @Seeds(60)
   void everyWatcherGetsTheHistoryWhereRegionsAreJoined(long seed) {
     new Run(seed, true, false).play();
   }
 
-  @Seeds(30)
+  @Seeds(60)
   void everyWatcherGetsTheHistoryOrACompactionError(long seed) {
     new Run(seed, seed % 2 == 0, true).play();
   }

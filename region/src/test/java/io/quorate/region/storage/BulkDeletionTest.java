@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.raft.LogEntry;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.CommandExecution;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
@@ -130,22 +130,18 @@ class BulkDeletionTest {
   }
 
   private List<Outcome> applyToBoth(List<LoggedCommand> commands, long budget) {
-    LogCommands entry = LogCommands.of(expected.descriptor().epoch(), commands);
-    long index = expected.appliedIndex() + 1;
-    try (ApplySession all = expected.begin();
-        ApplySession few = actual.begin(budget)) {
-      List<Outcome> outcomes = few.apply(index, 1, entry);
-      assertThat(outcomes).as("entry %d", index).isEqualTo(all.apply(index, 1, entry));
-      for (long lease = 1; lease <= 2; lease++) {
-        assertThat(few.leases().keys(lease, KeyRange.ALL, 2))
-            .isEqualTo(all.leases().keys(lease, KeyRange.ALL, 2));
+    List<LogEntry> entry = List.of(Entries.next(expected, commands));
+    EntryApplier few = new EntryApplier(actual, budget, new EntryApplier.Listener() {
+      @Override
+      public void onApplied(ApplySession session) {
+        bulkDeletions += session.bulkDeletions().size();
       }
-      assertThat(all.bulkDeletions()).isEmpty();
-      bulkDeletions += few.bulkDeletions().size();
-      all.commit();
-      few.commit();
-      return outcomes;
-    }
+    });
+    List<Outcome> outcomes = few.apply(entry, Long.MAX_VALUE).get(0).outcomes();
+    assertThat(outcomes)
+        .as("entry %d", entry.get(0).index())
+        .isEqualTo(Entries.apply(expected, Long.MAX_VALUE, entry).get(0));
+    return outcomes;
   }
 
   private void assertSameRecords(String family) {

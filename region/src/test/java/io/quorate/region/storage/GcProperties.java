@@ -439,7 +439,7 @@ final class GcProperties {
     }
   }
 
-  @Seeds(300)
+  @Seeds(600)
   void readableVersionsStayAndOthersAreCollected(long seed) throws Exception {
     World world = new World(seed, seed % 2 == 0 ? cached : uncached);
     play(world, 40);

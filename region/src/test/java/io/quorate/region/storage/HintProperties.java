@@ -9,11 +9,13 @@ import io.quorate.model.RegionId;
 import io.quorate.raft.LogEntry;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.Command;
+import io.quorate.region.command.Compare;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Put;
+import io.quorate.region.command.Txn;
 import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
 import io.quorate.region.storage.column.HeadIndex;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -83,10 +87,8 @@ final class HintProperties {
         Bytes.wrap(LogCodec.encodeHinted(new HintedCommands(entry, hints.encode(logged))))));
   }
 
-  private void follow(long deletionBudget) {
-    ApplySession session = follower.begin(deletionBudget);
-    assertThat(unapplied.stream().map(session::applyEntry)).isEqualTo(expected);
-    session.commit();
+  private void follow(long writeBytes) {
+    assertThat(Entries.apply(follower, writeBytes, unapplied)).isEqualTo(expected);
     unapplied.clear();
     expected.clear();
   }
@@ -132,8 +134,9 @@ final class HintProperties {
     }
   }
 
-  @Test
-  void aFollowerDoesNotReadAKeyWithAHint() throws RocksDBException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerDoesNotReadAKeyWithAHint(boolean conditional) throws RocksDBException {
     Put put = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
     propose(List.of(put), HeadHints.NONE);
     follow(0);
@@ -142,9 +145,37 @@ final class HintProperties {
         .db()
         .put(database.family(StoreDatabase.HEADS), HeadIndex.storageKey(put.key()), new byte[1]);
 
-    propose(List.of(put), leader.hints().read(List.of(put.key())));
+    propose(List.of(conditional ? ifUnchanged(put) : put), leader.hints().read(List.of(put.key())));
     follow(0);
 
     assertThat(follower.newest(put.key()).version()).isEqualTo(2);
+  }
+
+  @Test
+  void hintsOfTransactionsFollowThoseThatOlderBuildsKnow() {
+    Put first = Put.of(Bytes.utf8("a"), Bytes.utf8("v"));
+    Put second = Put.of(Bytes.utf8("b"), Bytes.utf8("v"));
+    propose(List.of(first, second), HeadHints.NONE);
+    HeadHints hints = leader.hints().read(List.of(first.key(), second.key()));
+    List<LoggedCommand> both = Stream.<Command>of(ifUnchanged(first), second)
+        .map(command -> new LoggedCommand(9, 1, IdempotencyKey.NONE, command))
+        .toList();
+    // Older builds skip transactions, both when they write and when they read hints.
+    List<LoggedCommand> puts = both.subList(1, 2);
+
+    assertThat(HeadHints.decode(hints.encode(both), both)).isEqualTo(hints);
+    HeadHints ofPuts = leader.hints().read(List.of(second.key()));
+    assertThat(HeadHints.decode(hints.encode(both), puts)).isEqualTo(ofPuts);
+    assertThat(HeadHints.decode(hints.encode(puts), both)).isEqualTo(ofPuts);
+  }
+
+  private Txn ifUnchanged(Put put) {
+    Compare unchanged = new Compare(
+        KeyRange.single(put.key()),
+        Compare.Target.MOD,
+        Compare.Relation.EQUAL,
+        revision,
+        Bytes.EMPTY);
+    return new Txn(List.of(unchanged), List.of(put), List.of());
   }
 }

@@ -99,10 +99,11 @@ final class IdempotencyKeySearchTest {
 
   @ParameterizedTest
   @MethodSource("writes")
-  void aFirstAttemptSearchesOnlyIfARetryMayHaveOvertakenIt(Command command) {
-    write(command, 2 * BLOCK);
-    apply(new IdempotencyKey(7, 1, 0, false), command);
-    assertThat(search().versionsRead()).isZero();
+  void aFirstAttemptDoesNotSearchTheNewestWrites(Command command) {
+    write(command, 6 * BLOCK);
+    long before = search().versionsRead();
+    apply(new IdempotencyKey(7, 1, 2 * BLOCK, false), command);
+    assertThat(search().versionsRead()).isEqualTo(before);
 
     Outcome retry = apply(new IdempotencyKey(8, 1, 0, true), command);
     write(command, 2 * BLOCK);

@@ -297,7 +297,7 @@ final class IdempotentWritesProperties {
     }
   }
 
-  @Seeds(20)
+  @Seeds(40)
   void writesApplyOnceAndRetriesGetTheFirstResult(long seed) throws Exception {
     World world = new World(seed);
     for (int step = 0; step < STEPS; step++) {

@@ -16,6 +16,8 @@ import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.HeadIndex;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Head;
@@ -34,6 +36,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -140,6 +145,28 @@ class LayoutTest {
     }
     new RangeCompactor(store.store()).compactUnowned();
     assertThat(blobFileBytes()).isZero();
+  }
+
+  @Test
+  void aRangeReadsOnlyTheBlobsThatItReturns() {
+    int keys = 6;
+    for (int version = 0; version < 8; version++) {
+      writeBlobFile(0, keys);
+    }
+    RocksDB db = store.database().db();
+    db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+    PerfContext reads = db.getPerfContext();
+    reads.reset();
+    try (KeyWalk walk =
+        region.begin().walk(region.descriptor().range(), VersionSource.NEWEST, true)) {
+      for (int key = 0; key < keys; key++) {
+        assertThat(walk.next()).isTrue();
+        assertThat(walk.version().value()).isEqualTo(put(key, LONG).value());
+      }
+      assertThat(reads.getBlobReadCount()).isEqualTo(keys);
+    } finally {
+      db.setPerfLevel(PerfLevel.DISABLE);
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.quorate.model.RegionId;
 import io.quorate.model.StoreId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.RefusalCode;
+import io.quorate.raft.LogEntry;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Append;
 import io.quorate.region.command.BelowCompacted;
@@ -202,6 +203,17 @@ final class RegionSamples {
         hints -> LogCodec.encodeHinted(
             new HintedCommands(LogCommands.of(RegionEpoch.FIRST, puts), hints.encode(puts))),
         entry -> HeadHints.decode(LogCodec.decodeHinted(entry).hints(), puts));
+    Compare unchanged = new Compare(
+        KeyRange.single(KEY), Compare.Target.MOD, Compare.Relation.EQUAL, 8, Bytes.EMPTY);
+    List<LoggedCommand> conditional = List.of(
+        new LoggedCommand(
+            9, 1, IdempotencyKey.NONE, new Txn(List.of(unchanged), List.of(), List.of())),
+        puts.get(1));
+    add(
+        "hints-of-a-transaction",
+        new HeadHints(7, Map.of(KEY, Head.inPlace(VERSION, -5, 6))),
+        hints -> hints.encode(conditional).unsafeArray(),
+        hints -> HeadHints.decode(Bytes.wrap(hints), conditional));
     add("head-of-hot-key", Head.SEARCH, Head::encode, Head::decode);
     add("head-of-deleted-key", Head.of(Version.tombstone(1, 2)), Head::encode, Head::decode);
     add(
@@ -209,6 +221,21 @@ final class RegionSamples {
         new RegionMeta.Position(1, 2, 3),
         RegionMeta::unfinished,
         RegionMeta::position);
+    add(
+        "position-inside-entry",
+        new RegionMeta.Position(1, 2, 3, 4),
+        RegionMeta::position,
+        RegionMeta::position);
+    add(
+        "unfinished-position-inside-entry",
+        new RegionMeta.Position(1, 2, 3, 4),
+        RegionMeta::unfinished,
+        RegionMeta::position);
+    add(
+        "partial-entry",
+        new LogEntry(1, 2, KEY),
+        RegionMeta::partialEntry,
+        RegionMeta::partialEntry);
     written("key-of-staged-part", () -> RegionMeta.stagedPart(new RegionId(1), 2));
     add("ingestion-marker", RANGE, Ingestion::encodeMarker, Ingestion::decodeMarker);
     written("key-of-head", () -> HeadIndex.storageKey(KEY));
@@ -306,6 +333,7 @@ final class RegionSamples {
             EPOCH, List.of(new Split.NewRegion(NamespaceKeys.prefix(1), LEFT, List.of(1L))), true),
         ControlCodec::encode);
     entry("compute-checksum", new ComputeChecksum(1), ControlCodec::encode);
+    entry("compute-full-checksum", new ComputeChecksum(1, true), ControlCodec::encode);
     entry("verify-checksum", new VerifyChecksum(1, 2, 3), ControlCodec::encode);
     entry("advance-gc-safe-point", new AdvanceGcSafePoint(1), ControlCodec::encode);
     entry("raise-epoch", new RaiseEpoch(EPOCH), ControlCodec::encode);
@@ -437,6 +465,10 @@ final class RegionSamples {
     command(
         "prewrite-with-flags",
         new Prewrite(HOLDER, new ReadWriteSet(writes, List.of(RANGE)), SPANS));
+    // From feature level 11 on.
+    command(
+        "prewrite-yielding",
+        new Prewrite(new LockHolder(TXN, 43, KEY, 4_400, true), WRITES, SPANS));
     ReadWriteSet.Write keeping = new ReadWriteSet.Write(
         KEY, new WriteLock.Intent(1, false, 0, VALUE), Optional.empty(), true);
     command(

@@ -144,7 +144,7 @@ final class RegionStoreProperties {
     }
   }
 
-  @Seeds(1000)
+  @Seeds(2000)
   void commandsMatchTheNaiveModel(long seed) {
     World world = new World(seed, seed % 2 == 0 ? cached : uncached);
     for (int i = 0; i < 6; i++) {
@@ -156,7 +156,7 @@ final class RegionStoreProperties {
     }
   }
 
-  @Seeds(50)
+  @Seeds(100)
   void pagesJoinToTheWhole(long seed) {
     World world = new World(seed, cached);
     world.step(12);
@@ -182,7 +182,7 @@ final class RegionStoreProperties {
     }
   }
 
-  @Seeds(50)
+  @Seeds(100)
   void oneSessionDoesWhatManyDo(long seed) {
     World drawn = new World(seed, cached);
     RegionStore apart = uncached.create(
@@ -214,7 +214,7 @@ final class RegionStoreProperties {
     return LogCommands.of(region.descriptor().epoch(), commands);
   }
 
-  @Seeds(50)
+  @Seeds(100)
   void aLookAheadNeverDiffersFromTheLog(long seed) {
     World world = new World(seed, cached);
     for (int i = 0; i < 15; i++) {
@@ -267,7 +267,7 @@ final class RegionStoreProperties {
     }
   }
 
-  @Seeds(25)
+  @Seeds(50)
   void readsOutsideTheKeptHistoryAreRefused(long seed) {
     World world = new World(seed, cached);
     world.step(5);

@@ -231,7 +231,7 @@ final class SplitWriteTest {
   void aReaderOfTheParentDoesNotFillTheCacheForTheChild() {
     RocksView late = new RocksView(
         store.store(),
-        parent.sequence(),
+        parent.guard().sequence(),
         key -> parent.descriptor().range().contains(key),
         parent.counts(),
         parent::gcSafePoint,

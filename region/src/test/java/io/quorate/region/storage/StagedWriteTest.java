@@ -9,7 +9,6 @@ import io.quorate.model.RegionId;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
-import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.mvcc.KeyVersion;
@@ -27,7 +26,7 @@ import org.rocksdb.WriteBatch;
 class StagedWriteTest {
   private static final RegionId ID = new RegionId(1);
   private static final int KEYS = 60;
-  private static final long BUDGET = 4_000;
+  private static final long BUDGET = 1_000;
 
   /** The first command is lost or repeated if the write is not atomic, and the last one is deleted. */
   private static final List<Command> DELETION = List.of(
@@ -50,7 +49,7 @@ class StagedWriteTest {
       delete(disk, batch -> sizes.add(batch.getDataSize()));
       expected = records(disk);
     }
-    assertThat(sizes).hasSizeGreaterThan(10).allMatch(bytes -> bytes < BUDGET / 2);
+    assertThat(sizes).hasSizeGreaterThan(10).allMatch(bytes -> bytes < 2 * BUDGET);
     int completed = 0;
     for (int writes = 0; writes < sizes.size(); writes++) {
       try (TestStore disk = filled("crash-" + writes)) {
@@ -86,7 +85,7 @@ class StagedWriteTest {
       });
       assertThat(pinned.stream().distinct())
           .containsExactly(
-              "index 2", "region 1 is writing a large deletion; the snapshot is requested again");
+              "index 2", "region 1 is applying a large entry; the snapshot is requested again");
     }
   }
 
@@ -116,11 +115,7 @@ class StagedWriteTest {
           IdempotencyKey.NONE,
           command));
     }
-    try (ApplySession session = region.begin(BUDGET)) {
-      session.apply(
-          region.appliedIndex() + 1, 1, LogCommands.of(region.descriptor().epoch(), logged));
-      session.commit();
-    }
+    Entries.apply(region, BUDGET, List.of(Entries.next(region, logged)));
   }
 
   private static Bytes key(int number) {

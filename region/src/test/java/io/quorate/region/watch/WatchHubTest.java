@@ -16,6 +16,7 @@ import io.quorate.proto.WatchEvent;
 import io.quorate.proto.WatchResponse;
 import io.quorate.raft.GroupId;
 import io.quorate.raft.GroupSeed;
+import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
@@ -37,6 +38,7 @@ import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.SplitGroupSeeder;
 import io.quorate.region.storage.TestStore;
 import io.quorate.region.storage.Tombstone;
+import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
@@ -50,6 +52,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** One hub over a real region. The test serves the watchers step by step, and checks what they receive and when. */
@@ -135,7 +138,7 @@ class WatchHubTest {
                   command))));
       List<Mutation> written = session.mutations();
       session.commit(() -> hub.applied(
-          store.appliedIndex(), store.lastRevision(), written, session.bulkDeletions()));
+          store.lastRevision(), written, session.unlistedChanges(), session.previousVersions()));
       if (session.changesLocks()) {
         hub.unlocked();
       }
@@ -639,6 +642,21 @@ class WatchHubTest {
     assertThat(reported(1)).isEmpty();
     assertThat(last().getMoved().toString()).contains("temporary files");
     assertThat(spool.used()).isZero();
+  }
+
+  @Test
+  void liveWatchersReceiveShortPreviousValuesWithoutARead() throws RocksDBException {
+    put("a", "1");
+    watch(1, KeyRange.ALL, revision + 1);
+    long second = apply(Put.of(Bytes.utf8("a"), Bytes.utf8("2")));
+    long deleted = apply(new DeleteRange(KeyRange.single(Bytes.utf8("a")), false));
+    long again = apply(Put.of(Bytes.utf8("a"), Bytes.utf8("3")));
+    RaftDatabase database = disk.database();
+    database.db().deleteRange(database.family(StoreDatabase.DATA), new byte[0], new byte[] {-1});
+    turn();
+    assertThat(reported(1))
+        .containsExactly(
+            "put " + second + " a=2<1", "del " + deleted + " a=<2", "put " + again + " a=3<");
   }
 
   @Test

@@ -147,4 +147,33 @@ final class RequestsTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(Responses.ofGet(BYTES, Version.NONE).getGet().hasKv()).isFalse();
   }
+
+  @Test
+  void numbersThatLaterWritesWouldOverflowAreRefused() {
+    Request.Builder restore = Request.newBuilder();
+    restore
+        .getRestoreBuilder()
+        .addKvsBuilder()
+        .setKey(KEY)
+        .setCreateRevision(1)
+        .setModRevision(1)
+        .setVersion(1);
+    assertThat(Requests.parse(restore.build())).isInstanceOf(Parsed.Write.class);
+    restore.getRestoreBuilder().getKvsBuilder(0).setVersion(Long.MAX_VALUE);
+    assertThat(refused(restore.build())).isEqualTo(RefusalCode.INVALID_ARGUMENT);
+
+    Request.Builder deletion = Request.newBuilder();
+    deletion
+        .getPrewriteBuilder()
+        .setTxnId(ByteString.copyFrom(new byte[16]))
+        .setStartRevision(1)
+        .setPrimary(ByteString.copyFromUtf8("a"))
+        .setTtlMs(1000)
+        .addMutationsBuilder()
+        .setKey(KEY)
+        .getDeleteRangeBuilder();
+    assertThat(Requests.parse(deletion.build())).isInstanceOf(Parsed.Write.class);
+    deletion.getPrewriteBuilder().getMutationsBuilder(0).setSub(Integer.MAX_VALUE);
+    assertThat(refused(deletion.build())).isEqualTo(RefusalCode.INVALID_ARGUMENT);
+  }
 }

@@ -1,6 +1,8 @@
 package io.quorate.soak.fault;
 
+import io.quorate.embedded.network.LinkFault;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Faults that the soak test injects under load. */
@@ -26,13 +28,36 @@ public enum Fault {
   /** All writes of a store that leads a region hang. The other stores must take over. */
   STALL_STORE_DISK,
   /** All writes of the PD leader hang. */
-  STALL_PD_LEADER_DISK;
+  STALL_PD_LEADER_DISK,
+  /** Nothing passes between the leader of a region or of PD and another process, which may be the clients. */
+  CUT_LINK,
+  /** The same in one direction. */
+  ONE_WAY_LINK,
+  /** A round trip on such a link takes 200 ms. */
+  SLOW_LINK,
+  /** Such a link loses 5 % of its packets. */
+  LOSSY_LINK;
 
-  /** Returns the faults that need no {@link LoopDisks}. */
+  /** Returns the faults that need neither {@link LoopDisks} nor a network. */
   public static List<Fault> ofProcesses() {
     return Stream.of(values())
-        .filter(fault -> !fault.cutsPower() && !fault.stallsDisk())
+        .filter(fault -> !fault.needsLoopDisks() && fault.ofLink().isEmpty())
         .toList();
+  }
+
+  /** Returns what happens to a link; empty if the fault is one of a process. */
+  public Optional<LinkFault> ofLink() {
+    return switch (this) {
+      case CUT_LINK -> Optional.of(LinkFault.CUT);
+      case ONE_WAY_LINK -> Optional.of(LinkFault.ONE_WAY);
+      case SLOW_LINK -> Optional.of(LinkFault.DELAY);
+      case LOSSY_LINK -> Optional.of(LinkFault.LOSS);
+      default -> Optional.empty();
+    };
+  }
+
+  public boolean needsLoopDisks() {
+    return cutsPower() || stallsDisk();
   }
 
   boolean pauses() {

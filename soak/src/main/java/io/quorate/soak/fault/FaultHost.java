@@ -7,6 +7,7 @@ import io.quorate.client.placement.RegionListing;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
+import io.quorate.embedded.network.FaultyNetwork;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.StoreDescriptor;
@@ -45,12 +46,15 @@ public final class FaultHost implements AutoCloseable {
   public List<String> strike(Fault fault) {
     List<String> struck = switch (fault) {
       case KILL_STORE, PAUSE_STORE, POWER_CUT_STORE, STALL_STORE_DISK -> List.of(leadingStore());
+      case CUT_LINK, ONE_WAY_LINK, SLOW_LINK, LOSSY_LINK -> anyLink();
       case KILL_STORES -> processes.stores();
       case KILL_ALL, POWER_CUT_ALL -> all();
       case KILL_PD_LEADER, PAUSE_PD_LEADER, POWER_CUT_PD_LEADER, STALL_PD_LEADER_DISK ->
         List.of(processes.pds().get((int) pdLeader() - 1));
     };
-    if (fault.pauses()) {
+    if (fault.ofLink().isPresent()) {
+      fault.ofLink().get().inject(network(), struck.get(0), struck.get(1));
+    } else if (fault.pauses()) {
       struck.forEach(processes::pause);
     } else if (fault.stallsDisk()) {
       struck.forEach(disks()::freeze);
@@ -77,13 +81,32 @@ public final class FaultHost implements AutoCloseable {
 
   /** Resumes or restarts the processes. The cluster needs some more time to recover. */
   public void heal(Fault fault, List<String> struck) {
-    if (fault.pauses()) {
+    if (fault.ofLink().isPresent()) {
+      network().heal();
+    } else if (fault.pauses()) {
       struck.forEach(processes::resume);
     } else if (fault.stallsDisk()) {
       disks().thaw();
     } else {
       processes.startMissing();
     }
+  }
+
+  private FaultyNetwork network() {
+    return processes
+        .network()
+        .orElseThrow(() -> new IllegalStateException("this fault needs a simulated network"));
+  }
+
+  /** Returns the ends of a link in random order. One is a store that leads a region, or PD's leader. */
+  private List<String> anyLink() {
+    String leader =
+        random.nextInt(3) == 0 ? processes.pds().get((int) pdLeader() - 1) : leadingStore();
+    List<String> others = new ArrayList<>(all());
+    others.remove(leader);
+    others.add(Processes.CLIENTS);
+    String other = others.get(random.nextInt(others.size()));
+    return random.nextBoolean() ? List.of(leader, other) : List.of(other, leader);
   }
 
   private LoopDisks disks() {

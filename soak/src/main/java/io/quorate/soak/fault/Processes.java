@@ -1,10 +1,14 @@
 package io.quorate.soak.fault;
 
+import io.quorate.embedded.network.FaultyNetwork;
 import java.util.List;
 import java.util.Optional;
 
 /** Cluster of processes for fault injection. Each process has a name, and can be killed, paused and restarted. */
 public interface Processes {
+  /** The name of this process, with all its clients, in the {@link #network}. */
+  String CLIENTS = "clients";
+
   /** Returns the PD addresses in the format of the option {@code --pd}. */
   String pdAddresses();
 
@@ -27,6 +31,11 @@ public interface Processes {
 
   /** Returns the disks of the processes; empty if their data is in ordinary directories. */
   default Optional<LoopDisks> disks() {
+    return Optional.empty();
+  }
+
+  /** Returns the links between the processes; empty if they connect directly. */
+  default Optional<FaultyNetwork> network() {
     return Optional.empty();
   }
 

@@ -8,6 +8,7 @@ import io.quorate.model.Bytes;
 import io.quorate.soak.fault.Fault;
 import io.quorate.soak.fault.FaultHost;
 import io.quorate.soak.load.LoadKeys;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,17 +63,7 @@ final class BigLease {
 
   /** Grants a lease, with retries. A lease whose grant got no response expires by itself. */
   private long grant() {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      try {
-        return client.leases().grant(TTL_SECONDS).join().id();
-      } catch (CompletionException e) {
-        if (deadline - System.nanoTime() <= 0) {
-          throw e;
-        }
-        LockSupport.parkNanos(POLL_NANOS);
-      }
-    }
+    return Waits.retry(() -> client.leases().grant(TTL_SECONDS).join().id(), timeout);
   }
 
   private void fill(long lease) {

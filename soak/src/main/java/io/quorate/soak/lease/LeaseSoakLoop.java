@@ -6,28 +6,27 @@ import io.quorate.client.QuorateException;
 import io.quorate.client.lease.Lease;
 import io.quorate.model.Bytes;
 import io.quorate.soak.fault.Fault;
-import io.quorate.soak.fault.FaultHost;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.Change;
 import io.quorate.soak.load.ChangeLoop;
 import io.quorate.soak.load.Disturbances;
 import io.quorate.soak.load.LoadKeys;
-import io.quorate.soak.load.MapLoop;
 import io.quorate.soak.load.RegionChangeGenerator;
-import io.quorate.soak.watch.WatchSoakLoop;
+import io.quorate.soak.round.Findings;
+import io.quorate.soak.round.Round;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -39,6 +38,17 @@ public final class LeaseSoakLoop {
   private static final long SECOND = 1_000_000_000L;
   private static final long POLL_NANOS = 20_000_000;
   private static final int KEYS_MAX = 12;
+  private static final List<String> COUNTERS = List.of(
+      "leases",
+      "keep_alives",
+      "revoked",
+      "expired",
+      "reads",
+      "big_leases",
+      "expired_undisturbed",
+      "latest_ms",
+      "latest_undisturbed_ms",
+      "faults");
 
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CHANGE_PAUSE = Duration.ofSeconds(1);
@@ -72,82 +82,57 @@ public final class LeaseSoakLoop {
 
   private final Processes processes;
   private final LoadKeys keys;
-  private final AtomicLong granted = new AtomicLong();
-  private final AtomicLong revoked = new AtomicLong();
-  private final AtomicLong keepAlives = new AtomicLong();
-  private final AtomicLong expired = new AtomicLong();
-  private final AtomicLong latestMillis = new AtomicLong();
-  private final AtomicLong undisturbed = new AtomicLong();
-  private final AtomicLong latestUndisturbedMillis = new AtomicLong();
-  private final AtomicLong big = new AtomicLong();
-  private final AtomicLong reads = new AtomicLong();
+  private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
   public LeaseSoakLoop(Processes processes, LoadKeys keys) {
     this.processes = processes;
     this.keys = keys;
   }
 
-  public WatchSoakLoop.Report round(long seed, Pace pace) {
-    List<String> violations = new ArrayList<>();
-    Map<String, Long> counts = new LinkedHashMap<>();
+  public Findings round(long seed, Pace pace) {
+    Findings findings = new Findings();
+    COUNTERS.forEach(name -> counts.put(name, 0L));
     ExecutorService threads = Executors.newFixedThreadPool(pace.leases());
-    String pds = processes.pdAddresses();
     int wanted = pace.changes().isEmpty() ? 0 : pace.wantedChanges();
     ChangeLoop.Quota quota =
         new ChangeLoop.Quota(wanted, pace.changes(), 1, CHANGE_TIMEOUT, CHANGE_PAUSE);
-    Disturbances disturbances = new Disturbances();
-    try (QuorateClient client = QuorateClient.connect(pds);
-        FaultHost host = new FaultHost(processes, seed);
-        MapLoop map = new MapLoop(pds, CHANGE_TIMEOUT);
-        ChangeLoop changes =
-            new ChangeLoop(pds, quota, map, RegionChangeGenerator.of(keys), disturbances, seed)) {
+    try (QuorateClient client = QuorateClient.connect(processes.pdAddresses());
+        Round round = new Round(
+            processes, seed, quota, RegionChangeGenerator.of(keys), CHANGE_TIMEOUT, findings)) {
       List<Future<List<String>>> running = new ArrayList<>();
       for (int i = 0; i < pace.leases(); i++) {
         Random own = new Random(seed * 131 + i);
         running.add(threads.submit(() -> {
           List<String> broken = new ArrayList<>();
           for (int life = 0; life < pace.lives(); life++) {
-            new Life(client, own, pace, disturbances, broken).run();
+            new Life(client, own, pace, round.disturbances(), broken).run();
           }
           return broken;
         }));
       }
       Recovery recovery = new Recovery(processes, client, keys);
       for (Fault fault : pace.faults()) {
-        LockSupport.parkNanos(2 * pace.down().toNanos());
-        Runnable healed = disturbances.begin();
-        List<String> struck = host.strike(fault);
-        LockSupport.parkNanos(pace.down().toNanos());
-        host.heal(fault, struck);
-        awaitWhole(recovery, pace, fault + " of " + struck, violations);
-        healed.run();
+        Waits.pause(pace.down().multipliedBy(2));
+        round.strike(
+            fault,
+            pace.down(),
+            struck -> recovery.await(pace.recovery(), fault + " of " + struck, findings));
+        count("faults");
       }
       if (!pace.faults().isEmpty()) {
-        Runnable healed = disturbances.begin();
-        violations.addAll(
-            new BigLease(client, host, keys, pace.recovery(), new Random(seed)).run());
-        big.incrementAndGet();
-        awaitWhole(recovery, pace, "the failure of a lease owner region", violations);
-        healed.run();
+        round.disturb(host -> {
+          BigLease lease = new BigLease(client, host, keys, pace.recovery(), new Random(seed));
+          findings.violations().addAll(lease.run());
+          count("big_leases");
+          recovery.await(pace.recovery(), "the failure of a lease owner region", findings);
+        });
       }
-      for (Future<List<String>> each : running) {
-        violations.addAll(outcome(each));
-      }
-      changes.stop();
-      counts.putAll(counts());
-      counts.putAll(changes.counts());
-      counts.put("faults", (long) pace.faults().size());
+      running.forEach(each -> findings.violations().addAll(outcome(each)));
     } finally {
       threads.shutdownNow();
     }
-    return new WatchSoakLoop.Report(counts, violations);
-  }
-
-  private static void awaitWhole(
-      Recovery recovery, Pace pace, String after, List<String> violations) {
-    if (!recovery.await(pace.recovery())) {
-      violations.add("the cluster did not recover within " + pace.recovery() + " after " + after);
-    }
+    findings.counts().putAll(counts);
+    return findings;
   }
 
   private static List<String> outcome(Future<List<String>> of) {
@@ -161,18 +146,8 @@ public final class LeaseSoakLoop {
     }
   }
 
-  private Map<String, Long> counts() {
-    Map<String, Long> counts = new LinkedHashMap<>();
-    counts.put("leases", granted.getAndSet(0));
-    counts.put("keep_alives", keepAlives.getAndSet(0));
-    counts.put("revoked", revoked.getAndSet(0));
-    counts.put("expired", expired.getAndSet(0));
-    counts.put("reads", reads.getAndSet(0));
-    counts.put("big_leases", big.getAndSet(0));
-    counts.put("expired_undisturbed", undisturbed.getAndSet(0));
-    counts.put("latest_ms", latestMillis.getAndSet(0));
-    counts.put("latest_undisturbed_ms", latestUndisturbedMillis.getAndSet(0));
-    return counts;
+  private void count(String name) {
+    counts.merge(name, 1L, Long::sum);
   }
 
   /** Tests one lease from its grant until its keys are deleted. */
@@ -247,7 +222,7 @@ public final class LeaseSoakLoop {
       ttl = created.ttlSeconds();
       countedOn = sent;
       onResponse(sent, ttl);
-      granted.incrementAndGet();
+      count("leases");
       for (int i = 1 + random.nextInt(KEYS_MAX); i > 0; i--) {
         addKey();
       }
@@ -271,7 +246,7 @@ public final class LeaseSoakLoop {
         long seconds = client.leases().keepAliveOnce(lease).join();
         if (seconds > 0) {
           onResponse(sent, seconds);
-          keepAlives.incrementAndGet();
+          count("keep_alives");
         } else if (isCountedOn()) {
           violated("was reported as deleted " + (countedOn - System.nanoTime()) / 1_000_000
               + " ms before its expiry");
@@ -288,7 +263,7 @@ public final class LeaseSoakLoop {
       for (Bytes key : put) {
         try {
           there += client.blocking().get(key).isPresent() ? 1 : 0;
-          reads.incrementAndGet();
+          count("reads");
         } catch (QuorateException e) {
           return -1;
         }
@@ -315,7 +290,7 @@ public final class LeaseSoakLoop {
         expire();
         return;
       }
-      revoked.incrementAndGet();
+      count("revoked");
       long there = alive();
       if (there > 0) {
         violated("has " + there + " keys after its revocation was acknowledged");
@@ -358,11 +333,11 @@ public final class LeaseSoakLoop {
 
     private void gone(long requestedAt) {
       long late = Math.max(0, requestedAt - (respondedAt + ttl * SECOND)) / 1_000_000;
-      latestMillis.accumulateAndGet(late, Math::max);
-      expired.incrementAndGet();
+      counts.merge("latest_ms", late, Math::max);
+      count("expired");
       if (disturbances.since(respondedAt) == 0) {
-        latestUndisturbedMillis.accumulateAndGet(late, Math::max);
-        undisturbed.incrementAndGet();
+        counts.merge("latest_undisturbed_ms", late, Math::max);
+        count("expired_undisturbed");
       }
     }
 

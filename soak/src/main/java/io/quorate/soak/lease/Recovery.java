@@ -3,11 +3,12 @@ package io.quorate.soak.lease;
 import io.quorate.client.QuorateClient;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.LoadKeys;
+import io.quorate.soak.round.Findings;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -15,18 +16,13 @@ import java.util.stream.IntStream;
  * caller's thread.
  */
 record Recovery(Processes processes, QuorateClient client, LoadKeys keys) {
-  private static final long POLL_NANOS = 200_000_000;
-
-  /** Waits for the recovery. Returns false after the timeout. */
-  boolean await(Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!isWhole()) {
-      if (System.nanoTime() - deadline >= 0) {
-        return false;
-      }
-      LockSupport.parkNanos(POLL_NANOS);
+  /** Waits for the recovery. Records a violation after the timeout. */
+  void await(Duration timeout, String after, Findings findings) {
+    if (!Waits.untilConfirmed(this::isWhole, timeout)) {
+      findings
+          .violations()
+          .add("the cluster did not recover within " + timeout + " after " + after);
     }
-    return true;
   }
 
   private boolean isWhole() {

@@ -7,11 +7,9 @@ import io.quorate.client.placement.PlacementException;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.RegionId;
 import io.quorate.proto.OperatorStatus;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,15 +20,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Requests changes of regions, several at a time, until the wanted number has succeeded. Failed, rejected and forgotten
  * changes are counted and replaced by new random ones. Owned by one round. Uses its own threads.
  */
 public final class ChangeLoop implements AutoCloseable {
-  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int ENDED_LISTED = 256;
 
   /**
@@ -56,20 +52,14 @@ public final class ChangeLoop implements AutoCloseable {
   private final ChannelFactory channels =
       new ChannelFactory(TransportConfig.defaults(), "changes-io");
   private final PlacementClient placement;
-  private final List<Thread> threads = new ArrayList<>();
+  private final RepeatedSteps steps = new RepeatedSteps();
   private final Map<String, Long> counts = new TreeMap<>();
   /** Regions with a running change. A second change of the same region would cancel the first one. */
   private final Set<RegionId> taken = ConcurrentHashMap.newKeySet();
 
   private int done;
-  private volatile boolean stopped;
 
-  public ChangeLoop(
-      String pdAddresses, Quota quota, MapLoop map, RegionChangeGenerator draw, long seed) {
-    this(pdAddresses, quota, map, draw, new Disturbances(), seed);
-  }
-
-  /** Like the constructor above. Also records each change as a disturbance. */
+  /** Starts the workers. Each change is recorded as a disturbance. */
   public ChangeLoop(
       String pdAddresses,
       Quota quota,
@@ -86,34 +76,30 @@ public final class ChangeLoop implements AutoCloseable {
     SplittableRandom seeds = new SplittableRandom(seed);
     for (int number = 0; quota.wanted() > 0 && number < quota.workers(); number++) {
       SplittableRandom random = seeds.split();
-      Thread thread = DaemonThreads.unstarted(() -> run(random), "changes-" + number);
-      threads.add(thread);
-      thread.start();
+      steps.start("changes-" + number, Duration.ZERO, turn -> change(random));
     }
   }
 
-  private void run(SplittableRandom random) {
-    while (!stopped && !isDone()) {
-      Change kind = quota.kinds().get(random.nextInt(quota.kinds().size()));
-      Optional<RegionChangeGenerator.Drawn> drawn =
-          draw.draw(kind, map.regions(), map.serving(), random);
-      if (drawn.isEmpty() || !taken.add(drawn.get().region())) {
-        LockSupport.parkNanos(POLL_NANOS);
-        continue;
-      }
-      Runnable end = disturbances.begin();
-      try {
-        List<OperatorStatus> ordered = order(placement.admin(), drawn.get()).join();
-        count(kind, ordered.isEmpty() ? "refused" : await(ordered.get(0)));
-      } catch (PlacementException | CompletionException e) {
-        count(kind, "refused");
-        LockSupport.parkNanos(POLL_NANOS);
-      } finally {
-        end.run();
-        taken.remove(drawn.get().region());
-      }
-      LockSupport.parkNanos(quota.pause().toNanos());
+  private void change(SplittableRandom random) {
+    Change kind = quota.kinds().get(random.nextInt(quota.kinds().size()));
+    Optional<RegionChangeGenerator.Drawn> drawn =
+        isDone() ? Optional.empty() : draw.draw(kind, map.regions(), map.serving(), random);
+    if (drawn.isEmpty() || !taken.add(drawn.get().region())) {
+      steps.park(POLL_INTERVAL);
+      return;
     }
+    Runnable end = disturbances.begin();
+    try {
+      List<OperatorStatus> ordered = order(placement.admin(), drawn.get()).join();
+      count(kind, ordered.isEmpty() ? "refused" : await(ordered.get(0)));
+    } catch (PlacementException | CompletionException e) {
+      count(kind, "refused");
+      steps.park(POLL_INTERVAL);
+    } finally {
+      end.run();
+      taken.remove(drawn.get().region());
+    }
+    steps.park(quota.pause());
   }
 
   private static CompletableFuture<List<OperatorStatus>> order(
@@ -129,8 +115,8 @@ public final class ChangeLoop implements AutoCloseable {
   /** Waits for the end of the change and returns its result. A new PD leader does not know the change. */
   private String await(OperatorStatus ordered) {
     long deadline = System.nanoTime() + quota.timeout().toNanos();
-    while (!stopped && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(POLL_NANOS);
+    while (!steps.isStopped() && System.nanoTime() - deadline < 0) {
+      steps.park(POLL_INTERVAL);
       try {
         Optional<OperatorStatus> now = placement.admin().listOperators(ENDED_LISTED).join().stream()
             .filter(operator -> operator.getNumber() == ordered.getNumber()
@@ -144,10 +130,10 @@ public final class ChangeLoop implements AutoCloseable {
         }
       } catch (PlacementException | CompletionException e) {
         // There is no PD leader at the moment: try again.
-        LockSupport.parkNanos(POLL_NANOS);
+        steps.park(POLL_INTERVAL);
       }
     }
-    return stopped ? "abandoned" : "unended";
+    return steps.isStopped() ? "abandoned" : "unended";
   }
 
   private synchronized void count(Change kind, String how) {
@@ -170,18 +156,12 @@ public final class ChangeLoop implements AutoCloseable {
 
   /** Stops requesting changes. Running changes continue, but their results are not recorded. */
   public void stop() {
-    if (stopped) {
-      return;
-    }
-    stopped = true;
-    try {
-      for (Thread thread : threads) {
-        LockSupport.unpark(thread);
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    steps.stop();
+  }
+
+  /** Returns the unexpected exceptions of the workers. */
+  public List<String> failures() {
+    return steps.failures();
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.quorate.client.store.StoreLimits;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -23,6 +22,7 @@ import io.quorate.proto.RegionError;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.soak.check.Op;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -42,23 +41,19 @@ import java.util.stream.IntStream;
  * own channels handle the responses.
  */
 public final class DirectReadLoop implements AutoCloseable {
-  private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
+  private static final Duration INTERVAL_MIN = Duration.ofMillis(3);
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long HELD_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int REQUEST_BYTES = 64;
 
   private final LoadKeys keys;
-  private final long everyNanos;
   private final ChannelFactory channels =
       new ChannelFactory(TransportConfig.defaults(), "direct-reads-io");
   private final List<Target> targets = new ArrayList<>();
-  private final MapLoop map;
   private final boolean changing;
   private final Queue<Op> completed = new ConcurrentLinkedQueue<>();
-  private final AtomicLong notHere = new AtomicLong();
   private final AtomicLong held = new AtomicLong();
-  private final Thread thread;
-  private volatile boolean stopped;
+  private final RepeatedSteps steps = new RepeatedSteps();
   private volatile boolean hurried;
 
   /**
@@ -71,9 +66,7 @@ public final class DirectReadLoop implements AutoCloseable {
    */
   public DirectReadLoop(
       String pdAddresses, LoadKeys keys, MapLoop map, Duration pause, boolean changing, long seed) {
-    this.everyNanos = Math.max(EVERY_NANOS, pause.toNanos());
     this.keys = keys;
-    this.map = map;
     this.changing = changing;
     PlacementClientConfig config =
         PlacementClientConfig.defaults(Endpoint.parseList(pdAddresses), 0);
@@ -90,19 +83,14 @@ public final class DirectReadLoop implements AutoCloseable {
       }
     }
     SplittableRandom random = new SplittableRandom(seed);
-    thread = DaemonThreads.unstarted(() -> request(random), "direct-reads");
-    thread.start();
-  }
-
-  private void request(SplittableRandom random) {
-    while (!stopped) {
+    steps.start("direct-reads", INTERVAL_MIN, turn -> {
       int key = random.nextInt(keys.count());
       Bytes bytes = keys.bytes(key);
       map.owner(bytes, random)
           .ifPresent(region -> targets.forEach(
               target -> target.store.submit(new DirectRead(target, region, key, bytes))));
-      LockSupport.parkNanos(hurried ? EVERY_NANOS : everyNanos);
-    }
+      Waits.until(() -> hurried || steps.isStopped(), pause.minus(INTERVAL_MIN));
+    });
   }
 
   /**
@@ -116,7 +104,6 @@ public final class DirectReadLoop implements AutoCloseable {
   /** Sets whether the pause is ignored. {@link #inTouchSince} needs a read of each region. */
   public void setHurried(boolean hurried) {
     this.hurried = hurried;
-    LockSupport.unpark(thread);
   }
 
   /** Returns whether the store has shown since that time that each of its replicas knows a leader. */
@@ -167,8 +154,9 @@ public final class DirectReadLoop implements AutoCloseable {
         target.inTouch.accumulateAndGet(keys.region(key), startedAt, Math::max);
       }
       if (!response.hasGet()) {
-        notHere.incrementAndGet();
-      } else if (!response.getGet().hasKv()) {
+        return;
+      }
+      if (!response.getGet().hasKv()) {
         completed.add(Op.read(key, 0, 0, 0, startedAt, ended));
       } else {
         KeyValue kv = response.getGet().getKv();
@@ -186,13 +174,8 @@ public final class DirectReadLoop implements AutoCloseable {
 
     @Override
     protected void failed(Failure failure, Deliveries deliveries) {
-      notHere.incrementAndGet();
+      // A store that is down or paused does not respond.
     }
-  }
-
-  /** Returns the number of requests that failed or were rejected because the store is not the leader. */
-  public long notHere() {
-    return notHere.get();
   }
 
   /**
@@ -203,20 +186,16 @@ public final class DirectReadLoop implements AutoCloseable {
     return held.get();
   }
 
-  /** Stops the reads, drops the outstanding ones, and returns the results. */
-  public List<Op> stop() {
+  /** Stops the reads, drops the outstanding ones, and returns the results. Adds unexpected exceptions to the violations. */
+  public List<Op> stop(List<String> violations) {
     close();
+    violations.addAll(steps.failures());
     return List.copyOf(completed);
   }
 
   @Override
   public void close() {
-    stopped = true;
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    steps.stop();
     targets.forEach(target -> target.store.close());
     channels.close();
   }

@@ -8,7 +8,6 @@ import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.StoreId;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
@@ -28,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +43,8 @@ public final class DirectRevisionLoop implements AutoCloseable {
   private final List<Line> lines = new ArrayList<>();
   private final Queue<Op> completed = new ConcurrentLinkedQueue<>();
   private final AtomicLong numbers;
-  private final long everyNanos;
   private final Envelope envelope;
-  private final Thread thread;
-  private volatile boolean stopped;
+  private final RepeatedSteps steps = new RepeatedSteps();
 
   /**
    * Starts the requests.
@@ -57,7 +53,6 @@ public final class DirectRevisionLoop implements AutoCloseable {
    * @param firstNumber first request id, which distinguishes these revisions from those of puts
    */
   public DirectRevisionLoop(String pdAddresses, Duration pause, long firstNumber) {
-    this.everyNanos = Math.max(EVERY_NANOS, pause.toNanos());
     this.numbers = new AtomicLong(firstNumber);
     List<Endpoint> members = Endpoint.parseList(pdAddresses);
     try (PlacementClient placement =
@@ -66,15 +61,8 @@ public final class DirectRevisionLoop implements AutoCloseable {
       envelope = Wire.clientEnvelope(placement.clusterId(), firstNumber, StoreId.NONE);
     }
     members.forEach(member -> lines.add(new Line(member, channels.open(member))));
-    thread = DaemonThreads.unstarted(this::request, "direct-asks");
-    thread.start();
-  }
-
-  private void request() {
-    while (!stopped) {
-      lines.forEach(Line::request);
-      LockSupport.parkNanos(everyNanos);
-    }
+    Duration interval = Duration.ofNanos(Math.max(EVERY_NANOS, pause.toNanos()));
+    steps.start("direct-asks", interval, turn -> lines.forEach(Line::request));
   }
 
   /**
@@ -164,20 +152,16 @@ public final class DirectRevisionLoop implements AutoCloseable {
         .allMatch(line -> line.inTouch >= nanos);
   }
 
-  /** Stops the requests, drops the outstanding ones, and returns the results. */
-  public List<Op> stop() {
+  /** Stops the requests, drops the outstanding ones, and returns the results. Adds unexpected exceptions to the violations. */
+  public List<Op> stop(List<String> violations) {
     close();
+    violations.addAll(steps.failures());
     return List.copyOf(completed);
   }
 
   @Override
   public void close() {
-    stopped = true;
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    steps.stop();
     lines.forEach(Line::close);
     channels.close();
   }

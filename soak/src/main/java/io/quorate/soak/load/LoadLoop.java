@@ -7,7 +7,6 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RangeResult;
 import io.quorate.client.RefusedException;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.proto.RefusalCode;
 import io.quorate.soak.check.Op;
 import java.time.Duration;
@@ -20,7 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Clients that write and read continuously and record their operations and results. Owned by one round. Each thread
@@ -34,16 +33,13 @@ public final class LoadLoop implements AutoCloseable {
 
   private final LoadKeys keys;
   private final AtomicLong nextValue;
-  private final long pauseNanos;
+  private final Duration pause;
   private final QuorateClient client;
-  private final List<Thread> threads = new ArrayList<>();
+  private final RepeatedSteps steps = new RepeatedSteps();
   private final Queue<List<Op>> recorded = new ConcurrentLinkedQueue<>();
-  private final Queue<String> unexpected = new ConcurrentLinkedQueue<>();
   private final Queue<Op> outOfSpace = new ConcurrentLinkedQueue<>();
-  private final AtomicLong acked = new AtomicLong();
   private final AtomicLong failedReads = new AtomicLong();
   private final AtomicLongArray newestBegunOfAcked;
-  private volatile boolean stopped;
 
   /**
    * Starts the threads.
@@ -61,7 +57,7 @@ public final class LoadLoop implements AutoCloseable {
       long seed) {
     this.keys = keys;
     this.nextValue = nextValue;
-    this.pauseNanos = pause.toNanos();
+    this.pause = pause;
     this.newestBegunOfAcked = new AtomicLongArray(keys.regions());
     for (int region = 0; region < keys.regions(); region++) {
       newestBegunOfAcked.set(region, Long.MIN_VALUE);
@@ -76,29 +72,10 @@ public final class LoadLoop implements AutoCloseable {
     start("load-snapshots", this::snapshot);
   }
 
-  private interface Step {
-    void run(List<Op> ops);
-  }
-
-  private void start(String name, Step step) {
-    Thread thread = DaemonThreads.unstarted(
-        () -> {
-          List<Op> ops = new ArrayList<>();
-          while (!stopped) {
-            try {
-              step.run(ops);
-            } catch (RuntimeException e) {
-              unexpected.add(name + ": " + e);
-            }
-            if (pauseNanos > 0) {
-              LockSupport.parkNanos(pauseNanos);
-            }
-          }
-          recorded.add(ops);
-        },
-        name);
-    threads.add(thread);
-    thread.start();
+  private void start(String name, Consumer<List<Op>> step) {
+    List<Op> ops = new ArrayList<>();
+    recorded.add(ops);
+    steps.start(name, pause, turn -> step.accept(ops));
   }
 
   private void step(List<Op> ops, int region, SplittableRandom random) {
@@ -116,7 +93,6 @@ public final class LoadLoop implements AutoCloseable {
     try {
       long revision = client.blocking().put(keys.bytes(key), keys.value(value)).revision();
       ops.add(Op.put(key, value, revision, startedAt, System.nanoTime()));
-      acked.incrementAndGet();
       newestBegunOfAcked.accumulateAndGet(keys.region(key), startedAt, Math::max);
     } catch (OutcomeUnknownException e) {
       ops.add(Op.unknown(key, value, startedAt));
@@ -143,10 +119,8 @@ public final class LoadLoop implements AutoCloseable {
   }
 
   private void snapshot(List<Op> ops) {
-    long startedAt = System.nanoTime();
     try {
-      RangeResult range = client.blocking().range(keys.whole());
-      ops.addAll(reads(keys, range, startedAt, System.nanoTime()));
+      ops.addAll(readAll(client, keys));
     } catch (QuorateException e) {
       failedReads.incrementAndGet();
     }
@@ -162,8 +136,17 @@ public final class LoadLoop implements AutoCloseable {
         ended);
   }
 
-  /** Returns a read of every key from the result of one range over all keys. */
-  public static List<Op> reads(LoadKeys keys, RangeResult range, long startedAt, long ended) {
+  /** Reads all keys in one range over all regions, with a client of its own. */
+  public static List<Op> readAll(ClientConfig config, LoadKeys keys) {
+    try (QuorateClient client = QuorateClient.open(config)) {
+      return readAll(client, keys);
+    }
+  }
+
+  private static List<Op> readAll(QuorateClient client, LoadKeys keys) {
+    long startedAt = System.nanoTime();
+    RangeResult range = client.blocking().range(keys.whole());
+    long ended = System.nanoTime();
     Map<Integer, Op> shown = new HashMap<>();
     for (KeyValue kv : range.kvs()) {
       int key = keys.number(kv.key());
@@ -175,11 +158,6 @@ public final class LoadLoop implements AutoCloseable {
       reads.add(read.at(range.revision()));
     }
     return reads;
-  }
-
-  /** Returns the number of acknowledged puts. */
-  public long acked() {
-    return acked.get();
   }
 
   /** Returns whether every region has acknowledged a put that started after that time. */
@@ -204,28 +182,18 @@ public final class LoadLoop implements AutoCloseable {
 
   /** Returns failures that a client must never see. */
   public List<String> unexpected() {
-    return List.copyOf(unexpected);
+    return steps.failures();
   }
 
   /** Stops the threads after their current requests, and returns all operations. */
   public List<Op> stop() {
-    stopped = true;
-    List<Op> all = new ArrayList<>();
-    try {
-      for (Thread thread : threads) {
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while stopping the load", e);
-    }
-    recorded.forEach(all::addAll);
-    return all;
+    steps.stop();
+    return recorded.stream().flatMap(List::stream).toList();
   }
 
   @Override
   public void close() {
-    stopped = true;
+    steps.cancel();
     client.close();
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.client.placement.RegionListing;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.TransportConfig;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -22,11 +21,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Reads PD's region map repeatedly, and checks each version. It remembers the past versions of the regions, so that
@@ -34,7 +34,7 @@ import java.util.concurrent.locks.LockSupport;
  * results.
  */
 public final class MapLoop implements AutoCloseable {
-  private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Duration INTERVAL = Duration.ofMillis(100);
 
   /** Maximum number of remembered region versions. */
   private static final int DESCRIPTORS_MAX = 512;
@@ -48,7 +48,7 @@ public final class MapLoop implements AutoCloseable {
   private final Duration holeMax;
   private final ChannelFactory channels = new ChannelFactory(TransportConfig.defaults(), "maps-io");
   private final PlacementClient placement;
-  private final Thread thread;
+  private final RepeatedSteps steps = new RepeatedSteps();
   private final Deque<RegionDescriptor> descriptors = new ArrayDeque<>();
   private final List<String> violations = new ArrayList<>();
   private List<Located> newest = List.of();
@@ -57,7 +57,6 @@ public final class MapLoop implements AutoCloseable {
   private long holes;
   private long holeSince;
   private long longestHoleNanos;
-  private volatile boolean stopped;
 
   /**
    * Reads the first map and starts the thread.
@@ -70,20 +69,14 @@ public final class MapLoop implements AutoCloseable {
     this.placement = PlacementClient.connect(
         PlacementClientConfig.defaults(Endpoint.parseList(pdAddresses), 0), channels);
     take();
-    thread = DaemonThreads.unstarted(this::run, "maps");
-    thread.start();
-  }
-
-  private void run() {
-    while (!stopped) {
-      LockSupport.parkNanos(EVERY_NANOS);
+    steps.start("maps", INTERVAL, turn -> {
       try {
         take();
       } catch (PlacementException | CompletionException e) {
         // There is no PD leader at the moment.
         checkGaps(System.nanoTime(), false);
       }
-    }
+    });
   }
 
   private void take() {
@@ -159,32 +152,26 @@ public final class MapLoop implements AutoCloseable {
         : Optional.of(past.get(random.nextInt(past.size())));
   }
 
-  /** Returns the number of maps read. Like the other counters, it can be summed over rounds. */
-  public synchronized long maps() {
-    return maps;
-  }
-
-  public synchronized long holes() {
-    return holes;
-  }
-
-  public synchronized Duration longestHole() {
-    return Duration.ofNanos(longestHoleNanos);
+  /** Returns the counters by name. */
+  public synchronized Map<String, Long> counts() {
+    return Map.of(
+        "maps",
+        maps,
+        "map_holes",
+        holes,
+        "map_longest_hole_ms",
+        TimeUnit.NANOSECONDS.toMillis(longestHoleNanos),
+        "regions",
+        (long) newest.size());
   }
 
   public synchronized List<String> violations() {
-    return List.copyOf(violations);
+    return Stream.concat(violations.stream(), steps.failures().stream()).toList();
   }
 
   @Override
   public void close() {
-    stopped = true;
-    LockSupport.unpark(thread);
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    steps.stop();
     placement.close();
     channels.close();
   }

@@ -1,18 +1,16 @@
 package io.quorate.soak.load;
 
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /** Threads that each repeat a step until they are stopped. Owned by one thread. */
 public final class RepeatedSteps {
-  private static final long POLL_NANOS = 50_000_000;
-
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
@@ -42,15 +40,21 @@ public final class RepeatedSteps {
 
   /** Waits for the given time, but returns early after {@link #stop}. */
   public void park(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    for (long left = time.toNanos(); left > 0 && !stopped; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(Math.min(left, POLL_NANOS));
-    }
+    Waits.until(() -> stopped, time);
+  }
+
+  public boolean isStopped() {
+    return stopped;
+  }
+
+  /** Lets the threads end after their running steps, without waiting for them. */
+  public void cancel() {
+    stopped = true;
   }
 
   /** Stops the threads and waits for the running steps. */
   public void stop() {
-    stopped = true;
+    cancel();
     for (Thread thread : threads) {
       try {
         thread.join();

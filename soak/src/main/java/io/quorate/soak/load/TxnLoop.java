@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Runs clients with transactions over many regions. Some clients are closed or paused during a transaction. Afterwards
@@ -62,10 +63,9 @@ public final class TxnLoop implements AutoCloseable {
   private final AtomicLong ids = new AtomicLong();
   private final QuorateClient client;
   private final TxnSnapshots snapshots;
-  private final List<Thread> threads = new ArrayList<>();
+  private final RepeatedSteps threads = new RepeatedSteps();
   private final List<TxnRecord> records = new ArrayList<>();
   private final Map<String, Long> ends = new ConcurrentHashMap<>();
-  private volatile boolean stopped;
 
   /**
    * Starts the threads.
@@ -103,12 +103,8 @@ public final class TxnLoop implements AutoCloseable {
     }
     start("txn-snapshots", record -> {
       snapshots.check(record);
-      LockSupport.parkNanos(SNAPSHOT_PAUSE.toNanos());
+      threads.park(SNAPSHOT_PAUSE);
     });
-  }
-
-  private interface Loop {
-    void run(TxnRecord record);
   }
 
   private ClientConfig config() {
@@ -133,28 +129,22 @@ public final class TxnLoop implements AutoCloseable {
     }
   }
 
-  private void start(String name, Loop loop) {
+  private void start(String name, Consumer<TxnRecord> loop) {
     TxnRecord record = new TxnRecord(ids);
     records.add(record);
-    Thread thread = DaemonThreads.unstarted(
-        () -> {
-          while (!stopped) {
-            if (ids.get() >= ROUND_MAX) {
-              LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-              continue;
-            }
-            try {
-              loop.run(record);
-            } catch (TxnGenerator.WrongState e) {
-              record.violated("TransactionsSeeWholeStates: " + e.getMessage());
-            } catch (RuntimeException e) {
-              record.violated("NothingUnexpected: " + name + ": " + e);
-            }
-          }
-        },
-        name);
-    threads.add(thread);
-    thread.start();
+    threads.start(name, Duration.ZERO, turn -> {
+      if (ids.get() >= ROUND_MAX) {
+        threads.park(POLL_INTERVAL);
+        return;
+      }
+      try {
+        loop.accept(record);
+      } catch (TxnGenerator.WrongState e) {
+        record.violated("TransactionsSeeWholeStates: " + e.getMessage());
+      } catch (RuntimeException e) {
+        record.violated("NothingUnexpected: " + name + ": " + e);
+      }
+    });
   }
 
   private void step(QuorateClient with, TxnRecord record, SplittableRandom random) {
@@ -244,7 +234,7 @@ public final class TxnLoop implements AutoCloseable {
         "txn-killer");
     killer.start();
     long end = System.nanoTime() + life;
-    while (!stopped && System.nanoTime() - end < 0) {
+    while (!threads.isStopped() && System.nanoTime() - end < 0) {
       step(crashing, record, random);
     }
     record.count("clients_ended");
@@ -281,16 +271,7 @@ public final class TxnLoop implements AutoCloseable {
    * @param violations receives descriptions of the violations
    */
   public void stop(Map<String, Long> counts, List<String> violations) {
-    stopped = true;
-    try {
-      for (Thread thread : threads) {
-        LockSupport.unpark(thread);
-        thread.join();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while stopping the transactions", e);
-    }
+    threads.stop();
     counts.put("txn_locks_gone_ms_longest", awaitNoLocks(violations).toMillis());
     TxnRecord last = new TxnRecord(ids);
     records.add(last);
@@ -330,7 +311,7 @@ public final class TxnLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    stopped = true;
+    threads.cancel();
     client.close();
   }
 }

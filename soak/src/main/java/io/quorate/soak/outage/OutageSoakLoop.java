@@ -2,7 +2,6 @@ package io.quorate.soak.outage;
 
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.RangeResult;
 import io.quorate.client.TxnOp;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -14,15 +13,15 @@ import io.quorate.soak.fault.DiskFiller;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.LoadKeys;
 import io.quorate.soak.load.LoadLoop;
+import io.quorate.soak.round.Findings;
+import io.quorate.soak.time.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,7 +33,6 @@ import java.util.stream.IntStream;
 public final class OutageSoakLoop {
   private static final Duration CLIENT_PAUSE = Duration.ofMillis(200);
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
-  private static final long POLL_NANOS = 50_000_000;
   /** Time with normal clients only, because newly started processes are slow at first. */
   private static final Duration WARM_UP = Duration.ofSeconds(15);
 
@@ -99,36 +97,27 @@ public final class OutageSoakLoop {
     this.log = log;
   }
 
-  /** Results of a run so far. Not thread-safe. */
-  private record Findings(
-      List<OutageReport.Client> clients,
-      List<long[]> fullDisks,
-      Map<String, Long> counts,
-      List<String> violations) {
-    Findings() {
-      this(new ArrayList<>(), new ArrayList<>(), new TreeMap<>(), new ArrayList<>());
-    }
-  }
-
   /** Writes the initial keys, runs load and faults, and checks the results. */
   public OutageReport run(long seed) {
     Random random = new Random(seed);
     Findings found = new Findings();
+    List<OutageReport.Client> clients = new ArrayList<>();
+    List<long[]> fullDisks;
     fill();
-    List<Op> before = check();
+    List<Op> before = LoadLoop.readAll(config(), keys);
     List<LoadLoop> loads = startClients(random);
     try {
-      disturb(loads, random, found);
+      fullDisks = disturb(loads, random, found, clients);
     } finally {
       loads.forEach(LoadLoop::close);
     }
-    List<Op> ops =
-        found.clients().stream().flatMap(client -> client.ops().stream()).toList();
+    List<Op> ops = clients.stream().flatMap(client -> client.ops().stream()).toList();
     found.violations().addAll(endedProcesses());
-    found.violations().addAll(Invariant.broken(new History(ops, before, check())));
+    found
+        .violations()
+        .addAll(Invariant.broken(new History(ops, before, LoadLoop.readAll(config(), keys))));
     found.violations().addAll(lostLargeKeys());
-    return OutageReport.of(
-        seed, found.clients(), keys, found.fullDisks(), found.counts(), found.violations());
+    return OutageReport.of(seed, clients, keys, fullDisks, found.counts(), found.violations());
   }
 
   private List<LoadLoop> startClients(Random random) {
@@ -144,9 +133,11 @@ public final class OutageSoakLoop {
         .toList();
   }
 
-  private void disturb(List<LoadLoop> loads, Random random, Findings found) {
+  /** Runs the faults, and adds the results of the clients. Returns the periods with a full disk. */
+  private List<long[]> disturb(
+      List<LoadLoop> loads, Random random, Findings found, List<OutageReport.Client> clients) {
     long startedAt = System.nanoTime();
-    LockSupport.parkNanos(WARM_UP.toNanos());
+    Waits.pause(WARM_UP);
     List<String> stores =
         target.processes().stores().stream().map(target.processes()::address).toList();
     Map<String, DiskFiller> disks = target.disks().entrySet().stream()
@@ -158,43 +149,29 @@ public final class OutageSoakLoop {
           pace,
           random.nextLong(),
           log);
-      awaitEndOf(startedAt);
+      // After a process has exited, further results have no value.
+      Waits.until(
+          () -> !endedProcesses().isEmpty(),
+          pace.length().minusNanos(System.nanoTime() - startedAt));
       faults.stop();
       expensive.stop();
-      found.violations().addAll(awaitService(loads));
+      long healed = System.nanoTime();
+      found.expect(
+          () -> loads.stream().allMatch(load -> load.everyRegionServedSince(healed)),
+          RECOVERY_MAX,
+          () -> "after the last fault, not every region accepts puts");
       long ended = System.nanoTime();
       for (LoadLoop load : loads) {
         found.violations().addAll(load.unexpected());
-        found
-            .clients()
-            .add(new OutageReport.Client(load.stop(), load.outOfSpace(), startedAt, ended));
+        clients.add(new OutageReport.Client(load.stop(), load.outOfSpace(), startedAt, ended));
       }
       found.violations().addAll(expensive.violations());
       found.violations().addAll(faults.failures());
-      found.fullDisks().addAll(faults.fullDisks());
       found.counts().putAll(expensive.counts());
       found.counts().put("connections_silenced", (long) faults.silences());
       found.counts().put("disks_filled", (long) faults.fullDisks().size());
+      return faults.fullDisks();
     }
-  }
-
-  /** Waits for the end of the load. Returns early if a process has exited, because later results have no value. */
-  private void awaitEndOf(long startedAt) {
-    while (System.nanoTime() - startedAt < pace.length().toNanos()
-        && endedProcesses().isEmpty()) {
-      LockSupport.parkNanos(POLL_NANOS);
-    }
-  }
-
-  private static List<String> awaitService(List<LoadLoop> loads) {
-    long healed = System.nanoTime();
-    while (!loads.stream().allMatch(load -> load.everyRegionServedSince(healed))) {
-      if (System.nanoTime() - healed > RECOVERY_MAX.toNanos()) {
-        return List.of("not every region accepts puts " + RECOVERY_MAX + " after the last fault");
-      }
-      LockSupport.parkNanos(POLL_NANOS);
-    }
-    return List.of();
   }
 
   private List<String> endedProcesses() {
@@ -228,15 +205,6 @@ public final class OutageSoakLoop {
           ? List.of()
           : List.of("lost: only " + found + " of " + pace.largeKeys()
               + " keys of the large ranges exist");
-    }
-  }
-
-  /** Reads all keys in one range over all regions. */
-  private List<Op> check() {
-    try (QuorateClient client = QuorateClient.open(config())) {
-      long requested = System.nanoTime();
-      RangeResult range = client.blocking().range(keys.whole());
-      return LoadLoop.reads(keys, range, requested, System.nanoTime());
     }
   }
 

@@ -6,10 +6,11 @@ import io.quorate.client.watch.WatchListener;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.client.watch.WatchUpdate;
 import io.quorate.model.KeyRange;
+import io.quorate.soak.time.Waits;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,11 +111,8 @@ final class ResumingWatcher implements Watcher {
   }
 
   private void pause() {
-    long until = System.nanoTime()
-        + (random.nextInt(ASLEEP_SHARE) == 0 ? ASLEEP_NANOS : random.nextLong(LAZY_NANOS_MAX));
-    for (long left = until - System.nanoTime(); left > 0; left = until - System.nanoTime()) {
-      LockSupport.parkNanos(left);
-    }
+    Waits.pause(Duration.ofNanos(
+        random.nextInt(ASLEEP_SHARE) == 0 ? ASLEEP_NANOS : random.nextLong(LAZY_NANOS_MAX)));
   }
 
   private synchronized void failed(int from, Throwable cause) {

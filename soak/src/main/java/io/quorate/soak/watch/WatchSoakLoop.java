@@ -10,32 +10,30 @@ import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.soak.fault.Fault;
-import io.quorate.soak.fault.FaultHost;
 import io.quorate.soak.fault.Processes;
 import io.quorate.soak.load.Change;
 import io.quorate.soak.load.ChangeLoop;
 import io.quorate.soak.load.LoadKeys;
-import io.quorate.soak.load.MapLoop;
 import io.quorate.soak.load.RegionChangeGenerator;
 import io.quorate.soak.load.RepeatedSteps;
 import io.quorate.soak.outage.ExpensiveLoad;
+import io.quorate.soak.round.Findings;
+import io.quorate.soak.round.Round;
+import io.quorate.soak.time.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Runs rounds of writers and resuming watchers with faults and changes of regions. At the end of each round, the events
  * of each watcher are compared with the stored history. Blocks the caller's thread. The writers use their own threads.
  */
 public final class WatchSoakLoop {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration FAILURE_PAUSE = Duration.ofMillis(50);
   private static final int CLIENTS = 3;
   /** Watch buffer of one client. It is so small that slow watchers overflow it, and the events must be sent again. */
   private static final long SMALL_BUFFER_BYTES = 64 << 10;
@@ -73,9 +71,6 @@ public final class WatchSoakLoop {
     }
   }
 
-  /** Result of a round: counters by name, and violations. */
-  public record Report(Map<String, Long> counts, List<String> violations) {}
-
   private final Processes processes;
   private final LoadKeys keys;
 
@@ -84,11 +79,10 @@ public final class WatchSoakLoop {
     this.keys = keys;
   }
 
-  public Report round(long seed, Pace pace) {
+  public Findings round(long seed, Pace pace) {
     Random random = new Random(seed);
     AtomicLong resumes = new AtomicLong();
-    Map<String, Long> done = new TreeMap<>();
-    Written writes = new Written(new AtomicLong(), new AtomicLong(), new AtomicLong());
+    Findings findings = new Findings();
     List<QuorateClient> clients = new ArrayList<>();
     List<Watcher> watchers = new ArrayList<>();
     List<ManagedChannel> stores = processes.stores().stream()
@@ -109,20 +103,22 @@ public final class WatchSoakLoop {
           watchByEtcd(stores, WATCHES_PER_STREAM, start, watchers, random));
       progress.start(
           "progress-requests", PROGRESS_PAUSE, turn -> watchers.forEach(Watcher::requestProgress));
-      List<String> violations = new ArrayList<>();
-      write(writer, seed, pace, writes, done, violations);
+      write(writer, seed, pace, findings);
       long end = newest(writer, pace.timeout());
-      if (!settle(watchers, end, pace.timeout())) {
-        violations.add("WatchGoesOn: not all watchers received all events up to " + end + " within "
-            + pace.timeout() + ": " + behind(watchers, end));
-      }
-      violations.addAll(progress.failures());
-      done.put("resumes", resumes.get());
-      done.put(
-          "progress_notifications",
-          streams.stream().mapToLong(EtcdWatchers::notifications).sum());
-      writes.into(done);
-      return evaluate(writer, watchers, start, end, violations, done);
+      findings.expect(
+          () -> behind(watchers, end).isEmpty(),
+          pace.timeout(),
+          () ->
+              "WatchGoesOn: " + behind(watchers, end) + " did not receive all events up to " + end);
+      findings.violations().addAll(progress.failures());
+      findings.counts().put("resumes", resumes.get());
+      findings
+          .counts()
+          .put(
+              "progress_notifications",
+              streams.stream().mapToLong(EtcdWatchers::notifications).sum());
+      evaluate(writer, watchers, start, end, findings);
+      return findings;
     } finally {
       progress.stop();
       watchers.forEach(Watcher::close);
@@ -133,17 +129,7 @@ public final class WatchSoakLoop {
 
   /** Returns the newest revision. Retries, because placement drivers may still be down or paused. */
   private static long newest(QuorateClient client, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      try {
-        return client.snapshot().join().revision();
-      } catch (CompletionException e) {
-        if (deadline - System.nanoTime() <= 0) {
-          throw e;
-        }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
-    }
+    return Waits.retry(() -> client.snapshot().join().revision(), timeout);
   }
 
   private void watch(
@@ -206,83 +192,58 @@ public final class WatchSoakLoop {
         SMALL_BUFFER_BYTES, usual.revisionBytes(), usual.updateEvents(), usual.silence());
   }
 
-  private void write(
-      QuorateClient client,
-      long seed,
-      Pace pace,
-      Written writes,
-      Map<String, Long> done,
-      List<String> violations) {
+  private void write(QuorateClient client, long seed, Pace pace, Findings findings) {
     long end = System.nanoTime() + pace.length().toNanos();
-    List<Thread> writers = new ArrayList<>();
+    Written writes = new Written(new AtomicLong(), new AtomicLong(), new AtomicLong());
+    RepeatedSteps writers = new RepeatedSteps();
     for (int i = 0; i < pace.writers(); i++) {
       Random own = new Random(seed * 31 + i);
-      Thread thread = new Thread(() -> writeUntil(client, own, end, writes), "soak-writer-" + i);
-      writers.add(thread);
-      thread.start();
+      writers.start("soak-writer-" + i, Duration.ZERO, turn -> write(client, own, writes));
     }
-    String pds = processes.pdAddresses();
-    long pause = pace.length().toNanos() / (pace.faults().size() + 1);
     ChangeLoop.Quota quota = new ChangeLoop.Quota(
         pace.changes().isEmpty() ? 0 : CHANGES_MAX,
         pace.changes(),
         1,
         pace.timeout(),
         CHANGE_PAUSE);
-    try (FaultHost host = new FaultHost(processes, seed);
-        MapLoop map = new MapLoop(pds, pace.timeout());
-        ChangeLoop changes =
-            new ChangeLoop(pds, quota, map, RegionChangeGenerator.of(keys), seed)) {
+    try (Round round = new Round(
+        processes, seed, quota, RegionChangeGenerator.of(keys), pace.timeout(), findings)) {
       for (Fault fault : pace.faults()) {
-        LockSupport.parkNanos(pause);
-        List<String> struck = host.strike(fault);
-        LockSupport.parkNanos(pace.down().toNanos());
-        host.heal(fault, struck);
+        Waits.pause(pace.length().dividedBy(pace.faults().size() + 1));
+        round.strike(fault, pace.down(), struck -> {});
       }
-      join(writers);
-      changes.stop();
-      done.putAll(changes.counts());
-      done.put("faults", (long) pace.faults().size());
-      violations.addAll(map.violations());
+      Waits.pause(Duration.ofNanos(end - System.nanoTime()));
+    } finally {
+      writers.stop();
     }
+    writes.into(findings.counts());
+    findings.counts().put("faults", (long) pace.faults().size());
+    findings.violations().addAll(writers.failures());
   }
 
-  private static void join(List<Thread> threads) {
-    for (Thread thread : threads) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted", e);
+  private void write(QuorateClient client, Random random, Written writes) {
+    int number = random.nextInt(keys.count());
+    Bytes key = keys.bytes(number);
+    Bytes value = Bytes.utf8(Long.toHexString(random.nextLong()));
+    try {
+      int draw = random.nextInt(20);
+      if (draw < 2) {
+        client.blocking().delete(key);
+      } else if (draw == 2) {
+        // Neighbouring keys are in the same region, unless it was split between them.
+        transact(client, List.of(number, (number + 1) % keys.count()), value);
+        writes.transactions.incrementAndGet();
+      } else if (draw == 3) {
+        transact(client, anywhere(random), value);
+        writes.transactions.incrementAndGet();
+      } else {
+        client.blocking().put(key, value);
       }
-    }
-  }
-
-  private void writeUntil(QuorateClient client, Random random, long end, Written writes) {
-    while (end - System.nanoTime() > 0) {
-      int number = random.nextInt(keys.count());
-      Bytes key = keys.bytes(number);
-      Bytes value = Bytes.utf8(Long.toHexString(random.nextLong()));
-      try {
-        int draw = random.nextInt(20);
-        if (draw < 2) {
-          client.blocking().delete(key);
-        } else if (draw == 2) {
-          // Neighbouring keys are in the same region, unless it was split between them.
-          transact(client, List.of(number, (number + 1) % keys.count()), value);
-          writes.transactions.incrementAndGet();
-        } else if (draw == 3) {
-          transact(client, anywhere(random), value);
-          writes.transactions.incrementAndGet();
-        } else {
-          client.blocking().put(key, value);
-        }
-        writes.writes.incrementAndGet();
-      } catch (QuorateException e) {
-        // The outcome does not matter: the check compares the events with the stored history.
-        writes.unknown.incrementAndGet();
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
+      writes.writes.incrementAndGet();
+    } catch (QuorateException e) {
+      // The outcome does not matter: the check compares the events with the stored history.
+      writes.unknown.incrementAndGet();
+      Waits.pause(FAILURE_PAUSE);
     }
   }
 
@@ -300,17 +261,6 @@ public final class WatchSoakLoop {
     var unused = client.blocking().txn().then(puts).commit();
   }
 
-  private static boolean settle(List<Watcher> watchers, long end, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!behind(watchers, end).isEmpty()) {
-      if (deadline - System.nanoTime() <= 0) {
-        return false;
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    return true;
-  }
-
   private static List<String> behind(List<Watcher> watchers, long end) {
     return watchers.stream()
         .map(Watcher::record)
@@ -319,13 +269,9 @@ public final class WatchSoakLoop {
         .toList();
   }
 
-  private static Report evaluate(
-      QuorateClient client,
-      List<Watcher> watchers,
-      long start,
-      long end,
-      List<String> violations,
-      Map<String, Long> done) {
+  private static void evaluate(
+      QuorateClient client, List<Watcher> watchers, long start, long end, Findings findings) {
+    List<String> violations = findings.violations();
     WatchHistoryCheck check = new WatchHistoryCheck(client);
     List<WatchedRecord.Received> all = watchers.get(0).record().received();
     try {
@@ -344,11 +290,8 @@ public final class WatchSoakLoop {
       }
     }
     violations.addAll(check.violations());
-    Map<String, Long> counts = new LinkedHashMap<>();
-    counts.put("events", events);
-    counts.put("events_of_one", (long) all.size());
-    counts.putAll(done);
-    counts.put("history_reads", check.reads());
-    return new Report(counts, violations);
+    findings.counts().put("events", events);
+    findings.counts().put("events_of_one", (long) all.size());
+    findings.counts().put("history_reads", check.reads());
   }
 }

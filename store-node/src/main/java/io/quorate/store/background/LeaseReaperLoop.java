@@ -4,9 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.client.NamespaceClients;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeasePeers;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.failure.ClosedException;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
@@ -24,11 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +48,8 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
 
   private final StoreEngine engine;
   private final Supplier<QuorateClient> opener;
-  private final ScheduledExecutorService thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("lease scan failed", LOG::error);
-  private final AtomicBoolean woken = new AtomicBoolean();
+  private final TaskScheduler thread;
+  private final TaskScheduler.Task scans;
 
   @GuardedBy("this")
   private @Nullable NamespaceClients clients;
@@ -76,31 +67,13 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   public LeaseReaperLoop(StoreEngine engine, Supplier<QuorateClient> opener) {
     this.engine = engine;
     this.opener = opener;
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("store-" + engine.self() + "-leases"));
+    this.thread = new TaskScheduler("store-" + engine.self() + "-leases");
+    this.scans = thread.task("lease scan", this::scan);
   }
 
   public void start() {
-    engine.leases().connect(this, this::wake);
-    var unused = thread.scheduleWithFixedDelay(
-        this::scanOrLog, SCAN_INTERVAL.toNanos(), SCAN_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
-  }
-
-  private void wake() {
-    if (woken.compareAndSet(false, true)) {
-      run(() -> {
-        woken.set(false);
-        scanOrLog();
-      });
-    }
-  }
-
-  private void run(Runnable task) {
-    try {
-      thread.execute(task);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("lease revocation task rejected: store is stopping");
-    }
+    engine.leases().connect(this, scans::wake);
+    scans.every(SCAN_INTERVAL);
   }
 
   /** Returns the clients and opens them on first use. Thread-safe. */
@@ -114,15 +87,6 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
       clients = open;
     }
     return open;
-  }
-
-  private void scanOrLog() {
-    try {
-      scan();
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed scan must not stop the loop.
-      failures.failed(e);
-    }
   }
 
   private void scan() {
@@ -150,7 +114,7 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     CompletableFuture<Long> deletion = engine.featureLevel() >= Protocol.CLOSED_LEASES
         ? peers.revoke(lease.id(), lease.grantRevision(), ranges, TIMEOUT)
         : peers.strip(lease.id(), lease.grantRevision(), ranges, TIMEOUT);
-    var unused = deletion.whenComplete((deleted, failure) -> run(() -> {
+    var unused = deletion.whenComplete((deleted, failure) -> thread.execute(() -> {
       boolean full = running.size() == MAX_RUNNING;
       running.remove(identity);
       pausedUntil.put(identity, System.nanoTime() + PAUSE.toNanos());
@@ -163,7 +127,7 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
             String.valueOf(failure.getMessage()));
       }
       if (full) {
-        scanOrLog();
+        scans.wake();
       }
     }));
   }
@@ -172,10 +136,8 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
   public CompletableFuture<Optional<Registered>> register(long lease, KeyRange range) {
     // Use this loop's thread: the caller is a region's thread, and opening the client takes time.
     CompletableFuture<Optional<Registered>> done = new CompletableFuture<>();
-    try {
-      thread.execute(() -> register(lease, range, done));
-    } catch (RejectedExecutionException e) {
-      done.completeExceptionally(e);
+    if (!thread.offer(() -> register(lease, range, done))) {
+      done.completeExceptionally(new ClosedException("the store is stopping"));
     }
     return done;
   }
@@ -212,8 +174,6 @@ public final class LeaseReaperLoop implements LeaseOwnerClient, AutoCloseable {
     if (open != null) {
       open.of(NamespaceKeys.DEFAULT).close();
     }
-    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
-      LOG.warn("lease scan is still running: elapsed_s={}", CLOSE_SECONDS);
-    }
+    thread.interrupt(Duration.ofSeconds(CLOSE_SECONDS));
   }
 }

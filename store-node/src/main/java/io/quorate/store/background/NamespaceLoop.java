@@ -1,17 +1,21 @@
 package io.quorate.store.background;
 
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.DeleteResult;
 import io.quorate.client.NamespaceClients;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RefusedException;
 import io.quorate.client.placement.OracleClient;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceSizes;
 import io.quorate.namespace.NamespaceTable;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.StoreStats;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
@@ -21,8 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -40,8 +42,9 @@ public final class NamespaceLoop implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceLoop.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
-  private static final long TICK_MILLIS = 500;
+  private static final Duration TICK = Duration.ofMillis(500);
   private static final int LEASES_AT_ONCE = 256;
+  private static final int KEYS_ON_FULL_DISK = 16_384;
 
   /** Time for the other stores to end the watches of a dropped namespace before its keys are deleted. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -50,9 +53,7 @@ public final class NamespaceLoop implements AutoCloseable {
   private final OracleClient oracle;
   private final Supplier<NamespaceClients> clients;
   private final RegionSizes sizes = new RegionSizes();
-  private final ScheduledExecutorService thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("work for namespaces failed, retrying", LOG::warn);
+  private final TaskScheduler thread;
   private final AtomicBoolean started = new AtomicBoolean();
 
   // Confined to the thread.
@@ -64,8 +65,7 @@ public final class NamespaceLoop implements AutoCloseable {
     this.engine = engine;
     this.oracle = oracle;
     this.clients = clients;
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("store-" + engine.self() + "-namespaces"));
+    this.thread = new TaskScheduler("store-" + engine.self() + "-namespaces");
   }
 
   /** Requests the namespaces if PD has reported another version. Thread-safe; never blocks. */
@@ -74,8 +74,7 @@ public final class NamespaceLoop implements AutoCloseable {
       var unused = oracle.current();
     }
     if (version > 0 && started.compareAndSet(false, true)) {
-      var unused =
-          thread.scheduleWithFixedDelay(this::tickOrLog, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+      thread.task("work for namespaces", this::tick).every(TICK).wake();
     }
   }
 
@@ -96,22 +95,18 @@ public final class NamespaceLoop implements AutoCloseable {
     return NamespaceKeys.of(region.descriptor().range());
   }
 
-  private void tickOrLog() {
-    try {
-      NamespaceTable table = oracle.namespaces();
-      List<RegionHost> led = engine.led();
-      engine.history().targets(gcSafePoints(table));
-      sizes.update(led.stream().filter(region -> isMeasured(region, table)).toList(), table);
-      emptyDropped(led, table);
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed tick must not stop the loop.
-      failures.failed(e);
-    }
+  private void tick() {
+    NamespaceTable table = oracle.namespaces();
+    List<RegionHost> led = engine.led();
+    engine.history().targets(gcSafePoints(table));
+    sizes.update(led.stream().filter(region -> isMeasured(region, table)).toList(), table);
+    emptyDropped(led, table);
   }
 
   private static boolean isMeasured(RegionHost region, NamespaceTable table) {
     return namespace(region) != NamespaceKeys.DEFAULT
-        || NamespaceTable.quota(table.find(NamespaceKeys.DEFAULT).orElseThrow()) > 0;
+        || table.lastId() > 0
+        || NamespaceSizes.lowerQuota(table.find(NamespaceKeys.DEFAULT).orElseThrow()) > 0;
   }
 
   private Map<Integer, Long> gcSafePoints(NamespaceTable table) {
@@ -168,6 +163,8 @@ public final class NamespaceLoop implements AutoCloseable {
     QuorateClient client = clients.get().of(keys.namespace());
     return client
         .deleteRange(keys.visible(range), DeleteOptions.DEFAULT)
+        .exceptionallyCompose(
+            failure -> deleteFewer(client, keys.visible(range), KEYS_ON_FULL_DISK, failure))
         .thenCompose(deleted -> region.leases().ids())
         .thenCompose(ids -> CompletableFuture.allOf(Arrays.stream(ids)
             .boxed()
@@ -176,10 +173,28 @@ public final class NamespaceLoop implements AutoCloseable {
             .toArray(CompletableFuture<?>[]::new)));
   }
 
+  /** Deletes only the first keys if a disk had no room for more. Garbage collection follows, and makes room for the next ones. */
+  private static CompletableFuture<DeleteResult> deleteFewer(
+      QuorateClient client, KeyRange range, int keys, Throwable failure) {
+    if (keys == 0
+        || !(Futures.cause(failure) instanceof RefusedException refused
+            && refused.code() == RefusalCode.NO_SPACE)) {
+      return CompletableFuture.failedFuture(failure);
+    }
+    return client
+        .range(range, RangeOptions.DEFAULT.withKeysOnly().withoutCount().withLimit(keys))
+        .thenCompose(first -> client.deleteRange(
+            first.more()
+                ? KeyRange.of(
+                    range.start(), first.kvs().get(first.kvs().size() - 1).key().next())
+                : range,
+            DeleteOptions.DEFAULT))
+        .exceptionallyCompose(again -> deleteFewer(client, range, keys / 4, again));
+  }
+
   @Override
   public void close() {
-    started.set(true);
-    if (!Termination.interrupt(thread, CLOSE_TIMEOUT)) {
+    if (!thread.interrupt(CLOSE_TIMEOUT)) {
       throw new IllegalStateException("the scan of a namespace did not stop in time");
     }
   }

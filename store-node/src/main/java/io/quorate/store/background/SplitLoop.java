@@ -1,9 +1,7 @@
 package io.quorate.store.background;
 
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
@@ -18,7 +16,6 @@ import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
 import io.quorate.region.split.LoadHistory;
-import io.quorate.region.split.ScanPacer;
 import io.quorate.region.split.SizeHistory;
 import io.quorate.region.split.SpareProcessors;
 import io.quorate.region.split.SplitKeys;
@@ -27,7 +24,6 @@ import io.quorate.region.storage.KeySizeHistogram;
 import io.quorate.store.SplitConfig;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -68,9 +61,7 @@ public final class SplitLoop implements AutoCloseable {
   private final SplitConfig config;
   private final StoreEngine engine;
   private final PlacementClient placement;
-  private final ScheduledExecutorService thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("region scan for splits failed", LOG::error);
+  private final TaskScheduler thread;
   /** Regions with a waiting split command. PD repeats a command long before the scan of a region ends. */
   private final Set<RegionId> ordered = ConcurrentHashMap.newKeySet();
 
@@ -81,7 +72,6 @@ public final class SplitLoop implements AutoCloseable {
   private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
   private final Map<RegionId, LoadHistory> loads = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
-  private final ScanPacer scans = new ScanPacer(System.nanoTime());
   private long loadCheckedAt;
 
   /**
@@ -98,33 +88,17 @@ public final class SplitLoop implements AutoCloseable {
     this.config = config;
     this.engine = engine;
     this.placement = placement;
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("store-" + engine.self() + "-splits"));
+    this.thread = new TaskScheduler("store-" + engine.self() + "-splits");
   }
 
   public void start() {
-    long sizes = config.sizeEvery().toNanos();
-    long loadEvery = config.loadEvery().toNanos();
     loadCheckedAt = System.nanoTime();
-    var unused = thread.scheduleWithFixedDelay(
-        () -> guarded(this::checkSizes), sizes, sizes, TimeUnit.NANOSECONDS);
-    var unusedToo = thread.scheduleWithFixedDelay(
-        () -> guarded(this::checkLoad), loadEvery, loadEvery, TimeUnit.NANOSECONDS);
-  }
-
-  private void guarded(Runnable check) {
-    try {
-      check.run();
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed check must not stop the loop.
-      failures.failed(e);
-    }
+    thread.task("check of the region sizes", this::checkSizes).every(config.sizeEvery());
+    thread.task("check of the region loads", this::checkLoad).every(config.loadEvery());
   }
 
   private void checkSizes() {
-    List<RegionHost> led = new ArrayList<>(engine.led());
-    // In a fixed order, a region that is due often could take all time for scans.
-    Collections.shuffle(led);
+    List<RegionHost> led = engine.led();
     sizes.keySet().retainAll(ids(led));
     Optional<Double> replicasPerStore = Optional.empty();
     for (RegionHost region : led) {
@@ -135,8 +109,7 @@ public final class SplitLoop implements AutoCloseable {
       long bytes = region.approximateBytes();
       SizeHistory history = sizes.computeIfAbsent(now.id(), id -> new SizeHistory());
       long liveKeys = region.approximateKeys();
-      if (!history.isDue(bytes, liveKeys, config.limits())
-          || !scans.permitsScan(System.nanoTime())) {
+      if (!history.isDue(bytes, liveKeys, config.limits())) {
         continue;
       }
       replicasPerStore = replicasPerStore.or(this::replicasPerStore);
@@ -146,9 +119,9 @@ public final class SplitLoop implements AutoCloseable {
       SplitLimits limits =
           config.limits().grownFor(replicasPerStore.get() / now.peers().size());
       if (history.isDue(bytes, liveKeys, limits)) {
-        long start = System.nanoTime();
+
         KeySizeHistogram size = region.measure(config.maxVersions());
-        scans.onScanned(start, System.nanoTime());
+
         history.measured(size, bytes);
         List<Bytes> keys = SplitKeys.bySize(size, limits);
         if (!keys.isEmpty()
@@ -250,23 +223,16 @@ public final class SplitLoop implements AutoCloseable {
     if (ordered.size() >= MAX_ORDERED || !ordered.add(id)) {
       return;
     }
-    boolean taken = false;
-    try {
-      thread.execute(() -> {
-        guarded(() -> engine
+    thread.execute(() -> {
+      try {
+        engine
             .region(id)
             .ifPresent(region ->
-                splitByOrder(region, epoch, keys, startsNamespaces ? NAMESPACE : "order")));
-        ordered.remove(id);
-      });
-      taken = true;
-    } catch (RejectedExecutionException e) {
-      LOG.debug("region not split, store is stopping: region={}", id);
-    } finally {
-      if (!taken) {
+                splitByOrder(region, epoch, keys, startsNamespaces ? NAMESPACE : "order"));
+      } finally {
         ordered.remove(id);
       }
-    }
+    });
   }
 
   private void splitByOrder(RegionHost region, RegionEpoch epoch, List<Bytes> keys, String reason) {
@@ -349,8 +315,6 @@ public final class SplitLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
-      LOG.warn("region scan for splits is still running: elapsed_s={}", CLOSE_SECONDS);
-    }
+    thread.interrupt(Duration.ofSeconds(CLOSE_SECONDS));
   }
 }

@@ -4,9 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.LoopChannel;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Peer;
 import io.quorate.model.StoreId;
 import io.quorate.proto.PeerStatusGrpc;
@@ -23,8 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transfers leaderships when PD responds to other stores but not to this one. It contacts the other stores only while
- * PD does not respond.
+ * PD does not respond. Meanwhile it also keeps the leases of this store from expiring.
  * <p>Owner: {@code StoreNode}. Has its own thread, which waits for the responses.
  */
 public final class IsolationLoop implements AutoCloseable {
@@ -49,9 +45,7 @@ public final class IsolationLoop implements AutoCloseable {
   private final ChannelFactory channels;
   private final Supplier<Duration> placementSilence;
   private final IsolationRule rule;
-  private final ScheduledExecutorService thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("isolation check failed", LOG::error);
+  private final TaskScheduler thread;
 
   private IsolationLoop(
       StoreId self,
@@ -66,8 +60,7 @@ public final class IsolationLoop implements AutoCloseable {
     this.channels = channels;
     this.placementSilence = placementSilence;
     this.rule = rule;
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("store-" + self + "-isolation"));
+    this.thread = new TaskScheduler("store-" + self + "-isolation");
   }
 
   /**
@@ -89,22 +82,14 @@ public final class IsolationLoop implements AutoCloseable {
         channels,
         placementSilence,
         IsolationRule.of(config.keepAlive().timeout(), config.storeBeat()));
-    long interval = config.storeBeat().toNanos();
-    var unused = loop.thread.scheduleWithFixedDelay(
-        loop::checkSafely, interval, interval, TimeUnit.NANOSECONDS);
+    loop.thread.task("isolation check", loop::check).every(config.storeBeat());
     return loop;
   }
 
-  private void checkSafely() {
-    try {
-      check();
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed check must not stop the loop.
-      failures.failed(e);
-    }
-  }
-
   private void check() {
+    if (!rule.isConnected(placementSilence.get())) {
+      engine.leases().onPlacementSilent(System.nanoTime());
+    }
     if (!rule.isIsolated(placementSilence.get())) {
       return;
     }
@@ -191,8 +176,6 @@ public final class IsolationLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
-      LOG.warn("isolation check is still running: elapsed_s={}", CLOSE_SECONDS);
-    }
+    thread.interrupt(Duration.ofSeconds(CLOSE_SECONDS));
   }
 }

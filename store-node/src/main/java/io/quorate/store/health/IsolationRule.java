@@ -31,7 +31,7 @@ record IsolationRule(Duration isolatedAfter) {
     return silence.compareTo(isolatedAfter) >= 0;
   }
 
-  private boolean isConnected(Duration silence) {
+  boolean isConnected(Duration silence) {
     return silence.compareTo(isolatedAfter.dividedBy(CONNECTED_DIVISOR)) < 0;
   }
 

@@ -39,8 +39,10 @@ public final class AuthInterceptors {
 
   /** Returns the interceptors of a peer port, which accepts only processes of the cluster. */
   public static List<ServerInterceptor> ofPeers(Optional<ClusterKey> key) {
-    return key.map(
-            known -> List.of(Callers.proving(known, /* certificates= */ false), new SystemOnly()))
+    return key.map(known -> List.of(
+            new ProvisionalAccess(known),
+            Callers.proving(known, /* certificates= */ false),
+            new SystemOnly()))
         .orElse(List.of());
   }
 

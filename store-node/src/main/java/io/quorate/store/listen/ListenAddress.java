@@ -1,6 +1,7 @@
 package io.quorate.store.listen;
 
 import io.quorate.client.transport.ListenerTls;
+import io.quorate.gateway.http.Protocols;
 import io.quorate.model.HostPort;
 import java.util.Optional;
 
@@ -9,4 +10,9 @@ import java.util.Optional;
  *
  * @param tls absent: plain text
  */
-public record ListenAddress(HostPort address, Optional<ListenerTls> tls) {}
+public record ListenAddress(HostPort address, Optional<ListenerTls> tls, Protocols protocols) {
+  /** Serves all protocols. */
+  public ListenAddress(HostPort address, Optional<ListenerTls> tls) {
+    this(address, tls, Protocols.ALL);
+  }
+}

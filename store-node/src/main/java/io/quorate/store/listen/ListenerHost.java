@@ -21,6 +21,7 @@ import io.quorate.gateway.http.ClientConnection;
 import io.quorate.gateway.http.HttpPort;
 import io.quorate.gateway.http.LargeMessageCall;
 import io.quorate.gateway.http.LateHttp;
+import io.quorate.gateway.http.Protocols;
 import io.quorate.gateway.http.SharedPort;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
@@ -36,8 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ public final class ListenerHost implements AutoCloseable {
   private final List<Server> servers = new CopyOnWriteArrayList<>();
   private final Settings settings;
   private final List<ListenAddress> addresses;
-  private final UnaryOperator<NettyServerBuilder> threads;
+  private final Transport threads;
   private final List<Runnable> endings = new CopyOnWriteArrayList<>();
 
   /**
@@ -72,8 +72,12 @@ public final class ListenerHost implements AutoCloseable {
       ServerStreamTracer.Factory tracer,
       List<ServerInterceptor> gates) {}
 
-  private ListenerHost(
-      Settings settings, UnaryOperator<NettyServerBuilder> threads, List<ListenAddress> addresses) {
+  /** Sets the event loops of a port, and how they notice clients that do not respond. */
+  public interface Transport {
+    NettyServerBuilder apply(NettyServerBuilder builder, KeepAlive keepAlive);
+  }
+
+  private ListenerHost(Settings settings, Transport threads, List<ListenAddress> addresses) {
     this.threads = threads;
     this.addresses = addresses;
     this.settings = settings;
@@ -88,9 +92,7 @@ public final class ListenerHost implements AutoCloseable {
   public static ListenerHost bind(
       IoThreads threads, HostPort address, ServerCredentials credentials, Settings settings) {
     ListenerHost port = new ListenerHost(settings, threads::serve, List.of());
-    port.listen(
-        threads.serve(NettyServerBuilder.forAddress(address.toSocketAddress(), credentials)),
-        address);
+    port.listen(NettyServerBuilder.forAddress(address.toSocketAddress(), credentials), address);
     return port;
   }
 
@@ -100,13 +102,13 @@ public final class ListenerHost implements AutoCloseable {
    * @param threads sets the event loops
    */
   public static ListenerHost bindClients(
-      UnaryOperator<NettyServerBuilder> threads,
+      Transport threads,
       HostPort address,
       Optional<ListenerTls> tls,
       LateHttp http,
       Settings settings) {
     return new ListenerHost(settings, threads, List.of(new ListenAddress(address, tls)))
-        .listenOnAll(files -> HttpPort.of(files, http));
+        .listenOnAll((files, all) -> HttpPort.of(files, http));
   }
 
   /** Binds a port that also serves a placement driver, on all addresses or on none. */
@@ -134,10 +136,12 @@ public final class ListenerHost implements AutoCloseable {
     Map<HostPort, ListenAddress> hosts = new LinkedHashMap<>();
     for (ListenAddress each : addresses) {
       HostPort address = each.address().withPort(number);
-      hosts.merge(
-          address,
-          new ListenAddress(address, each.tls()),
-          (one, other) -> one.tls().isPresent() ? one : other);
+      if (each.protocols().grpc()) {
+        hosts.merge(
+            address,
+            new ListenAddress(address, each.tls(), each.protocols()),
+            (one, other) -> one.tls().isPresent() ? one : other);
+      }
     }
     Settings same = new Settings(
         "--port",
@@ -149,11 +153,13 @@ public final class ListenerHost implements AutoCloseable {
         .listenOnAll(HttpPort.ofNamespace(http));
   }
 
-  private ListenerHost listenOnAll(Function<Optional<ListenerTls>, ServerCredentials> credentials) {
+  private ListenerHost listenOnAll(
+      BiFunction<Optional<ListenerTls>, Protocols, ServerCredentials> credentials) {
     try {
       for (ListenAddress each : addresses) {
         listen(
-            threads.apply(withHttp(each.address(), credentials.apply(each.tls()))), each.address());
+            withHttp(each.address(), credentials.apply(each.tls(), each.protocols())),
+            each.address());
       }
     } catch (RuntimeException e) {
       close();
@@ -169,13 +175,12 @@ public final class ListenerHost implements AutoCloseable {
   }
 
   private void listen(NettyServerBuilder builder, HostPort address) {
-    builder
+    threads
+        .apply(builder, settings.keepAlive())
         .directExecutor()
         .addStreamTracerFactory(settings.tracer())
         .flowControlWindow(FLOW_CONTROL_BYTES)
         .maxInboundMessageSize(settings.messageBytesMax())
-        .keepAliveTime(settings.keepAlive().interval().toMillis(), TimeUnit.MILLISECONDS)
-        .keepAliveTimeout(settings.keepAlive().clientTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveTime(KEEP_ALIVE_PERMITTED_MILLIS, TimeUnit.MILLISECONDS)
         .permitKeepAliveWithoutCalls(true)
         .fallbackHandlerRegistry(services);

@@ -1,8 +1,6 @@
 package io.quorate.store.listen;
 
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.gateway.EtcdGateway;
 import io.quorate.gateway.http.LateHttp;
 import io.quorate.namespace.NamespaceTable;
@@ -12,9 +10,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +20,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class NamespacePorts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NamespacePorts.class);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  private record Open(ListenerHost listener, EtcdGateway.Port services) {
+  private record Open(int namespace, ListenerHost listener, EtcdGateway.Port services) {
     void close() {
       listener.close();
       services.close();
@@ -37,10 +33,8 @@ public final class NamespacePorts implements AutoCloseable {
   private final EtcdGateway gateway;
   private final ListenerHost clients;
   private final GrpcMetrics metrics;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("namespace-ports"));
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("updating the ports of namespaces failed", LOG::error);
+  private final TaskScheduler thread = new TaskScheduler("namespace-ports");
+  private final TaskScheduler.Task update;
   private final AtomicBoolean refreshing = new AtomicBoolean();
   private final Map<Integer, Open> open = new ConcurrentHashMap<>();
 
@@ -53,12 +47,15 @@ public final class NamespacePorts implements AutoCloseable {
     this.gateway = gateway;
     this.metrics = metrics;
     this.clients = clients;
-    var unused = thread.scheduleWithFixedDelay(this::apply, 1, 1, TimeUnit.SECONDS);
+    gateway.listensOn(clients.port());
+    this.update = thread.task("update of the ports of namespaces", this::apply);
+    update.every(PERIOD);
   }
 
-  /** Requests the namespaces every second, for a process without heartbeats. */
+  /** Requests the namespaces every second and reports the client port, for a process without heartbeats. */
   public void poll() {
-    var unused = thread.scheduleWithFixedDelay(this::refresh, 0, 1, TimeUnit.SECONDS);
+    gateway.client().placement().oracle().reportGatewayPort(clients.port());
+    thread.task("request for the namespaces", this::refresh).every(PERIOD).wake();
   }
 
   /** Requests the namespaces if PD has reported another version. Thread-safe; never blocks. */
@@ -75,42 +72,44 @@ public final class NamespacePorts implements AutoCloseable {
           .placement()
           .oracle()
           .current()
-          .whenCompleteAsync(
-              (state, failure) -> {
-                refreshing.set(false);
-                apply();
-              },
-              thread);
+          .whenComplete((state, failure) -> {
+            refreshing.set(false);
+            update.wake();
+          });
     }
   }
 
   private void apply() {
-    try {
-      NamespaceTable table = gateway.namespaces();
-      gateway.closeDroppedNamespaces();
-      open.forEach((port, served) -> {
-        if (!table.ports().contains(port) && open.remove(port, served)) {
-          served.close();
-        }
-      });
-      failed.retainAll(table.ports());
-      table.ports().stream()
-          .filter(
-              port -> !open.containsKey(port) && (!failed.contains(port) || clients.isFree(port)))
-          .forEach(this::listen);
-      appliedVersion = table.version();
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed update must not stop the later ones.
-      failures.failed(e);
-    }
+    NamespaceTable table = gateway.namespaces();
+    gateway.closeDroppedNamespaces();
+    open.forEach((port, served) -> {
+      // The connections of one namespace must not reach the next one on its port.
+      boolean kept =
+          table.onPort(port).filter(info -> info.getId() == served.namespace()).isPresent();
+      if (!kept && open.remove(port, served)) {
+        served.close();
+      }
+    });
+    failed.retainAll(table.ports());
+    table.ports().stream()
+        .filter(port -> !open.containsKey(port) && (!failed.contains(port) || clients.isFree(port)))
+        .forEach(port -> listen(port, table.onPort(port).orElseThrow().getId()));
+    appliedVersion = table.version();
   }
 
-  private void listen(int port) {
+  private void listen(int port, int namespace) {
+    NamespaceMetrics own = new NamespaceMetrics(() -> gateway.status(namespace));
     LateHttp http = new LateHttp();
     try {
-      Open served = new Open(clients.bindBeside(port, http), gateway.openPort(port));
+      Open served = new Open(
+          namespace,
+          clients.bindBeside(port, http),
+          gateway.openPort(port, namespace, own::scrape));
       open.put(port, served);
-      served.services().services().stream().map(metrics::observe).forEach(served.listener()::serve);
+      served.services().services().stream()
+          .map(own::observe)
+          .map(metrics::observe)
+          .forEach(served.listener()::serve);
       http.serve(served.services()::http);
       LOG.info("port of a namespace opened: port={}", port);
     } catch (StoreStartException e) {
@@ -125,10 +124,7 @@ public final class NamespacePorts implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.interrupt(thread, CLOSE_TIMEOUT)) {
-      LOG.warn(
-          "ports of namespaces are still being updated: elapsed_s={}", CLOSE_TIMEOUT.toSeconds());
-    }
+    thread.interrupt(CLOSE_TIMEOUT);
     open.values().forEach(Open::close);
     open.clear();
   }

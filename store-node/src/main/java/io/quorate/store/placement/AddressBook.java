@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Addresses and incarnations of the other stores, as last received from PD. Owner: {@code StoreNode}. Thread-safe. */
 public final class AddressBook implements PeerAddresses {
   private final Map<Long, String> peerAddresses = new ConcurrentHashMap<>();
+  private final Map<Long, String> clientAddresses = new ConcurrentHashMap<>();
   private final Map<Long, Long> incarnations = new ConcurrentHashMap<>();
 
   @Override
@@ -23,6 +24,14 @@ public final class AddressBook implements PeerAddresses {
     return incarnations.getOrDefault(storeId, 0L);
   }
 
+  public boolean isPeerAddress(String address) {
+    return peerAddresses.containsValue(address);
+  }
+
+  public boolean isClientAddress(String address) {
+    return clientAddresses.containsValue(address);
+  }
+
   void learn(List<StoreDescriptor> stores) {
     for (StoreDescriptor store : stores) {
       if (store.getIncarnation() != 0) {
@@ -30,8 +39,10 @@ public final class AddressBook implements PeerAddresses {
       }
       if (LostAddress.isLost(store.getPeerAddress())) {
         peerAddresses.remove(store.getStoreId());
+        clientAddresses.remove(store.getStoreId());
       } else if (!store.getPeerAddress().isEmpty()) {
         peerAddresses.put(store.getStoreId(), store.getPeerAddress());
+        clientAddresses.put(store.getStoreId(), store.getClientAddress());
       }
     }
   }

@@ -3,9 +3,7 @@ package io.quorate.store.placement;
 import io.quorate.client.placement.HeartbeatListener;
 import io.quorate.client.placement.HeartbeatStream;
 import io.quorate.client.placement.PlacementClient;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.proto.DamagedReplica;
@@ -34,11 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,11 +57,9 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private final DiskUseLoop disk;
   private final Consumer<HeartbeatResponse> onResponse;
   private final Consumer<String> onAuthFailure;
-  private final ScheduledExecutorService thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("sending a heartbeat failed", LOG::error);
+  private final TaskScheduler thread;
   private final ConcurrentLinkedQueue<RegionId> changed = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean woken = new AtomicBoolean();
+  private final TaskScheduler.Task heartbeats;
   private final Set<RegionId> partsByLoad = ConcurrentHashMap.newKeySet();
   private volatile boolean full = true;
   private volatile boolean stopping;
@@ -128,8 +120,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     this.onAuthFailure = onAuthFailure;
     this.clock = new ClockComparison(config.key(), System::currentTimeMillis);
     this.plan = new HeartbeatSchedule(config.regionBeat().toNanos());
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("store-" + self.store() + "-heartbeat"));
+    this.thread = new TaskScheduler("store-" + self.store() + "-heartbeat");
+    this.heartbeats = thread.task("heartbeat", this::sendHeartbeat);
   }
 
   /** Regions that are split off to spread load. The heartbeat that reports them removes them. */
@@ -141,9 +133,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     startedNanos = System.nanoTime();
     disk.start(config.storeBeat());
     stream = placement.heartbeatStream(config.keepAlive().timeout(), this);
-    long period = config.storeBeat().toNanos();
-    var unused = thread.scheduleWithFixedDelay(
-        this::sendHeartbeatOrLog, period, period, TimeUnit.NANOSECONDS);
+    heartbeats.every(config.storeBeat());
   }
 
   /** Reports a region whose leadership or descriptor has changed. Thread-safe. */
@@ -176,13 +166,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
 
   /** Sends a heartbeat now. Thread-safe. */
   public void wake() {
-    if (woken.compareAndSet(false, true)) {
-      try {
-        thread.execute(this::sendHeartbeatOrLog);
-      } catch (RejectedExecutionException e) {
-        LOG.debug("heartbeat task rejected: store is stopping");
-      }
-    }
+    heartbeats.wake();
   }
 
   @Override
@@ -219,17 +203,8 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
     onAuthFailure.accept(reason);
   }
 
-  private void sendHeartbeatOrLog() {
-    try {
-      sendHeartbeat();
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed heartbeat must not stop the loop.
-      failures.failed(e);
-    }
-  }
-
   private void sendHeartbeat() {
-    woken.set(false);
+
     HeartbeatStream to = stream;
     if (to == null) {
       return;
@@ -385,12 +360,17 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
   private StoreStats stats(int leaders, Map<RegionId, Long> held) {
     StoreStats.Builder stats = StoreStats.newBuilder()
         .setStopping(stopping)
+        .setStarting(!engine.raft().pendingStartup().isEmpty())
         .setLimits(engine.requestLimits().toMessage())
         .setUptimeMs(1 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
         .setDiskStalled(!engine.raft().diskStall().isEmpty())
         .setRegionCount(engine.regions().size())
         .setLeaderCount(leaders)
         .setHighestRevision(engine.highestRevision());
+    engine
+        .raft()
+        .roundTrips()
+        .forEach((store, time) -> stats.putRoundTripMicros(store, time.toNanos() / 1000));
     removedReplicaTracker
         .next(held.keySet(), REGIONS_PER_HEARTBEAT)
         .forEach(region -> stats.addTombstones(region.value()));
@@ -417,9 +397,7 @@ public final class HeartbeatLoop implements HeartbeatListener, AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
-      LOG.warn("heartbeat is still running: elapsed_s={}", CLOSE_SECONDS);
-    }
+    thread.interrupt(Duration.ofSeconds(CLOSE_SECONDS));
     disk.close();
     HeartbeatStream open = stream;
     if (open != null) {

@@ -7,6 +7,7 @@ import io.quorate.region.oracle.OracleState;
 import io.quorate.region.oracle.RevisionAges;
 import io.quorate.region.oracle.RevisionBatch;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -48,6 +49,11 @@ record NamespaceOracle(Oracle shared, Supplier<NamespaceTable> table, int namesp
   @Override
   public CompletableFuture<OracleState> current(List<String> traces) {
     return shared.current(traces).thenApply(this::own);
+  }
+
+  @Override
+  public Optional<OracleState> unconfirmed() {
+    return shared.unconfirmed();
   }
 
   @Override

@@ -30,16 +30,19 @@ public final class PlacementOracle implements Oracle {
   private final OracleClient client;
   private final HistoryClient history;
   private final OracleMemory memory;
+  private final LocalMember member;
 
   /**
    * @param highestRevision highest revision in the store's own data
    */
-  public PlacementOracle(PlacementClient placement, long highestRevision) {
+  public PlacementOracle(PlacementClient placement, long highestRevision, LocalMember member) {
+    this.member = member;
     this.client = placement.oracle();
     this.history = placement.history();
     this.memory = new OracleMemory(highestRevision);
     client.observe(highestRevision);
     client.followNamespaces();
+    client.witnessWith(member.witness());
     client.batchWith(BatchEnd::run, LocalRunQueue::handle);
   }
 
@@ -82,6 +85,11 @@ public final class PlacementOracle implements Oracle {
       settle(result, state, memory.acceptCurrent(state, seen));
     });
     return result;
+  }
+
+  @Override
+  public Optional<OracleState> unconfirmed() {
+    return member.unconfirmed().get();
   }
 
   @Override

@@ -3,13 +3,14 @@ package io.quorate.store.placement;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.gateway.EtcdGateway;
+import io.quorate.model.DeletionRoom;
 import io.quorate.model.StoreId;
+import io.quorate.proto.HeartbeatResponse;
 import io.quorate.raft.storage.DiskSpace;
 import io.quorate.raft.storage.DiskSpaceLoop;
 import io.quorate.raft.storage.MemtableFlush;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.SpaceGate;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ public final class StoreSpace implements AutoCloseable {
   public StoreSpace(DiskSpaceLoop disk) {
     this.disk = disk;
     gate.setSelf(disk.isFull());
+    gate.setAvailable(() -> disk.space().available());
+    gate.deletions().setSelf(() -> DeletionRoom.of(disk.space().available(), disk.reserve()));
   }
 
   /** Returns the gate that the engine checks before it accepts a write. */
@@ -47,9 +50,10 @@ public final class StoreSpace implements AutoCloseable {
     });
   }
 
-  /** Sets the stores without free disk space, as reported by PD. */
-  public void setFullStores(List<Long> stores) {
-    gate.setStores(stores.stream().map(StoreId::new).toList());
+  /** Takes PD's report on the free disk space of all stores. */
+  public void onHeartbeat(HeartbeatResponse response) {
+    gate.setStores(response.getFullStoresList().stream().map(StoreId::new).toList());
+    gate.deletions().setStores(response.getDeletionRoomMap());
   }
 
   boolean isFull() {

@@ -8,6 +8,7 @@ import io.quorate.auth.AuthImage;
 import io.quorate.auth.LeaseAccess;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.auth.StreamRights;
 import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.AuthView;
@@ -27,6 +28,7 @@ import io.quorate.proto.WatchRequest;
 import io.quorate.region.engine.StoreEngine;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -93,8 +95,11 @@ public final class AccessGuard {
   /** Receives the store's own client, which finds the keys of leases, resolves locks and coordinates transactions for users. */
   public void start(int namespace, QuorateClient client, StoreEngine engine, RequestMemory memory) {
     leaseKeys = client.leases()::keysWithin;
-    foreignLocks =
-        new ForeignLocks(engine::region, new KeyMapping(namespace), client.lockResolver());
+    foreignLocks = new ForeignLocks(
+        engine::region,
+        new KeyMapping(namespace),
+        client.lockResolver(),
+        client.placement().oracle());
     delegate = new TxnDelegate(new InlineClient(client), memory.pool(RequestMemory.Part.RANGES));
   }
   /** Returns a guard that admits this one's root to the regions of another namespace. */
@@ -165,8 +170,18 @@ public final class AccessGuard {
             : (envelope, request, sink) -> withPermissions(
                 rules,
                 permissionChecker -> admit(new GuardedRequest(
-                    envelope, request, sink, permissionChecker, principal, onAuthFailure)),
+                    envelope,
+                    withoutWitness(request),
+                    sink,
+                    permissionChecker,
+                    principal,
+                    onAuthFailure)),
                 failure -> sink.accept(unreachable(request))));
+  }
+
+  /** A region believes the revision of a request with a witness. */
+  private static Request withoutWitness(Request request) {
+    return request.hasWitness() ? request.toBuilder().clearWitness().build() : request;
   }
 
   /** A request with everything that its check needs. */
@@ -209,8 +224,14 @@ public final class AccessGuard {
             && (message.hasLeaseRegister() || message.hasLeaseStrip()))) {
       admitUser(request.concealing());
     } else {
-      regions.handle(request.envelope(), message, request.sink());
+      boolean operator = request.principal().namespace() == NamespaceKeys.DEFAULT;
+      regions.handle(request.envelope(), operator ? message : confined(request), request.sink());
     }
+  }
+
+  private Request confined(GuardedRequest request) {
+    return UntrustedSteps.confine(
+        request.request(), request.rights(), Objects.requireNonNull(view).featureLevel());
   }
 
   private void admitUser(GuardedRequest request) {
@@ -241,7 +262,7 @@ public final class AccessGuard {
               () -> request.sink().accept(response)));
     } else {
       List<Long> leases = RequestRules.changedLeases(request.request());
-      Runnable handle = () -> regions.handle(request.envelope(), request.request(), request.sink());
+      Runnable handle = () -> regions.handle(request.envelope(), confined(request), request.sink());
       if (leases.isEmpty()) {
         handle.run();
       } else {
@@ -368,9 +389,13 @@ public final class AccessGuard {
    * outside the lock.
    */
   static final class OfWatches {
+    private static final Status NO_RULES = Status.UNAVAILABLE.withDescription(
+        "the placement driver did not return users and roles; retry");
+
     private final @Nullable AuthView view;
     private final Principal principal;
     private final boolean rootOnly;
+    private final StreamRights rights;
 
     @GuardedBy("this")
     private CompletableFuture<Boolean> before = CompletableFuture.completedFuture(true);
@@ -379,6 +404,21 @@ public final class AccessGuard {
       this.rootOnly = rootOnly;
       this.view = view;
       this.principal = principal;
+      this.rights = new StreamRights(principal);
+    }
+
+    /** Returns whether the stream may send the events that it has read so far; if not, the status with which it ends. */
+    CompletableFuture<Status> recheck() {
+      AuthView rules = view;
+      if (rules == null || principal.isSystem()) {
+        return CompletableFuture.completedFuture(Status.OK);
+      }
+      return rules
+          .valid()
+          .map(CompletableFuture::completedFuture)
+          .orElseGet(rules::fresh)
+          .handle((known, failure) ->
+              failure != null ? NO_RULES : rights.areKeptBy(known) ? Status.OK : StreamRights.LOST);
     }
 
     /**
@@ -402,6 +442,9 @@ public final class AccessGuard {
       CompletableFuture<Boolean> own;
       synchronized (this) {
         own = before.thenCombine(permissionChecker, (done, known) -> {
+          if (request.getCreatesCount() > 0) {
+            rights.areKeptBy(known);
+          }
           then.accept(range -> refusal(known, principal, rootOnly)
               .map(AuthError::text)
               .or(() -> new UserRights(known, principal).read(range)));
@@ -411,8 +454,7 @@ public final class AccessGuard {
       }
       var unused = own.whenComplete((done, failure) -> {
         if (failure != null) {
-          unreachable.accept(Status.UNAVAILABLE.withDescription(
-              "the placement driver did not return users and roles; retry"));
+          unreachable.accept(NO_RULES);
         }
       });
     }

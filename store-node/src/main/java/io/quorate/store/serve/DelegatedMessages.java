@@ -16,7 +16,7 @@ import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
-import io.quorate.client.call.Messages;
+import io.quorate.client.wire.Messages;
 import io.quorate.model.Bytes;
 import io.quorate.model.NumberChange;
 import io.quorate.model.Wire;

@@ -1,6 +1,8 @@
 package io.quorate.store.serve;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.Reservation;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionId;
@@ -31,6 +33,7 @@ import java.util.function.Consumer;
  * @param slowLog sees each request and its response
  * @param metrics the same
  * @param tracer makes spans of the requests that clients trace
+ * @param memory memory of the namespace
  */
 public record EngineDispatch(
     StoreEngine engine,
@@ -38,22 +41,31 @@ public record EngineDispatch(
     RequestMetrics metrics,
     RequestTracer tracer,
     MessageMapping mapping,
-    NamespaceLoad load)
+    NamespaceLoad load,
+    RequestMemory memory)
     implements RegionDispatch {
   public static EngineDispatch of(
-      StoreEngine engine, RequestLogConfig config, MeterRegistry registry) {
+      StoreEngine engine, RequestLogConfig config, RequestMemory memory, MeterRegistry registry) {
     return new EngineDispatch(
         engine,
         SlowLog.of(config),
         new RequestMetrics(registry, System.nanoTime()),
         config.tracer(),
         new MessageMapping(new KeyMapping(NamespaceKeys.DEFAULT)),
-        new NamespaceLoad());
+        new NamespaceLoad(),
+        memory);
   }
 
   /** Returns the dispatch of another namespace. */
   EngineDispatch in(KeyMapping keys, NamespaceLoad itsLoad) {
-    return new EngineDispatch(engine, slowLog, metrics, tracer, new MessageMapping(keys), itsLoad);
+    return new EngineDispatch(
+        engine,
+        slowLog,
+        metrics,
+        tracer,
+        new MessageMapping(keys),
+        itsLoad,
+        memory.of(keys.namespace()));
   }
 
   private boolean isOwn(RegionDescriptor region) {
@@ -114,6 +126,7 @@ public record EngineDispatch(
     if (region.isPresent()) {
       StageTimes times = slowLog.begin();
       long startedAt = System.nanoTime();
+      Reservation reserved = new Reservation(memory.responsesOf(envelope.getClientId()));
       region
           .get()
           .handle(
@@ -122,15 +135,20 @@ public record EngineDispatch(
                   envelope.getUser(),
                   envelope.getAuthRevision(),
                   envelope.getClientId(),
-                  times),
+                  times,
+                  reserved),
               response -> {
                 long nanos = System.nanoTime() - startedAt;
                 metrics.record(kind, RequestText.result(response), nanos);
                 load.record(nanos);
+                load.countWrite(request, response);
                 if (times != null) {
                   slowLog.end(request, times, response);
                 }
-                sink.accept(response);
+                // The stream counts the response from here on.
+                try (reserved) {
+                  sink.accept(response);
+                }
               });
     } else {
       RegionError notHere = engine

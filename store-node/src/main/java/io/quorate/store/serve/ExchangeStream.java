@@ -15,9 +15,9 @@ import io.quorate.memory.UnreadAnswerTimeout;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionError;
 import io.quorate.model.RegionError.Misdirected;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.proto.Envelope;
-import io.quorate.proto.RangeRequest;
 import io.quorate.proto.Refusal;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Request;
@@ -30,13 +30,13 @@ import io.quorate.store.StoreIdentity;
 import io.quorate.store.StoreLimits;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -51,18 +51,13 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private static final String TOO_LARGE = "etcdserver: request is too large";
   private static final int BUSY_RETRY_MILLIS = 20;
 
-  /** Maximum expected size of a range response: one page. */
-  private static final long PAGE_BYTES = 1 << 20;
-  /** Expected size of a key with its value, if a limit bounds their number. */
-  private static final long KEY_BYTES = 512;
-
   private final ServerCallStreamObserver<ResponseBatch> call;
   private final EnvelopeCheck check;
   private final RegionDispatch regions;
   private final RegionDispatch unguarded;
   private final StoreLimits limits;
   private final QueuedBytes queuedBytes;
-  private final MemoryPool memory;
+  private final RequestMemory namespaceMemory;
   private final MemoryPool ranges;
   private final Duration wait;
   private final Runnable disconnect = ClientConnection.closer();
@@ -74,6 +69,12 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private final StreamAdmission admission;
   private final LongFunction<String> tenantOfClient;
   private String tenant = "";
+
+  /** Holds the responses until they are written. From the first message on it is the client's share. */
+  private volatile MemoryPool memory;
+
+  /** Returns the client's share. Null before the first message and after the end. */
+  private final AtomicReference<@Nullable Runnable> leave = new AtomicReference<>();
 
   private final Runnable requestDrain = this::scheduleDrain;
   private final ConcurrentLinkedQueue<QueuedResponse> ready = new ConcurrentLinkedQueue<>();
@@ -119,6 +120,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.unguarded = unguarded;
     this.limits = limits;
     this.queuedBytes = queuedBytes;
+    this.namespaceMemory = memory;
     this.memory = memory.pool(Part.REGION_ANSWERS);
     this.ranges = memory.pool(Part.RANGES);
     this.wait = memory.maxWait();
@@ -149,7 +151,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     counters.received().count(batch.getRequestsCount());
     if (batch.hasEnvelope() || envelope == null) {
       if (envelope == null) {
-        tenant = tenantOfClient.apply(batch.getEnvelope().getClientId());
+        join(batch.getEnvelope().getClientId());
       }
       envelope = batch.getEnvelope();
       Optional<Misdirected> wrong = check.refuse(envelope);
@@ -165,9 +167,17 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     requestNext();
   }
 
-  /** Requests the client's next message, unless too many responses are waiting. */
+  private void join(long client) {
+    tenant = tenantOfClient.apply(client);
+    namespaceMemory.connect(client);
+    memory = namespaceMemory.responsesOf(client);
+    leave.set(() -> namespaceMemory.disconnect(client));
+  }
+
+  /** Requests the client's next message, unless too many responses are waiting, or the client does not read and memory is short. */
   private void requestNext() {
     if (backlogBytes.get() < limits.answerBacklogBytes()
+        && (call.isReady() || !memory.isFull())
         && readingPaused.compareAndSet(true, false)) {
       call.request(1);
     }
@@ -199,7 +209,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       refuse(
           request,
           busy("this store already has " + queuedBytes.limit() + " bytes of pending requests"));
-    } else if (StreamAdmission.takesTurns(request)) {
+    } else if (RequestKind.of(request).isForeground()) {
       beginInTurn(from, request, bytes);
     } else {
       begin(from, request, response -> finish(response, bytes));
@@ -207,7 +217,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   }
 
   private boolean exceedsShare(Request request) {
-    return StreamAdmission.takesTurns(request)
+    return RequestKind.of(request).isForeground()
         && queuedBytes.isNearlyFull()
         && gate.hasWaiting(tenant);
   }
@@ -239,80 +249,14 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     });
   }
 
-  /** Reserves the memory of a range response before it is read, then passes the request on. */
+  /** Passes the request on, unless its ranges are too large for one request. */
   private void begin(Envelope from, Request request, Consumer<Response> sink) {
     if ((request.hasTxn() || request.hasDeleteRange()) && !request.getDelegated()) {
-      TouchedRanges touched = new TouchedRanges(unguarded, from, request, ranges);
-      if (!touched.isEmpty()) {
-        touched.reserve(
-            reserved -> regions.handle(from, request, response -> {
-              sink.accept(response);
-              ranges.release(reserved);
-            }),
-            later -> sink.accept(rangesTooLarge(request, later)),
-            sink);
-        return;
-      }
-    }
-    long expected = request.hasRange() ? expectedBytes(request.getRange()) : 0;
-    if (expected == 0) {
+      new TouchedRanges(unguarded, from, request, ranges)
+          .check(() -> regions.handle(from, request, sink), sink);
+    } else {
       regions.handle(from, request, sink);
-      return;
     }
-    Runnable read = () -> regions.handle(from, request, response -> {
-      sink.accept(response);
-      memory.release(expected);
-    });
-    CompletableFuture<Void> reserved = memory.reserve(expected);
-    if (reserved.isDone() && !reserved.isCompletedExceptionally()) {
-      read.run();
-      return;
-    }
-    var unused = reserved.whenComplete((granted, failure) -> {
-      if (failure != null) {
-        sink.accept(error(
-            request,
-            busy("this store already has " + memory.limit() + " bytes of queued responses")));
-        return;
-      }
-      try {
-        loop.execute(read);
-      } catch (RejectedExecutionException connectionClosed) {
-        read.run();
-      }
-    });
-  }
-
-  private Response rangesTooLarge(Request request, boolean later) {
-    if (later) {
-      return error(
-          request, busy("this store has " + ranges.limit() + " bytes of large ranges in progress"));
-    }
-    if (request.getRepeated()) {
-      return error(
-          request,
-          new RegionError.Indeterminate(
-              "the retry exceeds this store's memory, the outcome of the first attempt is unknown"));
-    }
-    Refusal tooMuch = Refusal.newBuilder()
-        .setCode(RefusalCode.INVALID_ARGUMENT)
-        .setTooLarge(true)
-        .setMessage("quorate: the request reads or deletes more than the " + ranges.limit()
-            + " bytes of keys that fit into this store's memory (a share of --request-memory);"
-            + " divide the range")
-        .build();
-    return responseTo(request).setRefusal(tooMuch).build();
-  }
-
-  private long expectedBytes(RangeRequest range) {
-    long wanted = range.getPageBytes() == 0 ? PAGE_BYTES : range.getPageBytes();
-    long page = Math.min(Math.min(PAGE_BYTES, wanted), memory.limit());
-    if (range.getCountOnly() || Wire.range(range.getRange()).isSingle()) {
-      return 0;
-    }
-    return range.getLimit() == 0 || range.getLimit() > page / KEY_BYTES
-        ? page
-        : range.getLimit() * KEY_BYTES;
   }
 
   private static RegionError busy(String reason) {
@@ -460,6 +404,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
 
   private void end() {
     ended = true;
+    Runnable once = leave.getAndSet(null);
+    if (once != null) {
+      once.run();
+    }
     onEnd.accept(this);
     scheduleDrain();
   }

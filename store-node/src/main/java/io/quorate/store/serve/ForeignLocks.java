@@ -1,5 +1,6 @@
 package io.quorate.store.serve;
 
+import io.quorate.client.placement.OracleClient;
 import io.quorate.client.txn.ForeignLock;
 import io.quorate.client.txn.LockResolver;
 import io.quorate.client.txn.PrimaryState;
@@ -34,9 +35,13 @@ import java.util.function.Function;
  * @param regions returns a region on this store
  * @param keys of the users' namespace
  * @param resolver sends the store's own requests
+ * @param oracle tells which revisions are assigned
  */
 public record ForeignLocks(
-    Function<RegionId, Optional<RegionHost>> regions, KeyMapping keys, LockResolver resolver) {
+    Function<RegionId, Optional<RegionHost>> regions,
+    KeyMapping keys,
+    LockResolver resolver,
+    OracleClient oracle) {
   private static final long MAX_TIMEOUT_MILLIS = 5000;
 
   /** Answers a query about the lock that a user has met. */
@@ -56,17 +61,22 @@ public record ForeignLocks(
               .setMessage("quorate: the lock is gone; repeat the request that met it"))
           .build());
     }
+    // The store's own request is trusted, so it must not name a revision that PD has not assigned.
+    long pushAbove = check.getPushAbove();
     long millis = request.getTimeoutMs() > 0
         ? Math.min(request.getTimeoutMs(), MAX_TIMEOUT_MILLIS)
         : MAX_TIMEOUT_MILLIS;
-    return resolver
-        .checkFor(
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    return (pushAbove <= oracle.newestKnown().revision()
+            ? CompletableFuture.completedFuture(pushAbove)
+            : oracle.current().thenApply(now -> Math.min(pushAbove, now.revision())))
+        .thenCompose(assigned -> resolver.checkFor(
             locks.stream()
                 .map(new MessageMapping(keys)::visible)
                 .map(ForeignLock::of)
                 .toList(),
-            check.getPushAbove(),
-            System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis))
+            assigned,
+            deadline))
         .thenApply(state -> response.setTxnState(message(state)).build());
   }
 

@@ -10,6 +10,7 @@ import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
 import io.quorate.client.transport.Endpoint;
 import io.quorate.client.transport.InProcessEndpoint;
+import io.quorate.client.transport.LocalReplicas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -42,9 +43,12 @@ public final class InProcessStoreServer implements AutoCloseable {
    *
    * @param address address of that port, as PD returns it
    */
-  public InProcessEndpoint port(String address) {
+  public InProcessEndpoint port(String address, LocalReplicas replicas) {
     return new InProcessEndpoint(
-        Endpoint.parse(address), () -> InProcessChannelBuilder.forName(name));
+        Endpoint.parse(address),
+        () -> InProcessChannelBuilder.forName(name),
+        Optional.empty(),
+        replicas);
   }
 
   @Override

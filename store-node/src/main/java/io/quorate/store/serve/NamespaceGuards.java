@@ -5,6 +5,7 @@ import io.quorate.client.NamespaceClients;
 import io.quorate.gateway.namespace.NamespaceSelector;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.RegionError;
+import io.quorate.model.RequestKind;
 import io.quorate.model.Wire;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
@@ -55,7 +56,7 @@ public final class NamespaceGuards {
     KeyMapping keys = new KeyMapping(id);
     Shared own =
         shared.computeIfAbsent(id, any -> new Shared(new NamespaceLoad(), new RateLimit()));
-    RegionDispatch regions = unlessDropped(id, dispatch.in(keys, own.load()));
+    RegionDispatch regions = whileOpen(selection, dispatch.in(keys, own.load()));
     AccessGuard guard = selection.isByOperator()
         ? ofDefault.forOperators(regions)
         : ofDefault.forUsers(
@@ -66,14 +67,20 @@ public final class NamespaceGuards {
     return guard;
   }
 
-  /** Only the stores' own clients, which delete its keys, still reach a dropped namespace. */
-  private RegionDispatch unlessDropped(int id, RegionDispatch regions) {
+  private boolean isSuspendedFor(Selection selection) {
+    return !selection.isByOperator() && table.get().isSuspended(selection.namespace());
+  }
+
+  /** Only operators reach a suspended namespace, and only the stores' own clients, which delete its keys, a dropped one. */
+  private RegionDispatch whileOpen(Selection selection, RegionDispatch regions) {
     if (NamespaceSelector.isCleaner()) {
       return regions;
     }
     return (envelope, request, sink) -> {
-      if (table.get().isDropped(id)) {
+      if (table.get().isDropped(selection.namespace())) {
         sink.accept(AccessGuard.refused(request, AuthError.NAMESPACE_NOT_FOUND.text()));
+      } else if (isSuspendedFor(selection)) {
+        sink.accept(AccessGuard.refused(request, AuthError.NAMESPACE_SUSPENDED.text()));
       } else {
         regions.handle(envelope, request, sink);
       }
@@ -84,7 +91,7 @@ public final class NamespaceGuards {
   private RegionDispatch limited(int id, RateLimit limit, RegionDispatch regions) {
     return (envelope, request, sink) -> {
       long rate = table.get().find(id).map(info -> info.getSettings().getRate()).orElse(0L);
-      if (rate == 0 || !(StreamAdmission.takesTurns(request) || request.hasImportKeys())) {
+      if (rate == 0 || RequestKind.of(request).isUrgent()) {
         regions.handle(envelope, request, sink);
         return;
       }
@@ -117,7 +124,8 @@ public final class NamespaceGuards {
         new KeyMapping(id),
         engine::connect,
         region -> engine.region(region).map(found -> found.descriptor().range()),
-        () -> table.get().isDropped(id));
+        () -> table.get().isDropped(id),
+        () -> isSuspendedFor(selection));
   }
 
   /** Adds the recent load of each namespace. */
@@ -125,7 +133,11 @@ public final class NamespaceGuards {
     NamespaceTable known = table.get();
     shared.keySet().removeIf(known::isDropped);
     long now = System.nanoTime();
+    stats.getNamespacesBuilder().setWritesRevision(dispatch.engine().highestRevision());
     shared.forEach((id, own) -> {
+      if (own.load().writes() > 0 && known.lastId() > 0) {
+        stats.getNamespacesBuilder().putWrites(id, own.load().writes());
+      }
       NamespaceReport.Load load = own.load().recent(now);
       if (load.getRequests() > 0) {
         stats.getNamespacesBuilder().putLoads(id, load);

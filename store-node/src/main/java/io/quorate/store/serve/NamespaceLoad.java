@@ -2,6 +2,9 @@ package io.quorate.store.serve;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.proto.NamespaceReport;
+import io.quorate.proto.Request;
+import io.quorate.proto.Response;
+import io.quorate.proto.TxnResponse;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -17,6 +20,35 @@ public final class NamespaceLoad {
 
   @GuardedBy("this")
   private NamespaceReport.Load last = NamespaceReport.Load.getDefaultInstance();
+
+  private final LongAdder writes = new LongAdder();
+
+  /** Counts a response if its request has changed a key. */
+  void countWrite(Request request, Response response) {
+    boolean wrote = switch (response.getBodyCase()) {
+      case PUT, UPDATE, APPEND, COMMIT, IMPORT_KEYS -> true;
+      case PREWRITE -> request.getPrewrite().getAtOnce();
+      case DELETE_RANGE -> response.getDeleteRange().getDeleted() > 0;
+      case TXN -> wrote(response.getTxn());
+      default -> false;
+    };
+    // The first attempt may have been counted, and too low a count only keeps more history.
+    if (wrote && !request.getRepeated()) {
+      writes.increment();
+    }
+  }
+
+  private static boolean wrote(TxnResponse txn) {
+    return txn.getResponsesList().stream()
+        .anyMatch(one -> one.hasPut()
+            || one.hasUpdate()
+            || one.getDeleteRange().getDeleted() > 0
+            || (one.hasTxn() && wrote(one.getTxn())));
+  }
+
+  long writes() {
+    return writes.sum();
+  }
 
   void record(long requestNanos) {
     requests.increment();

@@ -116,7 +116,29 @@ final class RequestRules {
         request.getPrewrite().getMutationsList().stream()
             .map(mutation -> mutation.getPut().getLease());
       case LEASE_REVOKE -> Stream.of(request.getLeaseRevoke().getId());
-      default -> Stream.empty();
+      // Only root and the stores may send these.
+      case RESTORE, LEASE_REGISTER, LEASE_STRIP -> Stream.empty();
+      case GET,
+          RANGE,
+          KEY_TIME_TO_LIVE,
+          UPDATE,
+          APPEND,
+          DELETE_RANGE,
+          IMPORT_KEYS,
+          LEASE_GRANT,
+          LEASE_KEEP_ALIVE,
+          LEASE_TIME_TO_LIVE,
+          LEASE_LIST,
+          LEASE_KEYS,
+          COMMIT,
+          ROLLBACK,
+          CHECK_TXN,
+          TXN_HEARTBEAT,
+          RESOLVE_LOCKS,
+          FORGET_TXN,
+          SCAN_LOCKS,
+          LOCK_WAIT,
+          BODY_NOT_SET -> Stream.empty();
     };
     return leases.filter(lease -> lease != 0).distinct().toList();
   }

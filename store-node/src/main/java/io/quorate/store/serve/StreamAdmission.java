@@ -46,26 +46,6 @@ final class StreamAdmission {
     this.loop = loop;
   }
 
-  /**
-   * Returns whether the request waits for its client's turn. Requests that keep or release leases and locks do not.
-   * Import and restore wait for the budget of background work instead.
-   */
-  static boolean takesTurns(Request request) {
-    return switch (request.getBodyCase()) {
-      case GET,
-          KEY_TIME_TO_LIVE,
-          RANGE,
-          PUT,
-          UPDATE,
-          APPEND,
-          DELETE_RANGE,
-          TXN,
-          PREWRITE,
-          LEASE_GRANT -> true;
-      default -> false;
-    };
-  }
-
   /** Returns whether the request may start now. Otherwise the caller must {@link #defer} it. */
   boolean tryEnter(Ticket ticket) {
     return deferred.get() == 0 && gate.tryEnter(ticket);

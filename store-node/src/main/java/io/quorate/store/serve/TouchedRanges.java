@@ -24,10 +24,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reserves memory for a transaction or deletion of key ranges. A region holds all keys that such a request reads or
- * deletes in memory, and cannot stop halfway. So the ranges are first read page by page, and a request that needs too
- * much memory is refused before it writes anything. Created for one request. Its steps run one after the other, on any
- * thread.
+ * Measures the ranges of a transaction or deletion page by page, and refuses the request before it writes if they are too
+ * large for one response or one log entry. Its client can then divide it. The keys may change afterwards, so no memory bound
+ * depends on this. Created for one request. Its steps run one after the other, on any thread.
  */
 final class TouchedRanges {
   private static final long PAGE_BYTES = 512 << 10;
@@ -48,12 +47,12 @@ final class TouchedRanges {
   private final Request request;
   private final MemoryPool memory;
   private final Deque<RangeRequest> left = new ArrayDeque<>();
-  private long reserved;
+  private long measured;
 
   /**
    * Collects the ranges of a request.
    *
-   * @param memory pool for the reservations
+   * @param memory the ranges may be as large as its limit
    */
   TouchedRanges(RegionDispatch regions, Envelope from, Request request, MemoryPool memory) {
     this.regions = regions;
@@ -65,11 +64,6 @@ final class TouchedRanges {
     } else if (request.hasTxn()) {
       add(request.getTxn());
     }
-  }
-
-  /** Returns whether the request accesses only single keys and needs no reservation. */
-  boolean isEmpty() {
-    return left.isEmpty();
   }
 
   /** Adds the ranges of both branches, since it is not known which one will run. */
@@ -118,14 +112,13 @@ final class TouchedRanges {
   /**
    * Reads all ranges.
    *
-   * @param fits receives the number of reserved bytes, which the caller must release
-   * @param refused receives whether the memory is only in use at the moment; if false, the request never fits
-   * @param failed receives the response to the request if a range could not be read; the request must not run then
+   * @param fits runs if the request may start
+   * @param failed receives the response to the request otherwise
    */
-  void reserve(Consumer<Long> fits, Consumer<Boolean> refused, Consumer<Response> failed) {
+  void check(Runnable fits, Consumer<Response> failed) {
     RangeRequest next = left.poll();
     if (next == null) {
-      fits.accept(reserved);
+      fits.run();
       return;
     }
     Request read = request.toBuilder()
@@ -139,35 +132,39 @@ final class TouchedRanges {
         // This replica may not know the revision yet, or the branch may not run. The newest keys
         // are the estimate.
         left.push(next.toBuilder().clearRevision().build());
-        reserve(fits, refused, failed);
+        check(fits, failed);
         return;
       }
       if (!response.hasRange()) {
-        memory.release(reserved);
         failed.accept(failure(response));
         return;
       }
       if (exceedsMaxKeys(response.getRange())) {
-        failed.accept(Response.newBuilder()
-            .setRequestId(request.getRequestId())
-            .setRefusal(Refusal.newBuilder()
-                .setCode(RefusalCode.INVALID_ARGUMENT)
-                .setTooLarge(true)
-                .setMessage("quorate: the range has more keys than the request's max_keys"))
-            .build());
+        failed.accept(tooLarge("quorate: the range has more keys than the request's max_keys"));
         return;
       }
-      long bytes = bytes(response, next);
-      if (memory.tryGrow(bytes)) {
-        reserved += bytes;
+      measured += bytes(response, next);
+      if (measured <= memory.limit()) {
         rest(response, next);
-        reserve(fits, refused, failed);
+        check(fits, failed);
       } else {
-        boolean later = reserved + bytes <= memory.limit();
-        memory.release(reserved);
-        refused.accept(later);
+        memory.refused();
+        failed.accept(
+            failure(tooLarge("quorate: the request reads or deletes more than the " + memory.limit()
+                + " bytes of keys that fit into this store's memory (a share of --request-memory);"
+                + " divide the range")));
       }
     });
+  }
+
+  private Response tooLarge(String message) {
+    return Response.newBuilder()
+        .setRequestId(request.getRequestId())
+        .setRefusal(Refusal.newBuilder()
+            .setCode(RefusalCode.INVALID_ARGUMENT)
+            .setTooLarge(true)
+            .setMessage(message))
+        .build();
   }
 
   /** Returns whether the sender of a deletion would rather lock a range of this size. Its only read is the count. */
@@ -179,7 +176,7 @@ final class TouchedRanges {
         && counted.getCount() > delete.getMaxKeys();
   }
 
-  /** Returns the response to a request whose range could not be read. A refusal says nothing about an earlier attempt. */
+  /** Returns the response to a request that must not run. A refusal says nothing about an earlier attempt. */
   private Response failure(Response read) {
     return read.hasRefusal() && request.getRepeated()
         ? read.toBuilder()

@@ -35,6 +35,14 @@ record UserRights(PermissionChecker permissions, Principal user) {
         : Optional.of(lacks("read or write", keys));
   }
 
+  boolean mayWrite(KeyRange keys) {
+    return permissions.refusalToWrite(user, keys).isEmpty();
+  }
+
+  boolean mayWriteWithin(KeyRange keys) {
+    return permissions.mayWriteWithin(user, keys);
+  }
+
   Optional<KeyRange> firstAccessible(KeyRange keys) {
     return permissions.firstAccessible(user, keys);
   }

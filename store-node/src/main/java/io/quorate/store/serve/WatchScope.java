@@ -15,13 +15,15 @@ import java.util.function.Function;
  * @param regions opens a connection to its regions on this store
  * @param ranges returns the range of a region on this store
  * @param dropped returns whether it was dropped
+ * @param suspended returns whether it is closed to the caller for now
  */
 public record WatchScope(
     AccessGuard guard,
     KeyMapping keys,
     Function<WatchSink, WatchConnection> regions,
     Function<RegionId, Optional<KeyRange>> ranges,
-    BooleanSupplier dropped) {
+    BooleanSupplier dropped,
+    BooleanSupplier suspended) {
   KeyRange stored(RegionId region, KeyRange range) {
     return keys.appliesTo(ranges.apply(region).orElse(KeyRange.ALL)) ? keys.stored(range) : range;
   }

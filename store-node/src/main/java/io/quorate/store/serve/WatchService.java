@@ -3,6 +3,7 @@ package io.quorate.store.serve;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.memory.RequestMemory;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.WatchRequest;
@@ -22,10 +23,13 @@ public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
 
   private final EnvelopeCheck check;
   private final Function<Selection, WatchScope> scopes;
+  private final RequestMemory memory;
   private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  public WatchService(EnvelopeCheck check, Function<Selection, WatchScope> scopes) {
+  public WatchService(
+      EnvelopeCheck check, Function<Selection, WatchScope> scopes, RequestMemory memory) {
+    this.memory = memory;
     this.check = check;
     this.scopes = scopes;
   }
@@ -33,8 +37,9 @@ public final class WatchService extends WatchServiceGrpc.WatchServiceImplBase {
   @Override
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponseBatch> responseObserver) {
     var call = (ServerCallStreamObserver<WatchResponseBatch>) responseObserver;
-    WatchStream stream =
-        new WatchStream(call, check, scopes.apply(Selection.current()), streams::remove);
+    Selection selection = Selection.current();
+    WatchStream stream = new WatchStream(
+        call, check, scopes.apply(selection), memory.of(selection.namespace()), streams::remove);
     streams.add(stream);
     if (closed) {
       stream.end(stopping());

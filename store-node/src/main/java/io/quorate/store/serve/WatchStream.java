@@ -5,6 +5,9 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthError;
 import io.quorate.auth.Callers;
+import io.quorate.gateway.http.ClientConnection;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionError.Misdirected;
@@ -24,9 +27,11 @@ import io.quorate.region.watch.WatchSink;
 import io.quorate.region.watch.WatchSpec;
 import io.quorate.store.StoreIdentity;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +54,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private final MessageMapping mapping;
   private final Consumer<WatchStream> onEnd;
   private final WatchConnection connection;
+  private final MemoryPool watchMemory;
+  private final UnwrittenEvents unwritten;
   private final WatchGroups groups = new WatchGroups();
   private final AtomicBoolean ended = new AtomicBoolean();
   private boolean known;
@@ -57,6 +64,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private WatchResponseBatch.Builder batch = WatchResponseBatch.newBuilder();
   private int batchBytes;
   private boolean envelopeSent;
+  /** The check for which the batch waits, since it has events. It began after the last of them was read. */
+  private @Nullable CompletableFuture<Status> permitted;
+
+  private boolean hasEvents;
   /** Error message if the client's authentication is no longer valid; otherwise empty. */
   private String authFailure = "";
 
@@ -64,6 +75,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
       ServerCallStreamObserver<WatchResponseBatch> call,
       EnvelopeCheck check,
       WatchScope scope,
+      RequestMemory memory,
       Consumer<WatchStream> onEnd) {
     this.call = call;
     this.check = check;
@@ -71,8 +83,14 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     this.scope = scope;
     this.mapping = new MessageMapping(scope.keys());
     this.onEnd = onEnd;
+    this.watchMemory = memory.pool(RequestMemory.State.REGION_WATCHES);
     this.connection = scope.regions().apply(this);
-    call.setOnReadyHandler(connection::wake);
+    this.unwritten =
+        new UnwrittenEvents(memory, call::isReady, ClientConnection.closer(), connection::wake);
+    call.setOnReadyHandler(() -> {
+      unwritten.releaseIfWritten();
+      connection.wake();
+    });
     call.setOnCancelHandler(this::onCancelled);
   }
 
@@ -136,8 +154,13 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   }
 
   @Override
+  public MemoryPool watchMemory() {
+    return watchMemory;
+  }
+
+  @Override
   public boolean ready() {
-    return call.isReady() && !ended.get();
+    return permitted == null && call.isReady() && !ended.get() && unwritten.hasRoom();
   }
 
   @Override
@@ -145,6 +168,8 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     // The deletion of a dropped namespace's keys is no event for its watchers.
     if (scope.dropped().getAsBoolean()) {
       refuseDropped(message);
+    } else if (scope.suspended().getAsBoolean()) {
+      end(AuthError.NAMESPACE_SUSPENDED.status());
     } else {
       groups.filter(mapping.visible(message)).forEach(this::add);
     }
@@ -163,6 +188,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
     if (message.hasRefused() && AccessGuard.isAuthFailure(message.getRefused())) {
       authFailure = message.getRefused().getMessage();
     }
+    if (message.getEventsCount() > 0) {
+      hasEvents = true;
+      permitted = null;
+    }
     batch.addResponses(message);
     batchBytes += message.getSerializedSize();
     if (batchBytes >= MESSAGE_BYTES) {
@@ -172,9 +201,10 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
 
   @Override
   public void flush() {
-    if (batch.getResponsesCount() == 0) {
+    if (batch.getResponsesCount() == 0 || (hasEvents && !isPermitted())) {
       return;
     }
+    hasEvents = false;
     if (!envelopeSent) {
       envelopeSent = true;
       StoreIdentity self = check.identity();
@@ -185,6 +215,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
           .setFromIncarnation(self.incarnation()));
     }
     WatchResponseBatch full = batch.build();
+    int bytes = batchBytes;
     batch = WatchResponseBatch.newBuilder();
     batchBytes = 0;
     try {
@@ -193,6 +224,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
           call.onNext(full);
         }
       }
+      unwritten.onSent(bytes);
     } catch (RuntimeException e) {
       // A transport error concerns only this stream. It must not reach the threads of the regions.
       LOG.warn("watch stream failed: cause={}", e.toString());
@@ -202,6 +234,27 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
       // End the stream, so that the client can authenticate again.
       end(Status.UNAUTHENTICATED.withDescription(authFailure));
     }
+  }
+
+  /** Returns whether the events of the batch may be sent now. Ends the stream if its user has lost a permission. */
+  private boolean isPermitted() {
+    CompletableFuture<Status> earlier = permitted;
+    CompletableFuture<Status> result = earlier == null ? guard.recheck() : earlier;
+    if (!result.isDone()) {
+      permitted = result;
+      if (earlier == null) {
+        var unused = result.thenRun(connection::wake);
+      }
+      return false;
+    }
+    permitted = null;
+    if (!result.join().isOk()) {
+      end(result.join());
+    } else if (earlier != null) {
+      // The stream is ready again.
+      connection.wake();
+    }
+    return result.join().isOk();
   }
 
   @Override
@@ -223,6 +276,7 @@ final class WatchStream implements StreamObserver<WatchRequest>, WatchSink {
   private void leave() {
     onEnd.accept(this);
     connection.close();
+    unwritten.close();
   }
 
   /** Ends the stream. Idempotent and thread-safe. */

@@ -140,7 +140,8 @@ class ListenerHostIT {
       // Probes that the client answers end nothing.
       assertThat(service.cancelled).failsWithin(Duration.ofMillis(2500));
       proxy.silence();
-      assertThat(service.cancelled).succeedsWithin(Duration.ofSeconds(30));
+      // gRPC's own first ping would come 10 s after the last data.
+      assertThat(service.cancelled).succeedsWithin(Duration.ofSeconds(7));
       client.shutdownNow();
     }
   }

@@ -2,6 +2,7 @@ package io.quorate.store.listen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.stub.StreamObserver;
@@ -12,6 +13,7 @@ import io.quorate.client.transport.IoThreads;
 import io.quorate.client.transport.LoopChannel;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.gateway.http.LateHttp;
+import io.quorate.gateway.http.Protocols;
 import io.quorate.gateway.http.SharedPort;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
@@ -19,12 +21,18 @@ import io.quorate.proto.MembersRequest;
 import io.quorate.proto.MembersResponse;
 import io.quorate.proto.PlacementMember;
 import io.quorate.proto.PlacementServiceGrpc;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedPortTest {
   /** Responds with the name of its thread. */
@@ -47,6 +55,39 @@ class SharedPortTest {
         .getAddress();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void addressServesOnlyItsProtocols(boolean grpc) throws IOException {
+    Protocols protocols = new Protocols(grpc, /* http= */ !grpc, /* json= */ true);
+    try (IoThreads loop = new IoThreads(1, "port");
+        ListenerHost port = ListenerHost.bindShared(
+            loop,
+            List.of(new ListenAddress(new HostPort("127.0.0.1", 0), Optional.empty(), protocols)),
+            SharedPort.ofPeers(loop, loop),
+            settings());
+        ChannelFactory channels =
+            new ChannelFactory(TransportConfig.defaults().withKeepAlive(Duration.ZERO), "client");
+        Socket http = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
+      port.placement().set(new ThreadNames().bindService().getMethods());
+      http.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+      assertThat(http.getInputStream().read()).isEqualTo(grpc ? -1 : 'H');
+      assertThat(catchThrowable(
+                  () -> servingThread(channels.open(new Endpoint("127.0.0.1", port.port()))))
+              == null)
+          .isEqualTo(grpc);
+    }
+  }
+
+  private static ListenerHost.Settings settings() {
+    return new ListenerHost.Settings(
+        "--listen",
+        1 << 20,
+        KeepAlive.defaults(),
+        new NetworkBytes(new SimpleMeterRegistry(), "clients"),
+        List.of());
+  }
+
   @Test
   void placementDriverRespondsBeforeTheStoreServesAndWhileItIsBlocked() {
     LateHttp http = new LateHttp();
@@ -58,12 +99,7 @@ class SharedPortTest {
             store,
             List.of(new ListenAddress(new HostPort("127.0.0.1", 0), Optional.empty())),
             SharedPort.ofClients(pd, http),
-            new ListenerHost.Settings(
-                "--listen",
-                1 << 20,
-                KeepAlive.defaults(),
-                new NetworkBytes(new SimpleMeterRegistry(), "clients"),
-                List.of()));
+            settings());
         ChannelFactory channels =
             new ChannelFactory(TransportConfig.defaults().withKeepAlive(Duration.ZERO), "client")) {
       port.placement().set(new ThreadNames().bindService().getMethods());

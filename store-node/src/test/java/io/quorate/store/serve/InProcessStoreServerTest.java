@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.quorate.client.transport.ChannelFactory;
 import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.LocalReplicas;
 import io.quorate.client.transport.TransportConfig;
 import io.quorate.model.Protocol;
 import io.quorate.model.StoreId;
@@ -74,7 +75,8 @@ class InProcessStoreServerTest {
     try (InProcessStoreServer server =
             new InProcessStoreServer(Optional.empty(), List.of(exchange), new PlacementMethods());
         ChannelFactory channels = new ChannelFactory(
-            TransportConfig.defaults().withOwn(server.port(ANONYMOUS)), "test-io")) {
+            TransportConfig.defaults().withOwn(server.port(ANONYMOUS, LocalReplicas.NONE)),
+            "test-io")) {
       ResponseBatch response =
           request(channels.open(Endpoint.parse(ANONYMOUS)).channel()).get(60, TimeUnit.SECONDS);
       assertThat(response.getResponses(0).getRequestId()).isEqualTo(8);

@@ -116,6 +116,36 @@ class RequestRulesTest {
         .contains("no read permission");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "txn {compares {range {start: 'w' end: 'x'}}}",
+        "txn {success {put {key: 'r'}}}",
+        "txn {failure {put {key: 'r'}}}",
+        "txn {success {txn {failure {range {range {start: 'w' end: 'x'}}}}}}",
+        "put {key: 'w' previous: true}",
+        "delete_range {range {start: 'w' end: 'x'} previous: true}"
+      })
+  void bothBranchesAndPreviousValuesNeedPermissions(String request) throws ParseException {
+    assertThat(refusal(request, OWN).orElseThrow()).contains("permission denied");
+    assertThat(refusal(request.replaceAll("'[rw]'", "'a'").replace("'x'", "'b'"), OWN))
+        .isEmpty();
+  }
+
+  /** A key that the user attaches to a lease would keep its owner from revoking it. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "put {lease: 7}",
+        "txn {failure {txn {success {put {lease: 7}}}}}",
+        "prewrite {mutations {put {lease: 7}}}",
+        "lease_revoke {id: 7}"
+      })
+  void everyUseOfALeaseIsChecked(String request) throws ParseException {
+    assertThat(RequestRules.changedLeases(TextFormat.parse(request, Request.class)))
+        .containsExactly(7L);
+  }
+
   @Test
   void locksAreListedAndRevisionsRestoredByRootOnly() throws ParseException {
     assertThat(refusal("scan_locks {range {start: 'a' end: 'b'}}", OWN)).isPresent();

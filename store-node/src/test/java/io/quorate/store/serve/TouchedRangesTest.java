@@ -37,10 +37,10 @@ class TouchedRangesTest {
             Envelope.getDefaultInstance(),
             request,
             new MemoryPool("ranges", 1 << 20, Duration.ZERO))
-        .reserve(
-            bytes -> result.complete("fits"),
-            later -> result.complete("refused"),
-            result::complete);
+        .check(
+            () -> result.complete("fits"),
+            response ->
+                result.complete(response.getRefusal().getTooLarge() ? "refused" : response));
     return result.getNow("no result");
   }
 

@@ -6,7 +6,6 @@ import java.util.List;
 public final class EtcdYcsb extends PeerYcsb {
   @Override
   public KeyValueClient connect() {
-    return EtcdLoad.connect(
-        List.of(getProperties().getProperty("etcd.endpoints").split(",")));
+    return new EtcdClient(List.of(getProperties().getProperty("etcd.endpoints").split(",")));
   }
 }

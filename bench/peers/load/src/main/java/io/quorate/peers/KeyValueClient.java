@@ -12,7 +12,7 @@ public interface KeyValueClient extends AutoCloseable {
   CompletableFuture<byte[]> get(byte[] key);
 
   /** Puts a key. The future completes when a watch returns the event. Only for systems with watches. */
-  default CompletableFuture<?> putAndHear(byte[] key, byte[] value) {
+  default CompletableFuture<?> putAndAwaitEvent(byte[] key, byte[] value) {
     throw new UnsupportedOperationException("this peer's watches are not measured");
   }
 

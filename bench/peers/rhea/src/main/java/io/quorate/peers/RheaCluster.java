@@ -14,7 +14,9 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
+import site.ycsb.Utils;
 
 /**
  * Common options of the servers and clients of a RheaKV cluster, and their conversion to RheaKV's options. The cluster
@@ -112,7 +114,7 @@ public final class RheaCluster {
     if (regions == 1) {
       return List.of(new Range(Constants.DEFAULT_REGION_ID, null, null));
     }
-    List<String> boundaries = KeySpace.boundaries(keys, regions);
+    List<String> boundaries = boundaries(keys);
     List<Range> ranges = new ArrayList<>();
     for (int i = 0; i < regions; i++) {
       ranges.add(new Range(
@@ -121,5 +123,16 @@ public final class RheaCluster {
           i == regions - 1 ? null : boundaries.get(i)));
     }
     return ranges;
+  }
+
+  /** Returns the boundaries that divide YCSB's keys into regions of about equal size. */
+  private List<String> boundaries(int keys) {
+    List<String> sample = IntStream.range(0, Math.min(keys, 100_000))
+        .mapToObj(number -> "user" + Utils.hash(number))
+        .sorted()
+        .toList();
+    return IntStream.range(1, regions)
+        .mapToObj(region -> sample.get(sample.size() * region / regions))
+        .toList();
   }
 }

@@ -1,20 +1,27 @@
 package io.quorate.peers;
 
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
+import java.util.Properties;
 import site.ycsb.DBException;
 
-/** YCSB binding of RheaKV with one region. The property {@code rheakv.peers} contains the addresses of the servers. */
+/**
+ * YCSB binding of RheaKV. The property {@code rheakv.peers} contains the addresses of the servers. With several regions,
+ * {@code rheakv.regions} and {@code rheakv.keys} must equal the servers' options. {@code rheakv.batching} switches the client's
+ * batching.
+ */
 public final class RheaYcsb extends PeerYcsb {
   @Override
   public KeyValueClient connect() throws DBException {
+    Properties properties = getProperties();
     RheaCluster cluster = new RheaCluster();
-    cluster.regions = 1;
-    cluster.peers = getProperties().getProperty("rheakv.peers");
+    cluster.regions = Integer.parseInt(properties.getProperty("rheakv.regions", "1"));
+    cluster.peers = properties.getProperty("rheakv.peers");
+    int keys = Integer.parseInt(properties.getProperty("rheakv.keys", "100000"));
+    boolean batching = Boolean.parseBoolean(properties.getProperty("rheakv.batching", "true"));
     DefaultRheaKVStore store = new DefaultRheaKVStore();
-    boolean batching = true;
-    if (!store.init(cluster.client(0, batching))) {
+    if (!store.init(cluster.client(keys, batching))) {
       throw new DBException("RheaKV's client did not start; its log says why");
     }
-    return new RheaLoad.Client(store);
+    return new RheaClient(store);
   }
 }

@@ -2,7 +2,9 @@ package io.quorate.placement.node.admin;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
@@ -13,9 +15,12 @@ import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.RetentionTracker;
 import io.quorate.placement.history.TimeMap;
 import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.registry.NamespaceUsage;
+import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.RevisionAge;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -55,7 +60,7 @@ public final class HistoryHost {
       PlacementGroup group, HistoryLimits limits, LongSupplier nanoTime, LongSupplier wallMillis) {
     this.group = group;
     this.limits = limits;
-    this.namespaces = new NamespaceRetention(limits);
+    this.namespaces = new NamespaceRetention(limits, info -> hasVersions(group, info));
     this.nanoTime = nanoTime;
     this.wallMillis = wallMillis;
   }
@@ -85,17 +90,45 @@ public final class HistoryHost {
       works = new RetentionTracker(limits, image.history(), revision.getAsLong(), now);
       retentionTracker = works;
       term = leading;
-      namespaces = new NamespaceRetention(limits);
+      namespaces = new NamespaceRetention(limits, info -> hasVersions(group, info));
     }
     TimeMap.Sample present = works.now(revision.getAsLong(), now, wallMillis.getAsLong());
     long compacted = image.marks().compacted();
     works.sample(present);
+    NamespaceTable table = image.namespaces().table();
+    if (table.lastId() > 0) {
+      namespaces.count(() -> group.registry().stores().orElse(List.of()), table, present);
+    }
     if (proposing == 0) {
-      works.due(image.history(), present, compacted, now).ifPresent(due -> propose(record(due)));
+      Optional<RetentionTracker.Due> due = works.due(image.history(), present, compacted, now);
+      if (due.isPresent()) {
+        byOwnWrites(due.get(), table, compacted).map(HistoryHost::record).ifPresent(this::propose);
+      }
       namespaces
           .due(image.namespaces(), works.times(), present, now, NAMESPACE_RECORDS_PER_TICK)
           .forEach(this::propose);
     }
+  }
+
+  private static boolean hasVersions(PlacementGroup group, NamespaceInfo info) {
+    return group
+        .registry()
+        .read(tracker -> new NamespaceUsage(tracker).hasVersions(info))
+        .orElse(false);
+  }
+
+  /** Limits a compaction of {@code default} in a cluster with namespaces. Older stores neither measure it nor count its writes. */
+  @GuardedBy("this")
+  private Optional<RetentionTracker.Due> byOwnWrites(
+      RetentionTracker.Due due, NamespaceTable table, long compacted) {
+    if (!(due instanceof RetentionTracker.Compaction compaction)
+        || table.lastId() == 0
+        || group.image().featureLevel() < Protocol.NAMESPACE_ISOLATION) {
+      return Optional.of(due);
+    }
+    long to =
+        namespaces.compactTo(table.find(NamespaceKeys.DEFAULT).orElseThrow(), compaction.to());
+    return to > compacted ? Optional.of(new RetentionTracker.Compaction(to)) : Optional.empty();
   }
 
   private static PlacementRecord record(RetentionTracker.Due due) {

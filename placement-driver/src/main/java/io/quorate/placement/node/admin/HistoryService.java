@@ -1,12 +1,12 @@
 package io.quorate.placement.node.admin;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
 import io.quorate.placement.cluster.ExtendRevisions;
-import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
 import io.quorate.placement.cluster.RenewGcBarrier;
@@ -42,7 +42,16 @@ import java.util.function.LongSupplier;
 /** Serves requests for compaction, GC barriers and the revision counter. Runs on gRPC's threads; never blocks. */
 public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplBase {
   /** Upper limit for a restore, so that a typing error cannot exhaust the revision counter. */
-  private static final long LAST_REVISION_MAX = Long.MAX_VALUE / 4;
+  private static final long LAST_REVISION_MAX = Long.MAX_VALUE / 2;
+
+  /**
+   * Upper limit for a restore into another namespace than {@code default}. All namespaces share the counter, so a file of one
+   * tenant must not bring it near {@link #LAST_REVISION_MAX}. A million writes a second reach this limit in 142 years.
+   */
+  private static final long TENANT_REVISION_MAX = 1L << 52;
+
+  /** The other half is left to the operator's backups, archives and feeds. */
+  private static final int TENANT_BARRIERS_MAX = GcBarrier.MAX_BARRIERS / 2;
 
   private final PlacementConfig config;
   private final PlacementGroup group;
@@ -86,8 +95,9 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
             PlacementError.Code.FUTURE_REVISION,
             "etcdserver: mvcc: required revision is a future revision"));
       } else {
-        group.propose(
-            InNamespace.of(namespace, new Compact(request.getRevision(), request.getNonce())),
+        group.proposeIn(
+            namespace,
+            new Compact(request.getRevision(), request.getNonce()),
             refuse,
             proposalResult -> respond(
                 out,
@@ -100,7 +110,8 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
   public void holdBarrier(HoldBarrierRequest request, StreamObserver<BarrierResponse> out) {
     int namespace = Selection.current().namespace();
     Consumer<PlacementError> refuse = refusing(out);
-    Optional<PlacementError> refusal = refusal(request.getEnvelope());
+    Optional<PlacementError> refusal =
+        refusal(request.getEnvelope()).or(() -> refusalToTenant(request.getName()));
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());
       return;
@@ -124,6 +135,19 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
             out);
       }
     });
+  }
+
+  /** A gateway holds barriers for its clients, so only root of {@code default} counts as the operator. */
+  private Optional<PlacementError> refusalToTenant(String barrier) {
+    Selection selection = Selection.current();
+    Map<String, GcBarrier> held =
+        group.image().in(selection.namespace()).history().gcBarriers();
+    boolean byTenant = selection.namespace() != NamespaceKeys.DEFAULT
+        && (selection.caller().isSystem() || !selection.isByOperator());
+    return byTenant && held.size() >= TENANT_BARRIERS_MAX && !held.containsKey(barrier)
+        ? Optional.of(AdminService.invalid(
+            "the namespace already has " + held.size() + " GC barriers: release one first"))
+        : Optional.empty();
   }
 
   @Override
@@ -151,7 +175,7 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
   }
 
   private void propose(int namespace, PlacementRecord record, StreamObserver<BarrierResponse> out) {
-    group.propose(InNamespace.of(namespace, record), refusing(out), proposalResult -> {
+    group.proposeIn(namespace, record, refusing(out), proposalResult -> {
       long revision = proposalResult instanceof ProposalResult.Given given ? given.value() : 0;
       respond(out, BarrierResponse.newBuilder().setRevision(revision).build());
     });
@@ -206,6 +230,13 @@ public final class HistoryService extends HistoryServiceGrpc.HistoryServiceImplB
     if (refusal.isEmpty() && (request.getAbove() < 0 || request.getAbove() > LAST_REVISION_MAX)) {
       refusal = Optional.of(PlacementErrors.of(
           PlacementError.Code.INVALID, "no such revision exists yet: " + request.getAbove()));
+    }
+    if (refusal.isEmpty()
+        && Selection.current().namespace() != NamespaceKeys.DEFAULT
+        && request.getAbove() > Math.max(TENANT_REVISION_MAX, group.image().revisionBound())) {
+      refusal = Optional.of(AdminService.invalid("revision " + request.getAbove()
+          + " is above 2^52, which no cluster reaches by writes, and all namespaces would continue from it."
+          + " If you trust the source, restore it with --trust-revision"));
     }
     if (refusal.isPresent()) {
       refuse.accept(refusal.get());

@@ -4,12 +4,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.model.Protocol;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.NamespaceTable;
+import io.quorate.placement.cluster.ChangeNamespace;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.cluster.OpenNamespace;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.SetSpaceAlarm;
+import io.quorate.placement.node.group.KnownGateways;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.registry.NamespaceUsage;
+import io.quorate.proto.ChangeNamespaceRequest;
 import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.NamespaceStatus;
 import java.util.List;
@@ -29,6 +32,9 @@ public final class NamespaceHost {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceHost.class);
   private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** Spreads the logins that follow, which take about 50 ms each. */
+  private static final int IDENTITIES_PER_CHECK = 4;
+
   private final PlacementGroup group;
   private final long backendQuota;
   private final NamespaceMeters meters;
@@ -39,6 +45,9 @@ public final class NamespaceHost {
   private Set<Integer> opening = Set.of();
 
   private long checkedNanos;
+  /** The last check at which this member was not the leader, and so did not hear from the gateways. */
+  private long followedNanos;
+
   private long announced;
 
   /** @param backendQuota quota of {@code default} unless an operator has set one; 0: none */
@@ -53,6 +62,7 @@ public final class NamespaceHost {
         .toList());
     this.nanoTime = nanoTime;
     this.checkedNanos = nanoTime.getAsLong();
+    this.followedNanos = checkedNanos;
   }
 
   /** Called periodically on every member. */
@@ -70,12 +80,37 @@ public final class NamespaceHost {
       checkedNanos = now;
       List<NamespaceStatus> all = group.usage(table.all()).orElse(List.of());
       all.forEach(this::check);
+      if (all.isEmpty()) {
+        followedNanos = now;
+      } else if (image.featureLevel() >= Protocol.NAMESPACE_ISOLATION
+          && now - followedNanos >= KnownGateways.SILENCE_NANOS
+          && !group.gateways().hasOldVersion(now)) {
+        identify(table);
+      }
       meters.show(all);
       opening = table.all().stream()
           .filter(NamespaceInfo::getOpening)
           .map(NamespaceInfo::getId)
           .collect(Collectors.toSet());
     }
+  }
+
+  /** Gives an identity to the namespaces from before that feature level, and to recovered ones. Their users log in again. */
+  private void identify(NamespaceTable table) {
+    table.all().stream()
+        .filter(info -> info.getId() != NamespaceKeys.DEFAULT && info.getIdentity() == 0)
+        .limit(IDENTITIES_PER_CHECK)
+        .filter(info -> proposing.add(info.getId()))
+        .forEach(info -> propose(
+            info,
+            new ChangeNamespace(
+                ChangeNamespaceRequest.newBuilder()
+                    .setName(info.getName())
+                    .setIdentify(true)
+                    .setIdentity(NamespaceService.newIdentity())
+                    .build(),
+                0,
+                0)));
   }
 
   private void check(NamespaceStatus status) {

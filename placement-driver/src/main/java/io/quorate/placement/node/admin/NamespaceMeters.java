@@ -3,7 +3,7 @@ package io.quorate.placement.node.admin;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.NamespaceSizes;
 import io.quorate.proto.NamespaceStatus;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,9 +28,13 @@ final class NamespaceMeters {
         "size of the live keys and values",
         NamespaceStatus::getLiveBytes);
     add(
+        "quorate.namespace.history.bytes",
+        "size of the replaced versions and tombstones",
+        NamespaceStatus::getHistoryBytes);
+    add(
         "quorate.namespace.quota.used",
-        "used part of the quota; 0 without one",
-        NamespaceMeters::used);
+        "used part of the nearer quota; 0 without one",
+        NamespaceSizes::used);
     add(
         "quorate.namespace.request.rate",
         "requests to its regions per second",
@@ -43,11 +47,6 @@ final class NamespaceMeters {
 
   private void add(String name, String description, ToDoubleFunction<NamespaceStatus> value) {
     gauges.put(MultiGauge.builder(name).description(description).register(registry), value);
-  }
-
-  private static double used(NamespaceStatus status) {
-    long quota = NamespaceTable.quota(status.getInfo());
-    return quota == 0 ? 0 : (double) status.getLiveBytes() / quota;
   }
 
   void show(List<NamespaceStatus> all) {

@@ -1,5 +1,7 @@
 package io.quorate.placement.node.admin;
 
+import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.placement.cluster.Compact;
 import io.quorate.placement.cluster.DeleteGcBarrier;
 import io.quorate.placement.cluster.InNamespace;
@@ -10,23 +12,48 @@ import io.quorate.placement.history.HistoryLimits;
 import io.quorate.placement.history.Retention;
 import io.quorate.placement.history.RetentionTracker;
 import io.quorate.placement.history.TimeMap;
+import io.quorate.placement.history.WriteCounts;
 import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.StoreStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Finds the due compactions and expired GC barriers of the namespaces during one term of PD's leader. Not thread-safe. */
 final class NamespaceRetention {
+  private static final long COUNT_MILLIS = 500;
+
   private final HistoryLimits ofCluster;
   private final Map<Integer, RetentionTracker> barriers = new HashMap<>();
 
   /** Age of the cluster at the last check for a compaction. */
   private final Map<Integer, Long> checked = new HashMap<>();
 
-  NamespaceRetention(HistoryLimits ofCluster) {
+  private final WriteCounts writes;
+  private final Predicate<NamespaceInfo> hasVersions;
+  private long countedAge;
+
+  NamespaceRetention(HistoryLimits ofCluster, Predicate<NamespaceInfo> hasVersions) {
     this.ofCluster = ofCluster;
+    this.hasVersions = hasVersions;
+    this.writes = new WriteCounts(ofCluster.retention().amount());
+  }
+
+  /** Counts the writes that the stores have reported, if the retention needs them. */
+  void count(Supplier<List<StoreStatus>> stores, NamespaceTable table, TimeMap.Sample now) {
+    if (ofCluster.retention().mode() == Retention.Mode.REVISION
+        && now.age() - countedAge >= COUNT_MILLIS) {
+      countedAge = now.age();
+      stores.get().stream()
+          .filter(StoreStatus::hasStats)
+          .forEach(store -> writes.record(
+              new StoreId(store.getStore().getStoreId()), store.getStats().getNamespaces()));
+      writes.forget(table::isDropped);
+    }
   }
 
   /** Returns the limits of a namespace. */
@@ -63,12 +90,26 @@ final class NamespaceRetention {
       return Optional.empty();
     }
     checked.put(info.getId(), now.age());
-    long to = limits.retention().compactTo(times, now);
-    // A restore or a migration writes versions from before the creation, which must lie above the
-    // GC safe point.
+    long to = compactTo(info, limits.retention().compactTo(times, now));
     return to > Math.max(info.getCompacted(), info.getCreatedRevision()) && !info.getRestoring()
         ? Optional.of(new InNamespace(info.getId(), new Compact(to, 0)))
         : Optional.empty();
+  }
+
+  /**
+   * Returns the revision to which a namespace is compacted, also {@code default}; 0 if it is not.
+   *
+   * @param byAllWrites the result of its retention for the revisions of the whole cluster
+   */
+  long compactTo(NamespaceInfo info, long byAllWrites) {
+    // A restore or a migration into an empty namespace writes old versions, which must lie above
+    // the GC safe point.
+    if (byAllWrites <= info.getCompacted() || !hasVersions.test(info)) {
+      return 0;
+    }
+    return limits(info, ofCluster).retention().mode() == Retention.Mode.REVISION
+        ? Math.min(byAllWrites, writes.compactTo(info.getId()))
+        : byAllWrites;
   }
 
   RetentionTracker barriers(int namespace) {

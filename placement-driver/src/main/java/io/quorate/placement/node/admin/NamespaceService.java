@@ -4,11 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.AuthLease;
 import io.quorate.auth.Principal;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Protocol;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.Wire;
+import io.quorate.namespace.NamespaceChanges;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeNamespace;
@@ -25,8 +27,10 @@ import io.quorate.proto.ListNamespacesRequest;
 import io.quorate.proto.ListNamespacesResponse;
 import io.quorate.proto.NamespaceAdminGrpc;
 import io.quorate.proto.NamespaceInfo;
+import io.quorate.proto.NamespaceStatus;
 import io.quorate.proto.PlacementCommand;
 import io.quorate.proto.PlacementError;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -48,13 +53,24 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   private static final Executor POLL =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, ForkJoinPool.commonPool());
 
+  private static final SecureRandom RANDOM = new SecureRandom();
+
   private final PlacementGroup group;
+  private final Optional<Function<String, CompletableFuture<String>>> hash;
 
   @GuardedBy("this")
   private CompletableFuture<Boolean> lastCreation = CompletableFuture.completedFuture(true);
 
-  public NamespaceService(PlacementGroup group) {
+  /** @param hash hashes a password; absent without a cluster key, when no namespace can have authentication */
+  public NamespaceService(
+      PlacementGroup group, Optional<Function<String, CompletableFuture<String>>> hash) {
     this.group = group;
+    this.hash = hash;
+  }
+
+  /** Returns an identity for a namespace. */
+  static long newIdentity() {
+    return RANDOM.nextLong() | 1;
   }
 
   private void confirmed(Envelope envelope, Consumer<PlacementError> refuse, LongConsumer then) {
@@ -86,15 +102,28 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
           .ifPresentOrElse(
               found -> AdminService.respond(
                   out,
-                  ListNamespacesResponse.newBuilder().addAllNamespaces(found).build()),
+                  ListNamespacesResponse.newBuilder()
+                      .addAllNamespaces(
+                          found.stream().map(one -> withMetadata(one, image)).toList())
+                      .build()),
               () -> refuse.accept(group.notLeader()));
     });
+  }
+
+  private static NamespaceStatus withMetadata(NamespaceStatus status, ClusterImage image) {
+    ClusterImage own = image.in(status.getInfo().getId());
+    return status.toBuilder()
+        .setAuthBytes(own.auth().bytes())
+        .setBarriers(own.history().gcBarriers().size())
+        .build();
   }
 
   @Override
   public void changeNamespace(
       ChangeNamespaceRequest request, StreamObserver<ChangeNamespaceResponse> out) {
-    var unused = (request.hasCreate() ? createInTurn(request) : change(request))
+    var unused = (request.hasCreate()
+            ? create(request)
+            : change(request.toBuilder().clearRoot().build()))
         .whenComplete((error, failure) -> {
           if (failure != null) {
             out.onError(failure);
@@ -107,6 +136,30 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
                 () -> AdminService.respond(out, ChangeNamespaceResponse.getDefaultInstance()));
           }
         });
+  }
+
+  private CompletableFuture<Optional<PlacementError>> create(ChangeNamespaceRequest request) {
+    if (request.hasRoot() && hash.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.of(AdminService.invalid(
+          "a namespace with a root needs --cluster-key FILE at every placement driver and store")));
+    }
+    if (request.getRoot().getPassword().isEmpty()) {
+      return createInTurn(request);
+    }
+    return hash.orElseThrow()
+        .apply(request.getRoot().getPassword())
+        .thenCompose(hashed -> createInTurn(request.toBuilder()
+            .setRoot(request.getRoot().toBuilder().setPassword(hashed))
+            .build()))
+        .exceptionally(failure -> Optional.of(notHashed(Futures.cause(failure))));
+  }
+
+  private static PlacementError notHashed(Throwable cause) {
+    return PlacementErrors.of(
+        cause instanceof IllegalArgumentException
+            ? PlacementError.Code.INVALID
+            : PlacementError.Code.BUSY,
+        String.valueOf(cause.getMessage()));
   }
 
   /** All creations need the same next region. Without an order, new callers would take it from those that have backed off. */
@@ -137,16 +190,18 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
     confirmed(request.getEnvelope(), refuse, revision -> {
       ClusterImage image = group.image();
       int next = image.namespaces().table().lastId() + 1;
+      // A member of an older version would not record the identity.
+      long identity = image.featureLevel() >= Protocol.NAMESPACE_ISOLATION ? newIdentity() : 0;
       ChangeNamespace change = new ChangeNamespace(
-          request.toBuilder().clearEnvelope().build(), hasRegion(next) ? next + 1 : next, revision);
+          request.toBuilder().clearEnvelope().setIdentity(identity).build(),
+          hasRegion(next) ? next + 1 : next,
+          revision);
       Optional<PlacementError> clash = portOfCluster(request, image);
-      if (image.featureLevel() < Protocol.NAMESPACES) {
+      if (image.featureLevel() < NamespaceChanges.featureLevel(request)) {
         // Another member might not read the record. A cluster that has just started raises its
         // level within seconds.
         refuse.accept(PlacementErrors.of(
-            PlacementError.Code.BUSY,
-            "namespaces need feature level " + Protocol.NAMESPACES + ", the cluster has "
-                + image.featureLevel() + ": upgrade all stores and placement drivers"));
+            PlacementError.Code.BUSY, NamespaceChanges.needs(request, image.featureLevel())));
       } else if (clash.isPresent()) {
         refuse.accept(clash.get());
       } else if (image.with(change).proposalResult() instanceof ProposalResult.Refused refused) {
@@ -169,6 +224,10 @@ public final class NamespaceService extends NamespaceAdminGrpc.NamespaceAdminImp
   private Optional<PlacementError> portOfCluster(
       ChangeNamespaceRequest request, ClusterImage image) {
     int port = (request.hasCreate() ? request.getCreate() : request.getSet()).getPort();
+    if (group.gateways().listensOn(port, System.nanoTime())) {
+      return Optional.of(
+          AdminService.invalid("a gateway listens on port " + port + ": choose another port"));
+    }
     return Stream.concat(
             group.addresses().values().stream(),
             image.stores().values().stream()

@@ -16,6 +16,8 @@ import io.quorate.placement.registry.PlacementCommandSource;
 import io.quorate.placement.registry.RegionInfo;
 import io.quorate.placement.registry.RegistryHost;
 import io.quorate.placement.schedule.ClusterView;
+import io.quorate.placement.schedule.DroppedRegionChecker;
+import io.quorate.placement.schedule.MergeChecker;
 import io.quorate.placement.schedule.Operator;
 import io.quorate.placement.schedule.OperatorController;
 import io.quorate.placement.schedule.Planner;
@@ -27,10 +29,7 @@ import io.quorate.placement.schedule.Setting;
 import io.quorate.placement.schedule.Step;
 import io.quorate.placement.schedule.StoreView;
 import io.quorate.proto.PlacementCommand;
-import io.quorate.proto.StoreStats;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,6 +41,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -193,6 +193,12 @@ public final class ScheduleHost implements PlacementCommandSource {
     List<Scheduler> rules = rules();
     List<Operator> planned =
         ready ? Planner.plan(view, scheduleConfig, rules, pausedNow()) : List.of();
+    if (ready && !pausedNow().contains(MergeChecker.NAME)) {
+      planned = Stream.concat(
+              planned.stream(),
+              DroppedRegionChecker.plan(view, scheduleConfig, group.emptiedRegions()).stream())
+          .toList();
+    }
     for (Operator operator : planned) {
       submit(operator)
           .ifPresent(
@@ -231,11 +237,7 @@ public final class ScheduleHost implements PlacementCommandSource {
     }
     ClusterInfo cluster = clusterInfo.get();
     long now = cluster.nowNanos();
-    List<StoreView> stores = new ArrayList<>();
-    Duration longestUptime = cluster.stores().stream()
-        .map(ScheduleHost::uptime)
-        .max(Comparator.naturalOrder())
-        .orElse(Duration.ZERO);
+    List<StoreView> stores;
     ClusterView.Busy busy;
     long number;
     synchronized (this) {
@@ -243,36 +245,14 @@ public final class ScheduleHost implements PlacementCommandSource {
       if (open == null) {
         return Optional.empty();
       }
-      for (ClusterInfo.StoreInfo store : cluster.stores()) {
-        stores.add(
-            storeView(store, open.quota(store.store().id(), uptime(store), longestUptime, now)));
-      }
+      stores = StoreViews.of(cluster, group.image().servers(), open);
       busy = open.busy(now);
       number = round;
     }
     return Optional.of(ClusterView.of(stores, cluster.regions(), busy, now, number)
-        .withDamaged(cluster.damaged()));
-  }
-
-  private static Duration uptime(ClusterInfo.StoreInfo store) {
-    return Duration.ofMillis(store.stats().map(StoreStats::getUptimeMs).orElse(0L));
-  }
-
-  private static StoreView storeView(ClusterInfo.StoreInfo reported, StoreView.Quota quota) {
-    StoreStats stats = reported.stats().orElse(StoreStats.getDefaultInstance());
-    return new StoreView(
-        reported.store(),
-        reported.liveness(),
-        new StoreView.Disk(
-            stats.getCapacityBytes(),
-            stats.getAvailableBytes(),
-            stats.getUsedBytes(),
-            stats.getOutOfSpace(),
-            stats.getDiskStalled()),
-        stats.getStopping(),
-        stats.getRegionCount(),
-        quota,
-        StoreView.Tally.NONE);
+        .withDamaged(cluster.damaged())
+        .withZones(
+            scheduleConfig.preferredZones().resolved(group.image().namespaces().table())));
   }
 
   /**
@@ -309,7 +289,9 @@ public final class ScheduleHost implements PlacementCommandSource {
           : operatorController.tick(
               running,
               id -> Optional.ofNullable(known.get(id)),
-              store -> view.store(store).filter(StoreView::isGivenUp).isPresent(),
+              store -> view.store(store)
+                  .filter(target -> target.isGivenUp() || target.isDraining())
+                  .isPresent(),
               store -> view.store(store).filter(StoreView::isUp).isEmpty(),
               nanoTime.getAsLong());
       long now = nanoTime.getAsLong();

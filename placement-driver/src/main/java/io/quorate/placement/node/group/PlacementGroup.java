@@ -3,8 +3,12 @@ package io.quorate.placement.node.group;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
 import io.quorate.model.PlacementTraffic;
+import io.quorate.model.Protocol;
+import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceTable;
 import io.quorate.placement.cluster.ClusterImage;
+import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.cluster.PlacementCodec;
 import io.quorate.placement.cluster.PlacementRecord;
 import io.quorate.placement.cluster.ProposalResult;
@@ -25,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -42,6 +47,8 @@ import org.slf4j.LoggerFactory;
  * @param registry processes heartbeats
  * @param rebuild provides a provisional cluster state while lost PD data is rebuilt
  * @param members returns the members with their addresses, ordered by id
+ * @param gateways those that have asked this member for the namespaces
+ * @param proposals of the namespaces, which wait for the log
  */
 public record PlacementGroup(
     ReplicatedLog<ProposalResult> log,
@@ -49,11 +56,16 @@ public record PlacementGroup(
     OracleHost oracle,
     RegistryHost registry,
     RebuildHost rebuild,
-    Supplier<List<PlacementMember>> members) {
+    Supplier<List<PlacementMember>> members,
+    KnownGateways gateways,
+    TenantShares proposals) {
   /** Index and term of the position before the first entry of the log. */
   public static final long SEED_INDEX = 1;
 
   public static final long SEED_TERM = 1;
+
+  /** Revisions and heartbeats share the log with the changes of all tenants. */
+  private static final int PROPOSALS_PER_TENANT = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
 
@@ -67,7 +79,14 @@ public record PlacementGroup(
       Supplier<List<PlacementMember>> members) {
     Supplier<String> leaderAddress = () -> leaderAddress(log, members.get());
     return new PlacementGroup(
-        log, machine, oracle.apply(leaderAddress), registry.apply(leaderAddress), rebuild, members);
+        log,
+        machine,
+        oracle.apply(leaderAddress),
+        registry.apply(leaderAddress),
+        rebuild,
+        members,
+        new KnownGateways(),
+        new TenantShares(PROPOSALS_PER_TENANT));
   }
 
   public ClusterImage image() {
@@ -84,6 +103,20 @@ public record PlacementGroup(
   public Optional<List<NamespaceStatus>> usage(Collection<NamespaceInfo> namespaces) {
     return registry.read(
         tracker -> namespaces.stream().map(new NamespaceUsage(tracker)::of).toList());
+  }
+
+  /** Returns the regions of dropped namespaces that may be merged away. */
+  public Set<RegionId> emptiedRegions() {
+    ClusterImage image = image();
+    NamespaceTable table = image.namespaces().table();
+    // An older store would give the neighbour the GC safe point of the dropped namespace.
+    if (image.featureLevel() < Protocol.NAMESPACE_ISOLATION
+        || table.lastId() == table.all().size() - 1) {
+      return Set.of();
+    }
+    return registry
+        .read(tracker -> new NamespaceUsage(tracker).emptiedRegions(table))
+        .orElse(Set.of());
   }
 
   /**
@@ -148,6 +181,31 @@ public record PlacementGroup(
             LOG.warn("sending a response failed: request={}", record.getClass().getSimpleName(), e);
           }
         });
+  }
+
+  /** Like {@link #propose}, for a change that a client requests in its namespace. */
+  public void proposeIn(
+      int namespace,
+      PlacementRecord change,
+      Consumer<PlacementError> refuse,
+      Consumer<ProposalResult> done) {
+    if (namespace == NamespaceKeys.DEFAULT) {
+      propose(change, refuse, done);
+    } else if (proposals.tryAcquire(namespace, 1)) {
+      propose(
+          new InNamespace(namespace, change),
+          error -> {
+            proposals.release(namespace, 1);
+            refuse.accept(error);
+          },
+          result -> {
+            proposals.release(namespace, 1);
+            done.accept(result);
+          });
+    } else {
+      refuse.accept(PlacementErrors.of(
+          PlacementError.Code.BUSY, "the namespace has too many changes in progress; retry"));
+    }
   }
 
   /** Returns the leader's address for clients. Empty if it is unknown, or if the last known leader is this member. */

@@ -7,10 +7,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.quorate.api.Internal;
+import io.quorate.model.PlacementTraffic;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.RaftFrame;
+import io.quorate.proto.RaftTransportGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,54 +23,43 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps a PD that has lost its data from creating a second cluster at the address of the first. Its directory cannot
- * tell it from a new PD, but the members and stores of the first cluster keep calling. So the leader listens for a
- * while before it creates a cluster, and stops if one of them has called. Thread-safe; never blocks.
+ * Keeps a PD or a server that has lost its data from creating a second cluster at the address of the first. Its directory
+ * cannot tell it from a new one, but the members and stores of the first cluster keep calling. So it listens for a
+ * while before it creates a cluster, and creates none if one of them has called. Thread-safe; never blocks.
  *
  * @hidden
  */
 @Internal
-public final class FoundingGuard implements ServerInterceptor {
-  /** PD members reconnect to each other within two seconds. */
-  public static final Duration DELAY = Duration.ofSeconds(3);
+public final class FoundingGuard {
+  /** Stores and PD members call an address at least every two seconds. */
+  public static final Duration DELAY = Duration.ofSeconds(5);
 
   private static final int SELF_CALLS_MAX = 4;
 
-  private final long groupName;
   private final Duration delay;
-  private final BooleanSupplier founded;
   private final LongSupplier nanoTime;
   private final Consumer<String> onRefusal;
   private volatile Optional<Long> listeningSince = Optional.empty();
-  private volatile Optional<String> refusal = Optional.empty();
+  private volatile Optional<String> caller = Optional.empty();
 
   /**
-   * Creates the guard of one member.
+   * Creates the guard of one process.
    *
-   * @param groupName of this member's PD group
    * @param delay how long to listen; zero disables the guard
-   * @param founded whether this member knows its cluster; calls are not inspected then
-   * @param onRefusal receives the reason if this member must stop
+   * @param onRefusal receives the description of a caller that belongs to an existing cluster
    */
-  public FoundingGuard(
-      long groupName,
-      Duration delay,
-      BooleanSupplier founded,
-      LongSupplier nanoTime,
-      Consumer<String> onRefusal) {
-    this.groupName = groupName;
+  public FoundingGuard(Duration delay, LongSupplier nanoTime, Consumer<String> onRefusal) {
     this.delay = delay;
-    this.founded = founded;
     this.nanoTime = nanoTime;
     this.onRefusal = onRefusal;
   }
 
   /**
-   * Starts the delay once this member has served a call of its own. A new JVM on a busy machine needs longer than the delay for its first
-   * call. A member that cannot reach its own address starts the delay anyway.
+   * Starts the delay once the process has served a call of its own. A new JVM on a busy machine needs longer than the delay for its first
+   * call. A process that cannot reach its own address starts the delay anyway.
    */
   public void onListening(Supplier<CompletableFuture<?>> selfCall) {
-    if (!delay.isZero() && !founded.getAsBoolean()) {
+    if (!delay.isZero()) {
       callSelf(selfCall, SELF_CALLS_MAX);
     }
   }
@@ -85,40 +77,63 @@ public final class FoundingGuard implements ServerInterceptor {
   }
 
   /**
-   * Returns whether a cluster may be created now, and stops the member if it never may. Only a leader without a cluster
-   * calls this method: any other member may just not have applied its log yet.
+   * Returns whether a cluster may be created now, and reports a refusal if it never may. Of a PD group, only a leader without a
+   * cluster calls this method: any other member may just not have applied its log yet.
    */
   public boolean permitsFounding() {
     if (delay.isZero()) {
       return true;
     }
-    Optional<String> reason = refusal;
-    reason.ifPresent(onRefusal);
-    return reason.isEmpty()
+    Optional<String> known = caller;
+    known.ifPresent(onRefusal);
+    return known.isEmpty()
         && listeningSince
             .filter(since -> nanoTime.getAsLong() - since >= delay.toNanos())
             .isPresent();
   }
 
-  @Override
-  public <Q, A> ServerCall.Listener<Q> interceptCall(
-      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    ServerCall.Listener<Q> listener = next.startCall(call, headers);
-    if (founded.getAsBoolean()) {
-      return listener;
-    }
-    return new SimpleForwardingServerCallListener<>(listener) {
+  /** Watches a port at which no store and no PD runs yet. Only the processes of an existing cluster call them. */
+  public ServerStreamTracer.Factory ofIdlePort() {
+    return new ServerStreamTracer.Factory() {
       @Override
-      public void onMessage(Q request) {
-        if (!founded.getAsBoolean() && request instanceof Message message) {
-          inspect(message);
+      public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        if (PlacementTraffic.isFromPeer(headers)
+            || method.startsWith(RaftTransportGrpc.SERVICE_NAME)) {
+          caller = Optional.of("a store or a PD member");
         }
-        super.onMessage(request);
+        return new ServerStreamTracer() {};
       }
     };
   }
 
-  void inspect(Message request) {
+  /**
+   * Watches the calls of a running PD member. New stores and the members of its own group call it, too.
+   *
+   * @param founded whether the member knows its cluster; calls are not inspected then
+   */
+  public ServerInterceptor ofMember(long groupName, BooleanSupplier founded) {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, A> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServerCall.Listener<Q> listener = next.startCall(call, headers);
+        if (founded.getAsBoolean()) {
+          return listener;
+        }
+        return new SimpleForwardingServerCallListener<>(listener) {
+          @Override
+          public void onMessage(Q request) {
+            if (!founded.getAsBoolean() && request instanceof Message message) {
+              inspect(message, groupName);
+            }
+            super.onMessage(request);
+          }
+        };
+      }
+    };
+  }
+
+  void inspect(Message request, long groupName) {
     FieldDescriptor field = request.getDescriptorForType().findFieldByName("envelope");
     if (field == null
         || !(request.getField(field) instanceof Envelope envelope)
@@ -128,12 +143,11 @@ public final class FoundingGuard implements ServerInterceptor {
       return;
     }
     // Between PD members, an envelope has the group's name and member ids.
-    String caller = request instanceof RaftFrame
-        ? "this PD has voted before: member " + envelope.getFromStore() + " of an existing group"
-        : "store " + envelope.getFromStore() + " of the existing cluster "
-            + Long.toHexString(envelope.getClusterId());
-    refusal = Optional.of(caller
-        + " calls this address, but the data directory has no cluster. Check that the right disk is mounted."
-        + " If the data is lost: list all members in --peers. " + MemberJoinLoop.REMEDY);
+    caller = Optional.of(
+        request instanceof RaftFrame
+            ? "this PD has voted before: member " + envelope.getFromStore()
+                + " of an existing group"
+            : "store " + envelope.getFromStore() + " of the existing cluster "
+                + Long.toHexString(envelope.getClusterId()));
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.placement.node.member;
 import io.quorate.model.PlacementTraffic;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberStatus;
 import io.quorate.proto.PlacementMember;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
@@ -40,13 +41,31 @@ public final class MemberAddresses {
     configured.putIfAbsent(self, address);
   }
 
+  /** Adds members that the leader has listed. A member that has moved must announce itself to a leader that it never knew. */
+  public void learn(List<MemberStatus> members) {
+    members.stream()
+        .filter(member -> member.getMemberId() != self)
+        .forEach(member -> configured.put(member.getMemberId(), member.getAddress()));
+  }
+
   /** Sets the address of this member for clients, if it runs in a server. */
   public void servesClientsAt(String address) {
     clientAddresses.put(self, address);
   }
 
+  /**
+   * Returns the address of a member for clients. It is the client port of its server, unless another member has the same address:
+   * servers on different machines may all advertise a loopback address.
+   */
+  Optional<String> forClients(long member, Membership membership) {
+    return clientPort(member)
+        .filter(address -> ids(membership).stream()
+            .noneMatch(other -> other != member && clientPort(other).equals(Optional.of(address))))
+        .or(() -> of(member));
+  }
+
   /** Returns the client port of a member that runs in a server and has announced it. */
-  public Optional<String> forClients(long member) {
+  Optional<String> clientPort(long member) {
     return Optional.ofNullable(clientAddresses.get(member)).filter(address -> !address.isEmpty());
   }
 
@@ -55,7 +74,7 @@ public final class MemberAddresses {
     return of(ids(membership)).entrySet().stream()
         .map(member -> PlacementTraffic.member(
             member.getKey(),
-            forClients(member.getKey()).orElse(member.getValue()),
+            forClients(member.getKey(), membership).orElse(member.getValue()),
             member.getValue()))
         .toList();
   }
@@ -68,8 +87,11 @@ public final class MemberAddresses {
     }
   }
 
+  /** A server may come back at another address, so what it announces comes first. */
   public Optional<String> of(long member) {
-    return Optional.ofNullable(configured.get(member))
+    return clientPort(member)
+        .map(inServer -> announced.get(member))
+        .or(() -> Optional.ofNullable(configured.get(member)))
         .or(() -> Optional.ofNullable(announced.get(member)))
         .or(() -> Optional.ofNullable(identity.get().addresses().get(member)))
         .or(() -> Optional.ofNullable(reportedByOthers.get(member)));

@@ -1,7 +1,9 @@
 package io.quorate.placement.node.member;
 
+import io.quorate.model.ServerMembers;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
+import io.quorate.proto.ServerMember;
 import io.quorate.raft.MembershipChange.Kind;
 import java.util.List;
 import java.util.Optional;
@@ -34,9 +36,24 @@ record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
     members = List.copyOf(members);
   }
 
+  /** @param server role of the server in which the member runs; a separate process is a voter */
+  Step add(long id, ServerMember.Role server) {
+    Step step = add(id);
+    return switch (server) {
+      case VOTER -> step;
+      case LEARNER ->
+        step.equals(new Step.Change(Kind.PROMOTE))
+            ? new Step.Wait(
+                "the server of PD member " + id + " is a learner: run 'etcdctl member promote'")
+            : step;
+      case LEAVING, REPLACED, REMOVED, UNRECOGNIZED ->
+        new Step.Refuse("the server of PD member " + id + " is removed from the cluster");
+    };
+  }
+
   Step add(long id) {
     Optional<MemberStatus> found = find(id);
-    if (found.isPresent() && isVoter(found.get())) {
+    if (found.isPresent() && ServerMembers.isVoter(found.get())) {
       return new Step.Done();
     }
     if (found.isPresent() && found.get().getRole() == Role.REMOVED) {
@@ -63,8 +80,7 @@ record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
   }
 
   Step remove(long id) {
-    Optional<MemberStatus> found =
-        find(id).filter(member -> isVoter(member) || member.getRole() == Role.LEARNER);
+    Optional<MemberStatus> found = find(id).filter(member -> ServerMembers.isInGroup(member));
     if (found.isEmpty()) {
       return new Step.Done();
     }
@@ -103,10 +119,6 @@ record MemberChangeRule(List<MemberStatus> members, long featureLevel) {
   }
 
   private List<MemberStatus> voters() {
-    return members.stream().filter(MemberChangeRule::isVoter).toList();
-  }
-
-  private static boolean isVoter(MemberStatus member) {
-    return member.getRole() == Role.LEADER || member.getRole() == Role.VOTER;
+    return members.stream().filter(ServerMembers::isVoter).toList();
   }
 }

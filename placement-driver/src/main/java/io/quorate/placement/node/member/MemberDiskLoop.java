@@ -1,8 +1,7 @@
 package io.quorate.placement.node.member;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Protocol;
 import io.quorate.proto.MemberDisk;
 import io.quorate.proto.PlacementMember;
@@ -16,9 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,7 +43,7 @@ public final class MemberDiskLoop implements AutoCloseable {
   private final BooleanSupplier joining;
   private final RaftHost host;
   private final Map<Long, Report> reports = new ConcurrentHashMap<>();
-  private final ScheduledExecutorService thread;
+  private final TaskScheduler thread;
 
   /**
    * For one member.
@@ -67,8 +63,7 @@ public final class MemberDiskLoop implements AutoCloseable {
     this.membership = membership;
     this.joining = joining;
     this.host = host;
-    this.thread = Executors.newSingleThreadScheduledExecutor(
-        DaemonThreads.named("pd-" + self + "-member-disks"));
+    this.thread = new TaskScheduler("pd-" + self + "-member-disks");
     host.setStoreMessageListener(this::onHeartbeat);
   }
 
@@ -78,8 +73,10 @@ public final class MemberDiskLoop implements AutoCloseable {
    * @param moveLeadership receives the members with free space while this member's disk is full; must do nothing on a follower
    */
   public void start(Consumer<Set<Long>> moveLeadership) {
-    var unused = thread.scheduleWithFixedDelay(
-        () -> sendHeartbeat(moveLeadership), 0, PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+    thread
+        .task("check of the PD members' disks", () -> sendHeartbeat(moveLeadership))
+        .every(PERIOD)
+        .wake();
   }
 
   private void onHeartbeat(long from, byte[] message) {
@@ -95,15 +92,10 @@ public final class MemberDiskLoop implements AutoCloseable {
   }
 
   private void sendHeartbeat(Consumer<Set<Long>> moveLeadership) {
-    try {
-      reportNow();
-      Set<Long> withSpace = withSpace(disks());
-      if (space.isFull() && !withSpace.isEmpty()) {
-        moveLeadership.accept(withSpace);
-      }
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed round must not stop the loop.
-      LOG.warn("checking the disks of the PD members failed: pd={}", self, e);
+    reportNow();
+    Set<Long> withSpace = withSpace(disks());
+    if (space.isFull() && !withSpace.isEmpty()) {
+      moveLeadership.accept(withSpace);
     }
   }
 
@@ -111,7 +103,7 @@ public final class MemberDiskLoop implements AutoCloseable {
   void reportNow() {
     Map<Long, String> contacts = addresses.contacts(membership.get());
     MemberDisk.Builder heartbeat =
-        own().toBuilder().setClientAddress(addresses.forClients(self).orElse(""));
+        own().toBuilder().setClientAddress(addresses.clientPort(self).orElse(""));
     contacts.forEach((id, address) ->
         heartbeat.addAddresses(PlacementMember.newBuilder().setMemberId(id).setAddress(address)));
     byte[] message = heartbeat.build().toByteArray();
@@ -163,8 +155,6 @@ public final class MemberDiskLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (!Termination.interrupt(thread, Duration.ofSeconds(CLOSE_SECONDS))) {
-      LOG.warn("check of the disk is still running: elapsed_s={}", CLOSE_SECONDS);
-    }
+    thread.interrupt(Duration.ofSeconds(CLOSE_SECONDS));
   }
 }

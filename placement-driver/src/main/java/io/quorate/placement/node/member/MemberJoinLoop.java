@@ -1,8 +1,6 @@
 package io.quorate.placement.node.member;
 
-import io.quorate.concurrent.DaemonThreads;
-import io.quorate.concurrent.RepeatedFailureLog;
-import io.quorate.concurrent.Termination;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.PlacementStartException;
 import io.quorate.placement.node.group.PlacementGroup;
@@ -18,9 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,9 +41,7 @@ public final class MemberJoinLoop implements AutoCloseable {
   private final ReplicatedLog<?> log;
   private final MemberClient client;
   private final MemberAddresses addresses;
-  private final ScheduledThreadPoolExecutor thread;
-  private final RepeatedFailureLog failures =
-      new RepeatedFailureLog("joining the PD group failed", LOG::error);
+  private final TaskScheduler thread;
 
   /** Confined to the thread after its start. */
   private JoinRule.Step step = new JoinRule.Step.Wait();
@@ -67,11 +60,7 @@ public final class MemberJoinLoop implements AutoCloseable {
     this.log = log;
     this.client = client;
     this.addresses = addresses;
-    this.thread = new ScheduledThreadPoolExecutor(
-        1,
-        DaemonThreads.named("pd-" + config.memberId() + "-join"),
-        new ThreadPoolExecutor.DiscardPolicy());
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    this.thread = new TaskScheduler("pd-" + config.memberId() + "-join");
   }
 
   /**
@@ -83,18 +72,15 @@ public final class MemberJoinLoop implements AutoCloseable {
    */
   public void start(MemberDiskLoop disks, Consumer<String> onRefusal) {
     join(disks);
-    schedule(disks, onRefusal);
+    thread.task("joining the PD group", () -> tick(disks, onRefusal)).every(this::pause);
   }
 
-  private void schedule(MemberDiskLoop disks, Consumer<String> onRefusal) {
+  private Duration pause() {
     Identity known = identity.identity();
     boolean settled = !known.joining()
         && voters().stream()
             .allMatch(id -> id == config.memberId() || known.knownVoters().contains(id));
-    var unused = thread.schedule(
-        () -> tick(disks, onRefusal),
-        settled ? SETTLED_PERIOD_MILLIS : PERIOD_MILLIS,
-        TimeUnit.MILLISECONDS);
+    return Duration.ofMillis(settled ? SETTLED_PERIOD_MILLIS : PERIOD_MILLIS);
   }
 
   private void tick(MemberDiskLoop disks, Consumer<String> onRefusal) {
@@ -104,11 +90,7 @@ public final class MemberJoinLoop implements AutoCloseable {
       recordAddresses();
     } catch (PlacementStartException refusal) {
       onRefusal.accept(String.valueOf(refusal.getMessage()));
-    } catch (RuntimeException e) {
-      // Catch all exceptions: one failed attempt must not stop the loop.
-      failures.failed(e);
     }
-    schedule(disks, onRefusal);
   }
 
   private void join(MemberDiskLoop disks) {
@@ -256,8 +238,6 @@ public final class MemberJoinLoop implements AutoCloseable {
   @Override
   public void close() {
     // Not interrupted, and awaited: the thread writes the identity file.
-    if (!Termination.drain(thread, Duration.ofSeconds(STOP_SECONDS))) {
-      LOG.warn("PD join loop is still running: pd={}", config.memberId());
-    }
+    thread.stop(Duration.ofSeconds(STOP_SECONDS));
   }
 }

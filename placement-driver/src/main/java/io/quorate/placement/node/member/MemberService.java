@@ -15,6 +15,7 @@ import io.quorate.proto.MemberDisk;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.MemberStatus.Role;
 import io.quorate.proto.PlacementError;
+import io.quorate.proto.ServerMember;
 import io.quorate.raft.Membership;
 import io.quorate.raft.MembershipChange;
 import io.quorate.raft.ReplicaId;
@@ -69,33 +70,52 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
         request.getEnvelope(),
         out,
         error -> ListMembersResponse.newBuilder().setError(error).build(),
-        () -> ListMembersResponse.newBuilder().addAllMembers(members()).build());
+        () -> CompletableFuture.completedFuture(
+            ListMembersResponse.newBuilder().addAllMembers(members()).build()));
   }
 
   @Override
   public void changeMember(ChangeMemberRequest request, StreamObserver<ChangeMemberResponse> out) {
     asLeader(request.getEnvelope(), out, MemberService::refused, () -> {
-      MemberChangeRule rule = new MemberChangeRule(members(), group.image().featureLevel());
       long id = request.getMemberId();
-      return start(request.getRemove() ? rule.remove(id) : rule.add(id), id);
+      return CompletableFuture.completedFuture(
+          start(request.getRemove() ? rule().remove(id) : rule().add(id, roleOfServer(id)), id));
     });
   }
 
+  /** Starts the next step of removing a member, if it is safe. */
+  void remove(long id) {
+    var unused = start(rule().remove(id), id);
+  }
+
+  private MemberChangeRule rule() {
+    return new MemberChangeRule(members(), group.image().featureLevel());
+  }
+
+  private ServerMember.Role roleOfServer(long id) {
+    return group.image().servers().getServersList().stream()
+        .filter(server -> server.getPlacementId() == id)
+        .map(ServerMember::getRole)
+        .min(Comparator.naturalOrder())
+        .orElse(ServerMember.Role.VOTER);
+  }
+
   /** A deposed leader must not report a change as done, so a ReadIndex comes first. */
-  private <T> void asLeader(
+  <T> void asLeader(
       Envelope envelope,
       StreamObserver<T> out,
       Function<PlacementError, T> refusal,
-      Supplier<T> response) {
+      Supplier<CompletableFuture<T>> response) {
     CompletableFuture<T> result = Envelopes.refusal(envelope, group.image())
         .map(refusal.andThen(CompletableFuture::completedFuture))
         .orElseGet(() -> group
             .log()
             .readIndex()
             .handle((confirmed, failure) ->
-                failure == null && group.log().leadership().leading()
-                    ? response.get()
-                    : refusal.apply(group.notLeader())));
+                failure == null && group.log().leadership().leading())
+            .thenCompose(leading -> leading
+                ? response.get()
+                : CompletableFuture.completedFuture(refusal.apply(group.notLeader()))));
     var unused = result.whenComplete((message, failure) -> {
       if (failure == null) {
         out.onNext(message);
@@ -153,7 +173,8 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
         .filter(other -> other.silentMillis() <= maxSilence.toMillis());
   }
 
-  private List<MemberStatus> members() {
+  /** Returns the members as this one sees them. Only the leader knows which of them respond. */
+  public List<MemberStatus> members() {
     Membership membership = group.log().membership();
     Map<Long, MemberDisk> recent = heartbeats.get().stream()
         .collect(Collectors.toMap(MemberDisk::getMemberId, Function.identity()));
@@ -171,7 +192,7 @@ public final class MemberService extends MemberAdminGrpc.MemberAdminImplBase {
     return MemberStatus.newBuilder()
         .setMemberId(id)
         .setAddress(addresses.of(id).orElse(""))
-        .setClientAddress(addresses.forClients(id).or(() -> addresses.of(id)).orElse(""))
+        .setClientAddress(addresses.forClients(id, group.log().membership()).orElse(""))
         .setRole(role)
         .setUp(responds && heartbeat.filter(MemberDisk::getJoining).isEmpty())
         .setFeatureLevel(heartbeat.map(MemberDisk::getFeatureLevel).orElse(0L))

@@ -9,14 +9,13 @@ import io.quorate.auth.AuthLease;
 import io.quorate.auth.ClusterKey;
 import io.quorate.auth.PermissionChecker;
 import io.quorate.auth.Principal;
+import io.quorate.auth.ProvisionalKey;
 import io.quorate.auth.Role;
 import io.quorate.auth.User;
 import io.quorate.namespace.NamespaceKeys;
-import io.quorate.namespace.NamespaceTable;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.cluster.ChangeAuth;
 import io.quorate.placement.cluster.ClusterImage;
-import io.quorate.placement.cluster.InNamespace;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.AdministerRequest;
@@ -26,17 +25,17 @@ import io.quorate.proto.AuthUser;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.LogInRequest;
 import io.quorate.proto.LogInResponse;
-import io.quorate.proto.NamespaceInfo;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.ShowRulesRequest;
 import io.quorate.proto.ShowRulesResponse;
 import io.quorate.proto.etcd.auth.Permission;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves requests for users, roles and tokens on PD's leader. Runs on the threads of gRPC, the Raft log and the {@link
@@ -53,7 +52,8 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
   private final PlacementGroup group;
   private final @Nullable ClusterKey key;
   private final PasswordHost passwords;
-  private final Duration tokenTtl;
+  private final LoginHost logins;
+  private final AuthBudget budget = AuthBudget.ofHeap();
 
   /**
    * @param key if absent, authentication cannot be enabled
@@ -64,7 +64,24 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
     this.group = group;
     this.key = key.orElse(null);
     this.passwords = passwords;
-    this.tokenTtl = tokenTtl;
+    this.logins = new LoginHost(this.key, this::confirmKey, passwords, tokenTtl);
+  }
+
+  /** Returns whether all processes have the key. A provisional one is confirmed if its server is the whole cluster, with one write to disk. */
+  private boolean confirmKey() {
+    if (key == null || !ProvisionalKey.isUnconfirmed(key)) {
+      return key != null;
+    }
+    if (group.addresses().size() > 1 || group.image().stores().size() > 1) {
+      return false;
+    }
+    try {
+      ProvisionalKey.confirm(key);
+      return true;
+    } catch (IOException e) {
+      LoggerFactory.getLogger(AuthService.class).error("storing the cluster key failed", e);
+      return false;
+    }
   }
 
   private static <T> void respond(StreamObserver<T> out, T response) {
@@ -98,76 +115,14 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
 
   @Override
   public void logIn(LogInRequest request, StreamObserver<LogInResponse> out) {
-    int selected = Selection.current().namespace();
+    LoginHost.Login login = LoginHost.Login.of(request);
     confirmed(
         request.getEnvelope(),
         error -> respond(out, LogInResponse.newBuilder().setError(error).build()),
-        image -> logIn(selected, image.auth(), request, out));
-  }
-
-  private void logIn(
-      int selected, AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
-    ClusterImage cluster = group.image();
-    NamespaceTable table = cluster.namespaces().table();
-    String name = request.getName();
-    if (Selection.isQualified(name, table, image)) {
-      // Never "not enabled": the client would continue without a token, in `default`.
-      table
-          .ofUser(name)
-          .map(NamespaceInfo::getId)
-          .filter(id -> selected == NamespaceKeys.DEFAULT || selected == id)
-          .ifPresentOrElse(
-              id -> checkPassword(
-                  id,
-                  cluster.in(id).auth(),
-                  request.toBuilder().setName(Selection.userOf(name)).build(),
-                  out),
-              () -> respond(out, refusedLogIn(AuthError.AUTH_FAILED.text())));
-    } else if (image.enabled() && key != null) {
-      checkPassword(selected, image, request, out);
-    } else {
-      respond(out, refusedLogIn(AuthError.NOT_ENABLED.text()));
-    }
-  }
-
-  private void checkPassword(
-      int namespace, AuthImage image, LogInRequest request, StreamObserver<LogInResponse> out) {
-    ClusterKey signing = key;
-    if (signing == null) {
-      respond(
-          out,
-          refusedLogIn(
-              "quorate: a login to a namespace needs --cluster-key FILE at every placement driver and store"));
-      return;
-    }
-    User user = image.users().get(request.getName());
-    if (user == null || user.noPassword() || user.passwordHash().isEmpty()) {
-      respond(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
-      return;
-    }
-    var unused = passwords
-        .matches(namespace, request.getPassword(), user.passwordHash())
-        .whenComplete((right, failure) -> {
-          if (failure != null) {
-            respond(out, refusedLogIn(AuthError.TOO_MANY_REQUESTS.text()));
-          } else if (right) {
-            // The revision at which the password was looked up: a later change of the password
-            // invalidates the token.
-            Principal principal = Principal.user(user.name(), image.revision()).in(namespace);
-            respond(
-                out,
-                LogInResponse.newBuilder()
-                    .setToken(signing.tokens().user(principal, tokenTtl))
-                    .setTtlSeconds((int) tokenTtl.toSeconds())
-                    .build());
-          } else {
-            respond(out, refusedLogIn(AuthError.AUTH_FAILED.text()));
-          }
+        own -> {
+          var unused =
+              logins.logIn(login, group.image()).thenAccept(response -> respond(out, response));
         });
-  }
-
-  private static LogInResponse refusedLogIn(String reason) {
-    return LogInResponse.newBuilder().setRefusal(reason).build();
   }
 
   // ------------------------------------------------------------------ administration
@@ -204,14 +159,14 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       respond(out, refused(refusal.get().text()));
     } else if (!AuthChange.isChange(request)) {
       respond(out, response(image, request));
-    } else if (request.hasEnable() && key == null) {
+    } else if (request.hasEnable() && !confirmKey()) {
       respond(out, refused(NEEDS_KEY));
     } else {
       var unused = withHash(namespace, request).whenComplete((change, failure) -> {
         if (failure != null) {
           respond(out, refused(AuthError.TOO_MANY_REQUESTS.text()));
         } else if (change == null) {
-          respond(out, refused("quorate: a password may have at most 72 bytes"));
+          respond(out, refused(PasswordHost.TOO_LONG));
         } else {
           change(namespace, image, change, out);
         }
@@ -337,12 +292,17 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       AuthImage before,
       AdministerRequest change,
       StreamObserver<AdministerResponse> out) {
+    Optional<String> tooLarge = budget.refusal(group.image(), namespace, change);
+    if (tooLarge.isPresent()) {
+      respond(out, refused(tooLarge.get()));
+      return;
+    }
     Consumer<PlacementError> refuse = error -> respond(
         out,
         error.getCode() == PlacementError.Code.INVALID
             ? refused(error.getMessage())
             : AdministerResponse.newBuilder().setError(error).build());
-    group.propose(InNamespace.of(namespace, new ChangeAuth(change)), refuse, proposalResult -> {
+    group.proposeIn(namespace, new ChangeAuth(change), refuse, proposalResult -> {
       AuthImage now = group.image().in(namespace).auth();
       AdministerResponse done = AdministerResponse.newBuilder()
           .setEnabled(now.enabled())
@@ -350,10 +310,7 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
           .build();
       if (before.enabled() || now.enabled() || namespace != NamespaceKeys.DEFAULT) {
         // Respond only after all processes have stopped using the previous users and roles.
-        var unused = passwords
-            .timer()
-            .schedule(
-                () -> respond(out, done), AuthLease.ACK_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = passwords.timer().after(AuthLease.ACK_AFTER, () -> respond(out, done));
       } else {
         respond(out, done);
       }

@@ -2,96 +2,119 @@ package io.quorate.placement.node.security;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.auth.AuthError;
+import io.quorate.auth.PasswordHashes;
 import io.quorate.concurrent.DaemonThreads;
+import io.quorate.concurrent.TaskScheduler;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Queue;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow by design. One thread serves the bounded queues of the namespaces in
- * turn. Thread-safe.
+ * Hashes and checks passwords with bcrypt, which is slow by design. Imported hashes of a higher cost than usual have a thread of their
+ * own, so that no other login waits for them. Thread-safe.
  */
 public final class PasswordHost implements AutoCloseable {
-  /** Maximum number of queued passwords of a namespace. Further requests fail with "too many requests". */
-  private static final int QUEUE_MAX = 64;
-
-  /** Cost factor of bcrypt, the same as etcd's: 2^cost rounds. */
-  private static final int COST = 10;
-
   /** bcrypt ignores all further bytes. */
   private static final int PASSWORD_BYTES_MAX = 72;
 
-  /** The first namespace is served next. No queue is empty. */
-  @GuardedBy("this")
-  private final Map<Integer, Queue<Runnable>> queues = new LinkedHashMap<>();
+  static final String TOO_LONG = "quorate: a password may have at most 72 bytes";
 
-  /** Has one task for each queued password. */
-  private final ExecutorService thread;
+  private final Worker usual;
+  private final Worker costly;
+  private final TaskScheduler timer;
 
-  private final ScheduledExecutorService timer;
+  private record Job(Runnable run, CompletableFuture<?> result) {}
+
+  /** One thread, which has one task for each queued password. */
+  private static final class Worker {
+    private final ExecutorService thread;
+
+    @GuardedBy("this")
+    private final PasswordQueue<Job> queue = new PasswordQueue<>();
+
+    Worker(String name) {
+      this.thread = Executors.newSingleThreadExecutor(DaemonThreads.named(name));
+    }
+
+    <T> CompletableFuture<T> submit(int namespace, String client, Supplier<T> work) {
+      CompletableFuture<T> result = new CompletableFuture<>();
+      Job job = new Job(
+          () -> {
+            var unused = result.completeAsync(work, Runnable::run);
+          },
+          result);
+      add(namespace, client, job)
+          .ifPresent(dropped -> dropped.result().completeExceptionally(new Busy()));
+      return result;
+    }
+
+    private synchronized Optional<Job> add(int namespace, String client, Job job) {
+      if (thread.isShutdown()) {
+        return Optional.of(job);
+      }
+      Optional<Job> dropped = queue.add(namespace, client, job);
+      if (dropped.isEmpty()) {
+        thread.execute(() -> next().run().run());
+      }
+      return dropped;
+    }
+
+    private synchronized Job next() {
+      return queue.remove();
+    }
+
+    synchronized void stop() {
+      thread.shutdownNow();
+    }
+  }
 
   public PasswordHost(long member) {
-    ThreadFactory created = DaemonThreads.named("pd-" + member + "-password");
-    this.thread = Executors.newSingleThreadExecutor(created);
-    this.timer = Executors.newSingleThreadScheduledExecutor(created);
+    this.usual = new Worker("pd-" + member + "-password");
+    this.costly = new Worker("pd-" + member + "-costly-password");
+    this.timer = new TaskScheduler("pd-" + member + "-auth-timer");
   }
 
   /** Returns a timer for short tasks. */
-  ScheduledExecutorService timer() {
+  TaskScheduler timer() {
     return timer;
   }
 
-  /** Returns the hash of a password. Fails with {@link Busy} if the queue is full. */
-  CompletableFuture<String> hash(int namespace, String password) {
-    return inTurn(namespace, () -> BCrypt.hashpw(password, BCrypt.gensalt(COST)));
+  /**
+   * Returns the hash of a password. Fails with {@link Busy} if the queue is full, and with {@link IllegalArgumentException} if the
+   * password is too long.
+   */
+  public CompletableFuture<String> hash(int namespace, String password) {
+    // No client that logs in has this address.
+    return isTooLong(password)
+        ? CompletableFuture.failedFuture(new IllegalArgumentException(TOO_LONG))
+        : usual.submit(
+            namespace,
+            "administration",
+            () -> BCrypt.hashpw(password, BCrypt.gensalt(PasswordHashes.COST)));
   }
 
-  /** Returns whether the hash belongs to the password. Fails with {@link Busy} if the queue is full. */
-  CompletableFuture<Boolean> matches(int namespace, String password, String hash) {
-    return inTurn(namespace, () -> !isTooLong(password) && BCrypt.checkpw(password, hash));
+  /**
+   * Returns whether the hash belongs to the password. Fails with {@link Busy} if the queue is full.
+   *
+   * @param client its address
+   */
+  CompletableFuture<Boolean> matches(int namespace, String client, String password, String hash) {
+    OptionalInt cost = PasswordHashes.cost(hash);
+    if (cost.isEmpty() || isTooLong(password)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return (cost.getAsInt() > PasswordHashes.COST ? costly : usual)
+        .submit(namespace, client, () -> BCrypt.checkpw(password, hash));
   }
 
   static boolean isTooLong(String password) {
     return password.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES_MAX;
-  }
-
-  private synchronized void enqueue(int namespace, Runnable task) {
-    Queue<Runnable> queue = queues.getOrDefault(namespace, new ArrayDeque<>());
-    if (queue.size() >= QUEUE_MAX) {
-      throw new RejectedExecutionException();
-    }
-    thread.execute(() -> next().run());
-    queue.add(task);
-    queues.putIfAbsent(namespace, queue);
-  }
-
-  private synchronized Runnable next() {
-    int namespace = queues.keySet().iterator().next();
-    Queue<Runnable> queue = Objects.requireNonNull(queues.remove(namespace));
-    Runnable task = queue.remove();
-    if (!queue.isEmpty()) {
-      queues.put(namespace, queue);
-    }
-    return task;
-  }
-
-  private <T> CompletableFuture<T> inTurn(int namespace, Supplier<T> work) {
-    try {
-      return CompletableFuture.supplyAsync(work, task -> enqueue(namespace, task));
-    } catch (RejectedExecutionException full) {
-      return CompletableFuture.failedFuture(new Busy());
-    }
   }
 
   /** The queue of passwords is full. */
@@ -103,7 +126,8 @@ public final class PasswordHost implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
-    timer.shutdownNow();
+    usual.stop();
+    costly.stop();
+    timer.interrupt(Duration.ZERO);
   }
 }

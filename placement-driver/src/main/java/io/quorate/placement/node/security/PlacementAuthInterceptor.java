@@ -1,9 +1,11 @@
 package io.quorate.placement.node.security;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -23,6 +25,7 @@ import io.quorate.proto.HistoryServiceGrpc;
 import io.quorate.proto.LoadHistoryGrpc;
 import io.quorate.proto.NamespaceAdminGrpc;
 import io.quorate.proto.PlacementServiceGrpc;
+import java.net.SocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -87,6 +90,8 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
   private static final Status NOT_OF_THE_CLUSTER = Status.UNAUTHENTICATED.withDescription(
       "only cluster processes may send this request: start this process with the cluster's --cluster-key");
 
+  private static final Context.Key<SocketAddress> ADDRESS = Context.key("quorate-caller-address");
+
   private final boolean keyed;
   private final boolean usersMayCompact;
   private final Supplier<ClusterImage> image;
@@ -123,6 +128,11 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
         && !method
             .getFullMethodName()
             .equals(AuthPlacementGrpc.getShowRulesMethod().getFullMethodName());
+  }
+
+  /** Returns the address of the caller whose call the current thread serves. */
+  static String callerAddress() {
+    return String.valueOf(ADDRESS.get());
   }
 
   private Optional<Status> refusal(Level level, Selection selection) {
@@ -167,7 +177,9 @@ public final class PlacementAuthInterceptor implements ServerInterceptor {
       return new ServerCall.Listener<>() {};
     }
     return Contexts.interceptCall(
-        selection.context(),
+        selection
+            .context()
+            .withValue(ADDRESS, call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
         call,
         headers,
         (same, sameHeaders) -> check(selection, call, headers, next));

@@ -6,6 +6,7 @@ import io.quorate.model.StoreId;
 import io.quorate.placement.cluster.ClusterImage;
 import io.quorate.placement.node.group.RebuildHost;
 import io.quorate.placement.node.member.FeatureLevelHost;
+import io.quorate.placement.node.member.HealthHost;
 import io.quorate.placement.node.recovery.RecoveryHost;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.placement.registry.RegistryHost;
@@ -26,6 +27,9 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   private final FeatureLevelHost levels;
   private final RebuildHost rebuild;
   private final Supplier<ClusterImage> image;
+  private final HealthHost health;
+  private volatile long store;
+  private boolean stopping;
 
   HeartbeatStream(
       ServerCallStreamObserver<HeartbeatResponse> out,
@@ -33,13 +37,15 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
       RecoveryHost recovery,
       FeatureLevelHost levels,
       RebuildHost rebuild,
-      Supplier<ClusterImage> image) {
+      Supplier<ClusterImage> image,
+      HealthHost health) {
     super(out);
     this.registry = registry;
     this.recovery = recovery;
     this.levels = levels;
     this.rebuild = rebuild;
     this.image = image;
+    this.health = health;
     readUnderBackPressure();
   }
 
@@ -61,16 +67,23 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
       recovery.onHeartbeat(
           new StoreId(request.getEnvelope().getFromStore()), request.getReportsList());
       levels.onHeartbeat(request.getEnvelope());
+      store = request.getEnvelope().getFromStore();
       registry.beat(this, request);
+      health.onHeartbeat(store);
+      if (request.getStore().getStopping() && !stopping) {
+        stopping = true;
+        health.storeEnds();
+      }
     }
     requestNext();
   }
 
-  /** Adds PD's wall clock to every response, so that a store can detect a wrong clock. */
+  /** Adds PD's wall clock to every response, so that a store can detect a wrong clock, and the store's health. */
   @Override
   public synchronized void send(HeartbeatResponse response) {
     super.send(response.toBuilder()
         .setClockMs(System.currentTimeMillis())
+        .setHealth(health.report(store))
         .setNamespacesVersion(image.get().namespaces().table().version())
         .build());
   }
@@ -78,6 +91,7 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   @Override
   protected void onGone() {
     registry.hangUp(this);
+    health.storeEnds();
   }
 
   @Override
@@ -88,6 +102,7 @@ final class HeartbeatStream extends GrpcSink<HeartbeatResponse>
   @Override
   public void onCompleted() {
     registry.hangUp(this);
+    health.storeEnds();
     complete();
   }
 }

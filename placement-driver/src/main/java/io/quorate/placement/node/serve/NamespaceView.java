@@ -6,10 +6,11 @@ import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
 import io.quorate.namespace.KeyMapping;
 import io.quorate.namespace.NamespaceKeys;
-import io.quorate.namespace.NamespaceTable;
+import io.quorate.namespace.NamespaceSizes;
 import io.quorate.namespace.Selection;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.node.member.HealthHost;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.LocatedRegion;
 import io.quorate.proto.LookupRegionsRequest;
@@ -77,7 +78,12 @@ final class NamespaceView {
   }
 
   /** Adds the stores. Another namespace than {@code default} learns only what concerns its own requests. */
-  void list(List<StoreStatus> stores, List<MemberDisk> disks, ListStoresResponse.Builder response) {
+  void list(
+      List<StoreStatus> stores,
+      List<MemberDisk> disks,
+      HealthHost health,
+      ListStoresResponse.Builder response) {
+    health.describe(response, isDefault());
     stores.forEach(store -> response.addStores(
         store.hasStats() ? store.toBuilder().setStats(visible(store.getStats())).build() : store));
     if (isDefault()) {
@@ -88,7 +94,7 @@ final class NamespaceView {
         .namespaces()
         .table()
         .find(keys.namespace())
-        .filter(info -> !isDefault() || NamespaceTable.quota(info) > 0)
+        .filter(info -> !isDefault() || NamespaceSizes.lowerQuota(info) > 0)
         .flatMap(info -> group.usage(List.of(info)))
         .ifPresent(own -> response.setNamespace(own.get(0)));
   }

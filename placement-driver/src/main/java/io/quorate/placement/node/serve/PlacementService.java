@@ -14,6 +14,7 @@ import io.quorate.placement.node.PlacementConfig;
 import io.quorate.placement.node.group.PlacementErrors;
 import io.quorate.placement.node.group.PlacementGroup;
 import io.quorate.placement.node.member.FeatureLevelHost;
+import io.quorate.placement.node.member.HealthHost;
 import io.quorate.placement.node.recovery.RecoveryHost;
 import io.quorate.placement.registry.Envelopes;
 import io.quorate.proto.AllocateIdsRequest;
@@ -56,10 +57,12 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
 
   private final PlacementConfig config;
   private final PlacementGroup group;
+  private final TenantRevisions tenants;
   private final RegistrationHost registration;
 
   private final RecoveryHost recovery;
   private final FeatureLevelHost levels;
+  private final HealthHost health;
   private final Supplier<List<MemberDisk>> disks;
   private final Supplier<MemberState> state;
 
@@ -72,6 +75,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
       PlacementGroup group,
       RecoveryHost recovery,
       FeatureLevelHost levels,
+      HealthHost health,
       Supplier<List<MemberDisk>> disks,
       Supplier<MemberState> state) {
     this.disks = disks;
@@ -79,7 +83,9 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
     this.config = config;
     this.recovery = recovery;
     this.levels = levels;
+    this.health = health;
     this.group = group;
+    this.tenants = new TenantRevisions(config.oracle());
     this.registration =
         new RegistrationHost(group, config.registry().liveness().disconnectedAfter());
   }
@@ -133,6 +139,8 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
         // rebuild.
         group.machine()::image,
         () -> group.isOperator(caller),
+        group.gateways(),
+        tenants,
         config.tracer());
   }
 
@@ -144,7 +152,8 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
         recovery,
         levels,
         group.rebuild(),
-        group::image);
+        group::image,
+        health);
   }
 
   @Override
@@ -285,7 +294,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
           .registry()
           .stores()
           .ifPresentOrElse(
-              stores -> new NamespaceView(group).list(stores, disks.get(), response),
+              stores -> new NamespaceView(group).list(stores, disks.get(), health, response),
               () -> response.setError(group.notLeader()));
     }
     respond(out, response.build());

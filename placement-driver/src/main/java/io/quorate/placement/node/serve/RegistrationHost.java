@@ -48,7 +48,24 @@ final class RegistrationHost {
    */
   void register(
       StoreDescriptor store, Duration waited, Consumer<PlacementError> refuse, LongConsumer done) {
-    register(store, waited, refuse, done, STEPS_MAX);
+    Optional<StoreDescriptor> twin = AddressClaim.withSameLoopback(group.image(), store);
+    if (twin.isPresent()) {
+      group.propose(
+          new RegisterStore(AddressClaim.atPeerAddress(twin.get())),
+          error -> refuse.accept(retriable(error)),
+          result -> register(AddressClaim.atPeerAddress(store), waited, refuse, done, STEPS_MAX));
+    } else {
+      // Servers that start together meet each other's address only in the log.
+      register(
+          store,
+          waited,
+          error -> refuse.accept(
+              AddressClaim.withSameLoopback(group.image(), store).isPresent()
+                  ? retriable(error)
+                  : error),
+          done,
+          STEPS_MAX);
+    }
   }
 
   private void register(

@@ -2,6 +2,7 @@ package io.quorate.placement.node.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.JoinStoreRequest;
@@ -18,16 +19,16 @@ class FoundingGuardTest {
   private final List<String> refusals = new ArrayList<>();
   private long now;
   private final FoundingGuard guard =
-      new FoundingGuard(OWN_GROUP, FoundingGuard.DELAY, () -> false, () -> now, refusals::add);
+      new FoundingGuard(FoundingGuard.DELAY, () -> now, refusals::add);
 
   @Test
   void ownMembersNewStoresAndClientsDoNotPreventANewCluster() {
     now += FoundingGuard.DELAY.toNanos();
     assertThat(guard.permitsFounding()).isFalse();
     guard.onListening(() -> CompletableFuture.completedFuture(true));
-    guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(OWN_GROUP, 2)).build());
-    guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0, 0)).build());
-    guard.inspect(MembersRequest.newBuilder().setEnvelope(envelope(0xabc, 0)).build());
+    guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(OWN_GROUP, 2)).build(), OWN_GROUP);
+    guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0, 0)).build(), OWN_GROUP);
+    guard.inspect(MembersRequest.newBuilder().setEnvelope(envelope(0xabc, 0)).build(), OWN_GROUP);
     assertThat(guard.permitsFounding()).isFalse();
 
     now += FoundingGuard.DELAY.toNanos();
@@ -38,14 +39,24 @@ class FoundingGuardTest {
 
   @Test
   void aMemberOfAnotherGroupStopsThePd() {
-    guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(0xabc, 2)).build());
+    guard.inspect(RaftFrame.newBuilder().setEnvelope(envelope(0xabc, 2)).build(), OWN_GROUP);
     assertRefused("has voted before: member 2");
   }
 
   @Test
   void aStoreOfAnExistingClusterStopsThePd() {
-    guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0xabc, 3)).build());
+    guard.inspect(JoinStoreRequest.newBuilder().setEnvelope(envelope(0xabc, 3)).build(), OWN_GROUP);
     assertRefused("store 3 of the existing cluster abc");
+  }
+
+  @Test
+  void onlyRaftAndCallsToPdCountAtAnIdlePort() {
+    guard.ofIdlePort().newServerStreamTracer("quorate.ServerDiscovery/Describe", new Metadata());
+    assertThat(guard.permitsFounding()).isFalse();
+    assertThat(refusals).isEmpty();
+
+    guard.ofIdlePort().newServerStreamTracer("quorate.RaftTransport/Stream", new Metadata());
+    assertRefused("a store or a PD member");
   }
 
   @Test

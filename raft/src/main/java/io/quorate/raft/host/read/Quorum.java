@@ -1,6 +1,7 @@
 package io.quorate.raft.host.read;
 
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.Witness;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,6 +31,18 @@ public record Quorum(List<List<ReplicaId>> sets) {
     return reachedBy(voters().stream()
         .filter(voter -> voter.equals(self) || counts.test(voter))
         .collect(Collectors.toSet()));
+  }
+
+  /** Returns whether there are witnesses, and each has seen this term and is a majority together with the leader. */
+  public boolean isConfirmedByEach(Set<Witness> witnesses, ReplicaId leader, long term) {
+    for (Witness witness : witnesses) {
+      if (witness.term() != term
+          || witness.replica().equals(leader)
+          || !reachedBy(Set.of(leader, witness.replica()))) {
+        return false;
+      }
+    }
+    return !witnesses.isEmpty();
   }
 
   /** Returns whether a majority is impossible after these rejections. */

@@ -7,13 +7,17 @@ import io.quorate.raft.LogException;
 import io.quorate.raft.LogException.Kind;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.Witness;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -69,6 +73,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     /** Returns whether the voter's store has answered the last request of any group, or answers it in time. */
     boolean isPrompt(ReplicaId voter);
 
+    /** Returns the round-trip time to the voter's store; 0 if it is not known. */
+    long roundTripNanos(ReplicaId voter);
+
     /** Called after all requests of the round were added. */
     void onRoundRequested(List<ReplicaId> voters);
 
@@ -87,6 +94,9 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     final Set<ReplicaId> refused = new HashSet<>();
     /** Voters that were not asked yet, since the others suffice for a majority. */
     List<ReplicaId> spare = List.of();
+
+    /** Time after which they are asked. */
+    long lateNanos = LeadershipChecks.LATE_NANOS;
 
     Round(long term, long index, Quorum quorum, List<CompletableFuture<ReadPoint>> reads) {
       this.term = term;
@@ -149,6 +159,30 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /**
+   * Serves reads that bring the word of a voter with them. If each such voter is a majority together with this replica, no round is
+   * needed. Otherwise the reads wait for one.
+   */
+  public CompletableFuture<ReadPoint> arrive(Set<Witness> witnesses) {
+    long term = group.leadingTerm().orElse(0L);
+    if (term == 0) {
+      return arrive();
+    }
+    ReadPoint point = new ReadPoint(term, group.committedIndex());
+    // The term is checked last: the index and the voters were then those of this term.
+    if (!group.quorum().isConfirmedByEach(witnesses, group.self(), term)
+        || group.knowsLaterTerm(term)) {
+      return arrive();
+    }
+    CompletableFuture<ReadPoint> read = new CompletableFuture<>();
+    if (open.incrementAndGet() > maxReads) {
+      fail(List.of(read), Kind.BUSY, maxReads + " ReadIndex requests are pending");
+    } else {
+      applied.await(point.index(), done -> finish(List.of(read), point, done));
+    }
+    return read;
+  }
+
+  /**
    * Asks the remaining voters in a round that takes long, and fails it if it was not confirmed in time. Called
    * periodically during a round.
    */
@@ -158,7 +192,7 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     lock.lock();
     try {
       late = round;
-      if (late == null || nowNanos - late.startedNanos < LeadershipChecks.LATE_NANOS) {
+      if (late == null || nowNanos - late.startedNanos < Math.min(late.lateNanos, timeoutNanos)) {
         return;
       }
       over = nowNanos - late.startedNanos >= timeoutNanos;
@@ -282,24 +316,40 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
   }
 
   /**
-   * Asks as many voters as a majority needs: each message costs both stores about as much as serving some reads. The
-   * order starts after this store, so that all its groups ask the same store, and each store is asked by another one.
+   * Asks as many voters as a majority needs: each message costs both stores about as much as serving some reads. The nearest
+   * come first. Among equally near ones the order starts after this store, so that all its groups ask the same store, and each store is asked by another one.
    */
   private void requestConfirmation(Round started) {
     List<ReplicaId> others = new ArrayList<>(started.quorum.voters());
     others.remove(group.self());
-    others.sort(Comparator.comparing((ReplicaId voter) -> !group.isPrompt(voter))
+    // Read once: the order must not change during the sort.
+    Map<ReplicaId, Integer> ranks = new HashMap<>();
+    others.forEach(voter -> ranks.put(
+        voter,
+        group.isPrompt(voter) ? distanceClass(group.roundTripNanos(voter)) : Integer.MAX_VALUE));
+    others.sort(Comparator.comparing((ReplicaId voter) -> ranks.getOrDefault(voter, 0))
         .thenComparing(voter -> voter.store() < group.self().store())
         .thenComparing(ReplicaId::store));
     List<ReplicaId> first = started.quorum.missing(started.confirmed, others);
     others.removeAll(first);
+    long farthest = 0;
+    for (ReplicaId voter : first) {
+      farthest = Math.max(farthest, group.roundTripNanos(voter));
+    }
     lock.lock();
     try {
       started.spare = others;
+      started.lateNanos = LeadershipChecks.LATE_NANOS + 2 * farthest;
     } finally {
       lock.unlock();
     }
     requestConfirmation(started, first);
+  }
+
+  /** Times below a millisecond are equal, and so are those within a factor of about 1.4. Noise then does not decide. */
+  private static int distanceClass(long roundTripNanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
+    return Long.SIZE - Long.numberOfLeadingZeros(millis * millis);
   }
 
   private void requestFromSpareVoters(Round of) {

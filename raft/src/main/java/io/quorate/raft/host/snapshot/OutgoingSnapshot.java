@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.quorate.failure.ClosedException;
 import io.quorate.file.Directories;
+import io.quorate.file.OwnerOnly;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotFiles;
 import io.quorate.raft.GroupId;
@@ -112,7 +113,7 @@ final class OutgoingSnapshot {
     }
     boolean whole = false;
     try {
-      Files.createDirectories(directory);
+      OwnerOnly.createDirectories(directory);
       pinned.write(directory);
       SnapshotFiles built = list();
       files = built;

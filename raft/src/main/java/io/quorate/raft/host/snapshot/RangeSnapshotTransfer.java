@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.quorate.concurrent.ByteRate;
+import io.quorate.concurrent.TokenBucket;
 import io.quorate.file.Directories;
 import io.quorate.proto.SnapshotFetch;
 import io.quorate.proto.SnapshotFile;
@@ -61,7 +61,7 @@ public final class RangeSnapshotTransfer {
   private final Path directory;
   private final Executor senders;
   private final Supplier<RaftTransport> transport;
-  private final ByteRate rate;
+  private final TokenBucket rate;
   private final Semaphore sending;
   private final Semaphore receiving;
   private final AtomicLong numbers = new AtomicLong();
@@ -83,7 +83,7 @@ public final class RangeSnapshotTransfer {
     this.directory = directory;
     this.senders = senders;
     this.transport = transport;
-    this.rate = new ByteRate(config.bytesPerSecond());
+    this.rate = TokenBucket.pacing(config.bytesPerSecond());
     this.sending = new Semaphore(config.maxSending());
     this.receiving = new Semaphore(config.maxReceiving());
   }
@@ -361,7 +361,7 @@ public final class RangeSnapshotTransfer {
       for (int read = in.readNBytes(buffer, 0, buffer.length);
           read > 0;
           read = in.readNBytes(buffer, 0, buffer.length)) {
-        TimeUnit.NANOSECONDS.sleep(rate.take(read, System.nanoTime()));
+        TimeUnit.NANOSECONDS.sleep(rate.reserve(read, System.nanoTime()));
         out.send(SnapshotPiece.newBuilder()
             .setData(ByteString.copyFrom(buffer, 0, read))
             .build());

@@ -3,6 +3,7 @@ package io.quorate.raft.host.snapshot;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.google.protobuf.ByteString;
 import io.quorate.failure.CorruptDataException;
+import io.quorate.file.OwnerOnly;
 import io.quorate.proto.SnapshotFile;
 import io.quorate.proto.SnapshotPiece;
 import java.io.IOException;
@@ -74,7 +75,7 @@ final class SnapshotReceiver implements AutoCloseable {
       throw new IllegalStateException("snapshot chunks arrived out of order");
     }
     listed = true;
-    Files.createDirectories(directory);
+    OwnerOnly.createDirectories(directory);
     expected.addAll(files);
     next();
   }

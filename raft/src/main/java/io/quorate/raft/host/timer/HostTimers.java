@@ -1,16 +1,15 @@
 package io.quorate.raft.host.timer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.quorate.concurrent.DaemonThreads;
 import io.quorate.concurrent.RepeatedFailureLog;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.raft.jraft.JraftThreads;
 import io.quorate.raft.mailbox.BatchEnd;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -33,15 +32,12 @@ public final class HostTimers implements AutoCloseable {
 
   private final RepeatedFailureLog timerFailures =
       new RepeatedFailureLog("jraft timer failed", LOG::error);
-  private final ScheduledThreadPoolExecutor thread;
+  private final TaskScheduler thread;
   private final Due heartbeats;
   private final Due elections;
 
   public HostTimers(long store, Executor heartbeatExecutor, Executor electionExecutor) {
-    this.thread = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("raft-timer-s" + store));
-    thread.setRemoveOnCancelPolicy(true);
-    // Streams that end late may still set timers after the host has closed.
-    thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    this.thread = new TaskScheduler("raft-timer-s" + store);
     this.heartbeats = new Due(task -> heartbeatExecutor.execute(() -> BatchEnd.after(task)), 64);
     // Elections may block on disk I/O one after the other, so fewer of them run as one task.
     this.elections = new Due(electionExecutor, 4);
@@ -54,20 +50,11 @@ public final class HostTimers implements AutoCloseable {
 
   /** Same, with an interval that is determined after each run. */
   public void every(LongSupplier millis, Runnable task) {
-    every(millis, task, new RepeatedFailureLog("periodic task failed", LOG::error));
-  }
-
-  private void every(LongSupplier millis, Runnable task, RepeatedFailureLog failures) {
-    long period = TimeUnit.MILLISECONDS.toNanos(millis.getAsLong());
-    // Tasks with the same period, or a multiple of it, run in one wake-up.
-    long now = System.nanoTime() + 2 * SLACK_NANOS;
-    var unused = after(2 * SLACK_NANOS + period - Math.floorMod(now, period), () -> {
-      try {
-        task.run();
-      } catch (RuntimeException e) {
-        failures.failed(e);
-      }
-      every(millis, task, failures);
+    thread.task("periodic task of Raft", task::run).every(() -> {
+      long period = TimeUnit.MILLISECONDS.toNanos(millis.getAsLong());
+      // Tasks with the same period, or a multiple of it, run in one wake-up.
+      long now = System.nanoTime() + 2 * SLACK_NANOS;
+      return toGrid(2 * SLACK_NANOS + period - Math.floorMod(now, period));
     });
   }
 
@@ -88,10 +75,14 @@ public final class HostTimers implements AutoCloseable {
 
   /** Calls {@code due} on the timer's thread after the delay. Has no effect after the host has closed. */
   Future<?> after(long nanos, Runnable due) {
+    return thread.after(toGrid(nanos), due);
+  }
+
+  private static Duration toGrid(long nanos) {
     // The caller may have read the clock a moment earlier to hit the grid.
     long earliest = System.nanoTime() + nanos - SLACK_NANOS;
     long atGrid = earliest + Math.floorMod(-earliest, GRID_NANOS);
-    return thread.schedule(due, atGrid - System.nanoTime(), TimeUnit.NANOSECONDS);
+    return Duration.ofNanos(atGrid - System.nanoTime());
   }
 
   /** Shortens a delay so that it ends together with those of other heartbeats. */
@@ -103,7 +94,7 @@ public final class HostTimers implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.interrupt(Duration.ZERO);
   }
 
   /** Tasks that came due; run in portions on an executor. */

@@ -7,7 +7,9 @@ import io.quorate.raft.GroupId;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
+import io.quorate.raft.Witness;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +58,59 @@ class ReadIndexServiceTest {
     assertThat(group.queries).containsOnlyKeys(THREE);
     group.respond(THREE, true);
     assertThat(next).isCompleted();
+  }
+
+  @Test
+  void theNearestVoterIsChosenAndIsLateOnlyAfterItsRoundTrips() {
+    group.micros.putAll(Map.of(TWO, 160_000L, THREE, 100_000L));
+    long before = System.nanoTime();
+    var unused = readIndexService.arrive();
+    long after = System.nanoTime();
+    readIndexService.expire(before + TimeUnit.MILLISECONDS.toNanos(219));
+    assertThat(group.queries).containsOnlyKeys(THREE);
+    readIndexService.expire(after + TimeUnit.MILLISECONDS.toNanos(220));
+    assertThat(group.queries).containsOnlyKeys(TWO, THREE);
+  }
+
+  @Test
+  void noiseDoesNotChooseTheVoter() {
+    group.micros.putAll(Map.of(TWO, 700L, THREE, 90L));
+    var unused = readIndexService.arrive();
+    assertThat(group.queries).containsOnlyKeys(TWO);
+  }
+
+  @Test
+  void aWitnessReplacesTheRoundButNotTheWaitForTheCommitIndex() {
+    applied.advance(9);
+    CompletableFuture<ReadPoint> read = readIndexService.arrive(Set.of(new Witness(THREE, 5)));
+    assertThat(read).isNotDone();
+    applied.advance(10);
+    assertThat(read).isCompletedWithValue(new ReadPoint(5, 10));
+    assertThat(group.queries).isEmpty();
+  }
+
+  @Test
+  void aWitnessCountsOnlyAsAnotherVoterOfAMajorityInTheLeadersTerm() {
+    applied.advance(10);
+    Witness good = new Witness(TWO, 5);
+    for (Witness bad : List.of(
+        new Witness(THREE, 6),
+        new Witness(THREE, 4),
+        new Witness(ONE, 5),
+        new Witness(new ReplicaId(3, 14), 5))) {
+      assertThat(group.quorum.isConfirmedByEach(Set.of(good, bad), ONE, 5))
+          .as("%s", bad)
+          .isFalse();
+    }
+    assertThat(group.quorum.isConfirmedByEach(Set.of(), ONE, 5)).isFalse();
+    Quorum joint =
+        new Quorum(List.of(List.of(ONE, TWO, THREE), List.of(ONE, THREE, new ReplicaId(4, 14))));
+    assertThat(joint.isConfirmedByEach(Set.of(good), ONE, 5)).isFalse();
+
+    group.highestVoteTerm = 6;
+    assertThat(readIndexService.arrive(Set.of(good)))
+        .as("the leader has voted for another one")
+        .isNotDone();
   }
 
   @Test
@@ -176,6 +231,7 @@ class ReadIndexServiceTest {
 
   /** A leader in term 5 with three voters. The test answers its requests. */
   private static final class SimGroup implements ReadIndexService.Group {
+    final Map<ReplicaId, Long> micros = new HashMap<>();
     private final Map<ReplicaId, Consumer<Boolean>> queries = new LinkedHashMap<>();
     private Optional<Long> leading = Optional.of(5L);
     private Quorum quorum = new Quorum(List.of(List.of(ONE, TWO, THREE)));
@@ -234,6 +290,11 @@ class ReadIndexServiceTest {
     public void requestConfirmation(
         ReplicaId voter, GroupTerm query, Consumer<Boolean> onResponse) {
       queries.put(voter, onResponse);
+    }
+
+    @Override
+    public long roundTripNanos(ReplicaId voter) {
+      return TimeUnit.MICROSECONDS.toNanos(micros.getOrDefault(voter, 0L));
     }
 
     @Override

@@ -30,6 +30,7 @@ public final class ControlCodec {
   private static final int SPLIT = 1;
   private static final int COMPUTE_SUM = 2;
   private static final int VERIFY_SUM = 3;
+  private static final int COMPUTE_FULL_SUM = 4;
   private static final int ADVANCE_GC_SAFE_POINT = 20;
   private static final int RAISE_EPOCH = 21;
   private static final int NAMESPACE_SPLIT = 30;
@@ -63,7 +64,7 @@ public final class ControlCodec {
   }
 
   public static byte[] encode(ComputeChecksum sum) {
-    return end(begin(COMPUTE_SUM, 32).putVarint(sum.revision()));
+    return end(begin(sum.full() ? COMPUTE_FULL_SUM : COMPUTE_SUM, 32).putVarint(sum.revision()));
   }
 
   public static byte[] encode(VerifyChecksum sum) {
@@ -143,7 +144,8 @@ public final class ControlCodec {
     int kind = in.takeByte();
     RegionEntry read = switch (kind) {
       case SPLIT, NAMESPACE_SPLIT -> readSplit(in, kind == NAMESPACE_SPLIT);
-      case COMPUTE_SUM -> new ComputeChecksum(in.takeVarint());
+      case COMPUTE_SUM, COMPUTE_FULL_SUM ->
+        new ComputeChecksum(in.takeVarint(), kind == COMPUTE_FULL_SUM);
       case VERIFY_SUM -> new VerifyChecksum(in.takeVarint(), in.takeLong(), in.takeVarint());
       case ADVANCE_GC_SAFE_POINT -> new AdvanceGcSafePoint(in.takeVarint());
       case RAISE_EPOCH -> new RaiseEpoch(readEpoch(in));

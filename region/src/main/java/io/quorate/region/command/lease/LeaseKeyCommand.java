@@ -7,7 +7,6 @@ import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.LeaseCommand;
 import io.quorate.region.command.LockConflicts;
-import io.quorate.region.command.Mutation;
 import io.quorate.region.command.OperationProperties;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
@@ -17,8 +16,6 @@ import io.quorate.region.lease.KeyRanges;
 import io.quorate.region.lease.LeaseChange;
 import io.quorate.region.lease.Registration;
 import io.quorate.region.mvcc.ByteWriter;
-import io.quorate.region.mvcc.Version;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -180,33 +177,18 @@ public sealed interface LeaseKeyCommand extends LeaseCommand, OperationPropertie
         return new ApplyResult(
             List.of(), done(id, grantRevision, applyPosition, List.of(region), 0, false));
       }
-      List<Bytes> keys = view.leases().keys(id, region, MAX_KEYS + 1);
+      LeasedKeys keys = new LeasedKeys(view, id, applyPosition.revision());
+      view.leases().visitKeys(id, region, keys::add);
       if (!view.locks().isEmpty()) {
-        Optional<Refusal> locked = LockConflicts.ofStrip(view.locks(), region, id, keys);
+        Optional<Refusal> locked = LockConflicts.ofStrip(view.locks(), region, id, keys.locked());
         if (locked.isPresent()) {
           return ApplyResult.refused(locked.get());
         }
       }
-      boolean more = keys.size() > MAX_KEYS;
-      List<Mutation> mutations = new ArrayList<>();
-      List<LeaseChange> changes = new ArrayList<>();
-      for (Bytes key : more ? keys.subList(0, MAX_KEYS) : keys) {
-        Version newest = view.head(key);
-        if (newest.modRevision() >= applyPosition.revision()) {
-          return new ApplyResult(List.of(), new Outcome.RevisionTooLow(newest.modRevision()));
-        }
-        if (newest.isLive() && newest.lease() == id) {
-          mutations.add(
-              new Mutation(key, Version.tombstone(applyPosition.revision(), mutations.size())));
-        }
-        changes.add(new LeaseChange.Key(id, key, false));
-      }
-      changes.add(new LeaseChange.Registered(
-          id, new Registration(id, grantRevision, applyPosition.revision(), KeyRanges.NONE)));
-      return new ApplyResult(
-          mutations,
-          changes,
-          done(id, grantRevision, applyPosition, List.of(region), mutations.size(), more));
+      return keys.delete(
+          new LeaseChange.Registered(
+              id, new Registration(id, grantRevision, applyPosition.revision(), KeyRanges.NONE)),
+          done(id, grantRevision, applyPosition, List.of(region), keys.live(), keys.hasMore()));
     }
 
     @Override

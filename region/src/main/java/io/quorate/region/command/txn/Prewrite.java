@@ -2,6 +2,7 @@ package io.quorate.region.command.txn;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.model.Protocol;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.ApplyResult;
 import io.quorate.region.command.IdempotencyKey;
@@ -194,7 +195,9 @@ public record Prewrite(LockHolder lockHolder, ReadWriteSet what, List<KeyRange> 
 
   @Override
   public int featureLevel() {
-    return what.featureLevel();
+    return Math.max(
+        what.featureLevel(),
+        lockHolder.yielding() ? Protocol.YIELDING_LOCKS : Protocol.FEATURE_LEVEL);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.region.serve.call;
 
 import com.google.protobuf.ByteString;
+import io.quorate.concurrent.Futures;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionError;
 import io.quorate.proto.RefusalCode;
@@ -8,12 +9,14 @@ import io.quorate.proto.Response;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.Refusal;
+import io.quorate.region.command.Result;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.order.Footprint;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.wire.LeaseMessages;
 import io.quorate.region.wire.Responses;
 import io.quorate.region.wire.TxnMessages;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * after it was passed there.
  */
 public final class Call {
+  /** Size up to which a response needs no reservation, so that large responses do not delay small ones. */
+  private static final int SMALL_RESPONSE_BYTES = 4 << 10;
+
   private final RegionRequest request;
   private final Consumer<Response> sink;
   private final long deadline;
@@ -185,6 +191,38 @@ public final class Call {
    */
   public boolean isPast(long now) {
     return now - deadline >= 0;
+  }
+
+  /** Reserves memory for a response of this size, if it is free now. Otherwise the caller must drop what it has read. */
+  public boolean tryHold(long bytes) {
+    return bytes <= SMALL_RESPONSE_BYTES || request.memory().tryHold(bytes);
+  }
+
+  /** Like {@link #tryHold(long)}. Returns false for a result that is not read yet. */
+  public boolean tryHold(Result result) {
+    return !(result instanceof Result.Deferred) && tryHold(result.heapBytes());
+  }
+
+  /** Returns whether the store's memory is large enough for a response of this size. */
+  public boolean canHold(long bytes) {
+    return bytes <= request.memory().largest();
+  }
+
+  /**
+   * Waits until the deadline for the memory of a response.
+   *
+   * @param next runs on the mailbox when the memory is held
+   * @param failed receives the reason otherwise, on the mailbox
+   */
+  public void awaitMemory(
+      RegionContext context, long bytes, Runnable next, Consumer<String> failed) {
+    var unused = request
+        .memory()
+        .await(bytes, Duration.ofNanos(Math.max(0, deadline - context.now())))
+        .whenComplete((granted, failure) -> context.post(
+            failure == null
+                ? next
+                : () -> failed.accept(String.valueOf(Futures.cause(failure).getMessage()))));
   }
 
   public boolean hasResponded() {

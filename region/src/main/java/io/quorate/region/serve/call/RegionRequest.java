@@ -1,5 +1,6 @@
 package io.quorate.region.serve.call;
 
+import io.quorate.memory.Reservation;
 import io.quorate.proto.Request;
 import io.quorate.region.command.IdempotencyKey;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param clientId random id of the client process; together with the message's sequence number it is the idempotency
  *     key of a write
  * @param times records the end of each stage; null if the request is not timed
+ * @param memory holds the response until it is passed on. The creator closes it then
  */
 public record RegionRequest(
     Request message,
     String user,
     long authRevision,
     long clientId,
-    @Nullable StageTimes times) {
+    @Nullable StageTimes times,
+    Reservation memory) {
+  /** Creates a request whose response has no limit of memory. */
+  public RegionRequest(
+      Request message, String user, long authRevision, long clientId, @Nullable StageTimes times) {
+    this(message, user, authRevision, clientId, times, Reservation.unlimited());
+  }
+
   /** Creates a request that is not timed. */
   public RegionRequest(Request message, String user, long authRevision, long clientId) {
     this(message, user, authRevision, clientId, null);

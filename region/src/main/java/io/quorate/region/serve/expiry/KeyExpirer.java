@@ -62,6 +62,10 @@ public final class KeyExpirer {
     boolean scanning;
     boolean proposing;
     boolean counted;
+
+    /** Whether the last command was too large for the free disk space. */
+    boolean refused;
+
     long noScanBefore = Long.MIN_VALUE;
   }
 
@@ -208,8 +212,8 @@ public final class KeyExpirer {
     }
     boolean yields = turns.isContended()
         && current.queue.nextDeadline() > now() - BackgroundTurns.MAX_YIELD_MILLIS;
-    List<ExpireKeys.Expired> expired =
-        current.queue.takeExpired(now(), yields ? SHORT_COMMAND_BYTES : COMMAND_BYTES);
+    List<ExpireKeys.Expired> expired = current.queue.takeExpired(
+        now(), yields || current.refused ? SHORT_COMMAND_BYTES : COMMAND_BYTES);
     if (expired.isEmpty()) {
       return;
     }
@@ -236,6 +240,7 @@ public final class KeyExpirer {
       return;
     }
     current.proposing = false;
+    current.refused = response.hasRefusal();
     long now = now();
     if (!response.hasLease() || response.getLease().getMore()) {
       expired.forEach(key -> current.queue.offer(

@@ -27,6 +27,12 @@ public final class LeaseExpiryTracker {
   private static final long MILLIS = 1_000_000;
   private static final long NEVER = Long.MAX_VALUE;
 
+  /** After an outage a client needs no more than this to connect, log in and send a keep-alive. */
+  private static final long AFTER_OUTAGE_SECONDS_MAX = 30;
+
+  /** Fewer obsolete timers are not worth a pass over all timers. */
+  private static final int OBSOLETE_TIMERS_MIN = 16;
+
   /** Result of a keep-alive. */
   public enum Renewal {
     RENEWED,
@@ -81,10 +87,18 @@ public final class LeaseExpiryTracker {
     }
   }
 
-  private record Timer(long at, Entry entry) {}
+  private record Timer(long at, Entry entry) {
+    boolean isObsolete() {
+      return entry.forgotten || at != entry.timerAt;
+    }
+  }
 
   private final LeaseConfig config;
   private final long origin;
+
+  /** The latest time at which the cluster may have refused keep-alives. */
+  private long outage = Long.MIN_VALUE;
+
   private final Map<Long, Entry> leases = new HashMap<>();
   /**
    * One timer per lease with a deadline. A timer may fire early, since a keep-alive extends the deadline without a new
@@ -116,6 +130,18 @@ public final class LeaseExpiryTracker {
     }
   }
 
+  /** Records that keep-alives may have failed until this time. Every live lease then gets time for another one. */
+  public void onOutage(long until) {
+    outage = Math.max(outage, ceil(until));
+  }
+
+  private long extendedDeadline(Entry entry) {
+    return entry.state == State.LIVE
+        ? Math.max(
+            entry.deadline, outage + 1000 * Math.min(entry.lease.ttl(), AFTER_OUTAGE_SECONDS_MAX))
+        : entry.deadline;
+  }
+
   /** Returns the times for the next leader. It omits a lease with a proposal in progress, which may still extend it. */
   List<Remaining> remainingTimes(long now) {
     return leases.values().stream()
@@ -123,7 +149,7 @@ public final class LeaseExpiryTracker {
         .map(entry -> new Remaining(
             entry.lease.id(),
             entry.lease.grantRevision(),
-            Math.max(0, entry.deadline - lowerBound(now))))
+            Math.max(0, extendedDeadline(entry) - lowerBound(now))))
         .toList();
   }
 
@@ -174,7 +200,19 @@ public final class LeaseExpiryTracker {
     entry.timerAt = entry.next();
     if (entry.timerAt != NEVER) {
       timers.add(new Timer(entry.timerAt, entry));
+      dropObsoleteTimers();
     }
+  }
+
+  /** An obsolete timer keeps its lease on the heap until it is due, which may take minutes. */
+  private void dropObsoleteTimers() {
+    if (timers.size() > leases.size() + Math.max(OBSOLETE_TIMERS_MIN, leases.size() / 4)) {
+      timers.removeIf(Timer::isObsolete);
+    }
+  }
+
+  int timerCount() {
+    return timers.size();
   }
 
   /** Removes a lease that no longer exists. */
@@ -182,6 +220,7 @@ public final class LeaseExpiryTracker {
     Entry entry = leases.remove(id);
     if (entry != null) {
       entry.forgotten = true;
+      dropObsoleteTimers();
     }
   }
 
@@ -325,10 +364,11 @@ public final class LeaseExpiryTracker {
     List<LeaseOwnerCommand.Checkpoint.Note> checkpoints = new ArrayList<>();
     while (!timers.isEmpty() && timers.element().at() <= time) {
       Entry entry = timers.element().entry();
-      if (entry.forgotten || timers.element().at() != entry.timerAt) {
+      if (timers.element().isObsolete()) {
         timers.remove();
         continue;
       }
+      entry.deadline = extendedDeadline(entry);
       boolean ends = entry.state == State.EXPIRED
           ? !entry.proposed && entry.retryAt <= time
           : entry.state == State.LIVE && entry.deadline <= time;

@@ -1,6 +1,5 @@
 package io.quorate.region.serve.lease;
 
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.Wire;
 import io.quorate.proto.LeaseKeysRequest;
@@ -14,9 +13,13 @@ import io.quorate.region.transaction.TxnId;
 import io.quorate.region.transaction.WriteLock;
 import io.quorate.region.wire.Responses;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Lists the keys of a lease in one region. Locks have the same effect as on a get of these keys. Stateless. */
 final class LeaseKeyListing {
+  /** Size of the keys after which a page ends. */
+  private static final int PAGE_BYTES = 256 << 10;
+
   private LeaseKeyListing() {}
 
   /**
@@ -44,16 +47,21 @@ final class LeaseKeyListing {
         .filter(WriteLock::isCommittedDeletion)
         .map(WriteLock::range)
         .toList();
-    List<Bytes> found = store.leases().keys(lease, range, limit + 1);
     LeaseKeysResponse.Builder page = LeaseKeysResponse.newBuilder();
-    if (found.size() > limit) {
-      page.setNext(found.get(limit).toByteString());
-    }
-    found.stream()
-        .limit(limit)
-        .filter(key -> deleted.stream().noneMatch(gone -> gone.contains(key))
-            && store.head(key).lease() == lease)
-        .forEach(key -> page.addKeys(key.toByteString()));
+    AtomicInteger keys = new AtomicInteger();
+    AtomicInteger bytes = new AtomicInteger();
+    store.leases().visitKeys(lease, range, key -> {
+      if (keys.getAndIncrement() == limit || bytes.getAndAdd(key.length()) >= PAGE_BYTES) {
+        page.setNext(key.toByteString());
+        return false;
+      }
+
+      if (deleted.stream().noneMatch(gone -> gone.contains(key))
+          && store.head(key).lease() == lease) {
+        page.addKeys(key.toByteString());
+      }
+      return true;
+    });
     return Response.newBuilder().setLeaseKeys(page);
   }
 }

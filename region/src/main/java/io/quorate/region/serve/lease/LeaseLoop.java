@@ -148,7 +148,12 @@ public final class LeaseLoop {
   }
 
   List<Remaining> remainingTimes() {
-    return tracker == null ? List.of() : tracker.remainingTimes(context.now());
+    LeaseExpiryTracker led = tracker;
+    if (led == null) {
+      return List.of();
+    }
+    shared.lastOutage().ifPresent(led::onOutage);
+    return led.remainingTimes(context.now());
   }
 
   boolean owns(long id) {
@@ -245,6 +250,7 @@ public final class LeaseLoop {
     boolean yields = turns.isContended()
         && late < TimeUnit.MILLISECONDS.toNanos(BackgroundTurns.MAX_YIELD_MILLIS);
     int allowed = shared.quota().take(now, yields ? MAX_PER_TURN : MAX_PER_STEP);
+    shared.lastOutage().ifPresent(led::onOutage);
     LeaseExpiryTracker.Step step = led.step(now, allowed);
     shared.quota().giveBack(allowed - step.expired().size());
     shared.count(SharedLeaseContext.Count.EXPIRED, step.expired().size());

@@ -5,6 +5,7 @@ import io.quorate.region.serve.expiry.ExpiryClock;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -26,6 +27,7 @@ public final class SharedLeaseContext {
   private final LeaseTimesExchange times = new LeaseTimesExchange();
   private volatile LeaseOwnerClient ownerClient = LeaseOwnerClient.NONE;
   private volatile Runnable reaper = () -> {};
+  private volatile OptionalLong outage = OptionalLong.empty();
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
 
   /**
@@ -47,6 +49,16 @@ public final class SharedLeaseContext {
   /** Returns a counter. */
   public long counted(Count what) {
     return Objects.requireNonNull(counts.get(what)).sum();
+  }
+
+  /** Records that PD is silent now. A keep-alive may need it for a login, a permission check or a route. */
+  public void onPlacementSilent(long now) {
+    outage = OptionalLong.of(now);
+  }
+
+  /** Returns when PD was last found silent; empty if it never was. */
+  OptionalLong lastOutage() {
+    return outage;
   }
 
   public LeaseConfig config() {

@@ -6,6 +6,7 @@ import io.quorate.model.RegionError;
 import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicatedLog;
+import io.quorate.raft.Witness;
 import io.quorate.region.command.EntryResult;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.oracle.Oracle;
@@ -16,7 +17,10 @@ import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.call.StageTimes;
 import io.quorate.region.serve.write.InFlightWrites;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,8 @@ public final class ReadLoop {
     AT_CURRENT_REVISION,
     /** Confirmation of the leadership and the compacted revision, for a revision specified by the client. */
     AT_GIVEN_REVISION,
+    /** No round if the witnesses of the reads suffice, for a revision that their senders knew as assigned. */
+    WITNESSED,
     /** The compacted revision only, for a revision specified by the client that any replica may serve. */
     LOCAL
   }
@@ -117,8 +123,10 @@ public final class ReadLoop {
   private final Lane plain = new Lane(Kind.PLAIN);
   private final Lane atCurrentRevision = new Lane(Kind.AT_CURRENT_REVISION);
   private final Lane atGivenRevision = new Lane(Kind.AT_GIVEN_REVISION);
+  private final Lane witnessed = new Lane(Kind.WITNESSED);
   private final Lane local = new Lane(Kind.LOCAL);
-  private final List<Lane> lanes = List.of(plain, atCurrentRevision, atGivenRevision, local);
+  private final List<Lane> lanes =
+      List.of(plain, atCurrentRevision, atGivenRevision, witnessed, local);
   private final List<Round> rounds = new ArrayList<>();
   private List<Held> held = new ArrayList<>();
   private int waiting;
@@ -187,7 +195,9 @@ public final class ReadLoop {
     if (!admit(call)) {
       return;
     }
-    if (revision == 0 || revision > oracle.newestKnown().revision()) {
+    if (revision > 0 && call.mayReadBelowCompacted() && witnessOf(call).isPresent()) {
+      witnessed.add(call, revision);
+    } else if (revision == 0 || revision > oracle.newestKnown().revision()) {
       atCurrentRevision.add(call, revision);
     } else {
       // Include reads that are known to be compacted: the refusal must name the current compacted
@@ -221,18 +231,43 @@ public final class ReadLoop {
   private CompletableFuture<Confirmed> confirm(Round round) {
     return switch (round.lane().kind) {
       case PLAIN -> raft.readIndex().thenApply(point -> new Confirmed(oracle.newestKnown(), point));
-      // Start the ReadIndex after the revision is known. A later leader can then only assign
-      // greater revisions.
-      case AT_CURRENT_REVISION ->
-        oracle
-            .current(traces(round))
-            .thenCompose(state -> raft.readIndex().thenApply(point -> new Confirmed(state, point)));
+      case AT_CURRENT_REVISION -> confirmCurrent(round);
+      case WITNESSED -> confirmWitnessed(round);
       // The revision was assigned earlier, so the order of the two requests does not matter. They
       // run in parallel, and the read waits only for the slower one.
       case AT_GIVEN_REVISION ->
         oracle.current(traces(round)).thenCombine(raft.readIndex(), Confirmed::new);
       case LOCAL -> oracle.current(traces(round)).thenApply(state -> new Confirmed(state, null));
     };
+  }
+
+  /** Starts the ReadIndex after the revision is known. A later leader can then only write at greater revisions. */
+  private CompletableFuture<Confirmed> confirmCurrent(Round round) {
+    OracleState early = oracle.unconfirmed().orElse(null);
+    CompletableFuture<ReadPoint> afterEarly = early == null ? null : raft.readIndex();
+    return oracle
+        .current(traces(round))
+        .thenCompose(state -> early != null && afterEarly != null && early.term() == state.term()
+            // The early revision, not the confirmed one: that may have been assigned after the
+            // ReadIndex.
+            ? afterEarly.thenApply(
+                point -> new Confirmed(state.withRevision(early.revision()), point))
+            : raft.readIndex().thenApply(point -> new Confirmed(state, point)));
+  }
+
+  private CompletableFuture<Confirmed> confirmWitnessed(Round round) {
+    Set<Witness> witnesses = new HashSet<>();
+    long highest = 0;
+    for (Waiting read : round.reads()) {
+      witnesses.add(witnessOf(read.call()).orElseThrow());
+      highest = Math.max(highest, read.revision());
+    }
+    OracleState state = oracle.newestKnown().withRevision(highest);
+    return raft.readIndex(witnesses).thenApply(point -> new Confirmed(state, point));
+  }
+
+  private static Optional<Witness> witnessOf(Call call) {
+    return Witness.of(call.request().message().getWitness(), /* termBase= */ 0);
   }
 
   private static List<String> traces(Round round) {

@@ -38,6 +38,9 @@ import java.util.function.Consumer;
  * Executes the reads that the read path has released: single keys on the region's mailbox, ranges on the reader threads
  * of the store. A long range continues in slices on separate threads, so that it does not delay short ones. The
  * caller may be an event loop, so keys that are not cached are read together in a later task of the mailbox.
+ *
+ * <p>A thread holds at most about one page without a reservation. A read that gets none for what it has found drops it, waits
+ * for that much memory, and starts again.
  */
 public final class Reader {
   /** Number of keys in one slice. It takes one or two milliseconds. */
@@ -152,8 +155,22 @@ public final class Reader {
       responder.respond(call, new Outcome.Refused(locked.get()), 0);
       return;
     }
+    long bytes = (long) key(call).length() + version.value().length();
+    if (!call.tryHold(bytes)) {
+      repeatWithMemory(call, bytes, () -> get(call));
+      return;
+    }
     responder.countRead(version.value().length());
     call.respond(Responses.ofGet(key(call), version));
+  }
+
+  private void repeatWithMemory(Call call, long bytes, Runnable read) {
+    if (call.canHold(bytes)) {
+      call.awaitMemory(
+          context, bytes, read, reason -> call.fail(context.errors().busy(reason)));
+    } else {
+      call.refuse(Refusal.responseExceedsMemory(bytes));
+    }
   }
 
   /** Serves a serializable read. The applied data is the region's complete state at the last applied revision. */
@@ -196,11 +213,17 @@ public final class Reader {
   void snapshot(Call call, long revision) {
     if (call.isRange()) {
       read(call, revision);
-    } else if (call.footprint().isPoints()) {
-      context.post(() -> evaluateOrSubmit(call, revision));
+    } else {
+      evaluate(call, revision, config.maxPageBytes());
+    }
+  }
+
+  private void evaluate(Call call, long revision, long resultBytes) {
+    if (call.footprint().isPoints()) {
+      context.post(() -> evaluateOrSubmit(call, revision, resultBytes));
     } else {
       // A command cannot be evaluated in slices.
-      var unused = onThread(scanThreads, call, () -> evaluateOrSubmit(call, revision));
+      var unused = onThread(scanThreads, call, () -> evaluateOrSubmit(call, revision, resultBytes));
     }
   }
 
@@ -274,26 +297,41 @@ public final class Reader {
         call.mayReadBelowCompacted() ? 0 : oracle.newestKnown().compacted(),
         new MvccReader.Bounds(config.maxPageBytes(), !query.isSorted()),
         call.pastTxns());
-    advance(new Reading(call, read, readMark, query.revision() > 0 ? query.revision() : revision));
+    advance(new Reading(call, read, readMark, revision));
   }
 
-  /** A range read in progress. */
-  private record Reading(Call call, RangeEvaluation read, long readMark, long revision) {}
+  /**
+   * A range read in progress.
+   *
+   * @param current revision to read at if the query names none
+   */
+  private record Reading(Call call, RangeEvaluation read, long readMark, long current) {
+    long revision() {
+      return call.query().revision() > 0 ? call.query().revision() : current;
+    }
+  }
 
   /** Reads one slice, then lets other range reads continue. */
   private void advance(Reading reading) {
     Call call = reading.call();
     Outcome outcome = null;
+    boolean held = false;
     boolean continues = false;
     try {
       outcome = reading.read().advance(SLICE_KEYS);
-      continues = outcome == null && !call.isPast(context.now());
+      held = call.tryHold(reading.read().heldBytes());
+      continues = held && outcome == null && !call.isPast(context.now());
     } finally {
       if (!continues) {
         reading.read().close();
       }
     }
-    if (continues) {
+    if (!held) {
+      long bytes =
+          Math.max(reading.read().heldBytes(), outcome == null ? config.maxPageBytes() : 0);
+      long current = reading.current();
+      repeatWithMemory(call, bytes, () -> read(call, current));
+    } else if (continues) {
       if (!onThread(scanThreads, call, () -> advance(reading))) {
         reading.read().close();
       }
@@ -305,17 +343,24 @@ public final class Reader {
     }
   }
 
-  private void evaluateOrSubmit(Call call, long revision) {
+  private void evaluateOrSubmit(Call call, long revision, long resultBytes) {
     long readMark = store.readMark();
     // The command may read at any revision that is readable now, so the safe point must not advance
     // until it ends.
     long gcSafePoint = store.gcSafePoint();
-    Optional<Outcome> outcome =
-        store.tryReadOnly(call.command(), revision, oracle.newestKnown().compacted());
+    Optional<Outcome> outcome = store
+        .commands()
+        .tryReadOnly(call.command(), revision, oracle.newestKnown().compacted(), resultBytes);
     if (outcome.isEmpty()) {
+      call.request().memory().release();
       context.post(() -> writes.add(call));
     } else if (wasComplete(call, readMark, Math.min(gcSafePoint, revision), false)) {
-      responder.respond(call, outcome.get(), revision);
+      if (outcome.get() instanceof Outcome.Done done && !call.tryHold(done.result())) {
+        long bytes = done.result().heapBytes();
+        repeatWithMemory(call, bytes, () -> evaluate(call, revision, bytes));
+      } else {
+        responder.respond(call, outcome.get(), revision);
+      }
     }
   }
 }

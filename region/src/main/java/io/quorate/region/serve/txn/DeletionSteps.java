@@ -18,6 +18,7 @@ import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.InternalCommands;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.call.WriteQueue;
+import io.quorate.region.storage.DeletionCost;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.WriteLock;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,17 +62,21 @@ public final class DeletionSteps {
   private final InternalCommands commands;
   private final BackgroundTurns turns;
   private final Counter counter;
+  private final LongPredicate chargeSpace;
 
   /** Not empty exactly while a step for the first write is in progress. */
   private List<Waiting> waiting = new ArrayList<>(0);
 
+  /** @param chargeSpace charges the disk space of a step, if it is free */
   public DeletionSteps(
       RegionContext context,
       Oracle oracle,
       WriteQueue writes,
       InternalCommands commands,
       BackgroundTurns turns,
-      Counter counter) {
+      Counter counter,
+      LongPredicate chargeSpace) {
+    this.chargeSpace = chargeSpace;
     this.context = context;
     this.oracle = oracle;
     this.writes = writes;
@@ -89,23 +95,39 @@ public final class DeletionSteps {
 
   /** Queues an admitted call. If it commits a range lock, it becomes one step of the deletion. */
   public void resolve(Call call, ResolveLocks command) {
-    Optional<DeleteLockedKeys> step = nextStep(command);
+    Optional<DeleteLockedKeys> step = nextStep(command, STEP_KEYS);
     if (step.isEmpty()) {
       writes.add(call);
     } else if (committedLock(step.get().from()) == null) {
       // Reads wait until the first step has marked the lock as committed.
-      submit(call, command, () -> {});
+      submit(call, command, stepKeys(), () -> {});
     } else {
-      turns.run(Work.DELETION, done -> submit(call, command, done));
+      turns.run(Work.DELETION, done -> continueIfSpace(call, command, done));
     }
   }
 
-  private void submit(Call call, ResolveLocks command, Runnable done) {
-    Optional<DeleteLockedKeys> step = hasShortSteps() ? nextStep(command) : Optional.empty();
+  private int stepKeys() {
+    return turns.isContended() ? SHORT_STEP_KEYS : STEP_KEYS;
+  }
+
+  /** Without disk space the range stays deleted under its lock, and the sender repeats the step. */
+  private void continueIfSpace(Call call, ResolveLocks command, Runnable done) {
+    for (int keys : List.of(stepKeys(), SHORT_STEP_KEYS)) {
+      if (chargeSpace.test((long) keys * DeletionCost.MAX_KEY_BYTES)) {
+        submit(call, command, keys, done);
+        return;
+      }
+    }
+    done.run();
+    call.fail(context.errors().busy("recent deletions take the free disk space"));
+  }
+
+  private void submit(Call call, ResolveLocks command, int keys, Runnable done) {
+    Optional<DeleteLockedKeys> step = hasShortSteps() ? nextStep(command, keys) : Optional.empty();
     writes.add(call.as(step.isPresent() ? step.get() : command, response -> done.run()));
   }
 
-  private Optional<DeleteLockedKeys> nextStep(ResolveLocks command) {
+  private Optional<DeleteLockedKeys> nextStep(ResolveLocks command, int keys) {
     if (!locks().hasRangeLocks() || command.resolutions().size() != 1) {
       return Optional.empty();
     }
@@ -113,7 +135,7 @@ public final class DeletionSteps {
     if (decision.fate() != ResolveLocks.Fate.COMMITTED) {
       return Optional.empty();
     }
-    int keys = turns.isContended() ? SHORT_STEP_KEYS : STEP_KEYS;
+
     return decision.ranges().stream()
         .flatMap(range -> locks().writesOf(decision.txn(), range).stream())
         .filter(

@@ -13,10 +13,13 @@ import io.quorate.region.command.Refusal;
 import io.quorate.region.serve.call.Call;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.storage.RegionStore;
+import io.quorate.region.transaction.ContestedRanges;
 import io.quorate.region.transaction.Lock;
 import io.quorate.region.transaction.LockChange;
+import io.quorate.region.transaction.LockHolder;
 import io.quorate.region.transaction.LockQueue;
 import io.quorate.region.transaction.RangeReservations;
+import io.quorate.region.transaction.ReadLock;
 import io.quorate.region.transaction.ReadWriteSet;
 import io.quorate.region.transaction.TxnId;
 import io.quorate.region.wire.TxnMessages;
@@ -50,6 +53,9 @@ public final class LockWaitLoop {
 
   private static final int MAX_TIMEOUT_MILLIS = 1000;
 
+  /** Time for a writer to wait again or to write, after its wait for yielding locks has ended. */
+  private static final long CONTEST_NANOS = 250_000_000;
+
   private static final TxnId NO_TRANSACTION = new TxnId(0, 0);
 
   private final RegionContext context;
@@ -57,6 +63,7 @@ public final class LockWaitLoop {
   private final ToLongFunction<TxnId> ages;
   private final LockQueue<Parked> queue = new LockQueue<>(RESERVATION_NANOS);
   private final RangeReservations<Parked> reservations = new RangeReservations<>();
+  private final ContestedRanges contested = new ContestedRanges();
   private volatile boolean awaited;
   private volatile boolean reserved;
 
@@ -222,6 +229,12 @@ public final class LockWaitLoop {
       return;
     }
     long timeout = Math.min(request.getPatienceMs(), MAX_TIMEOUT_MILLIS);
+    if (request.getWrites()
+        && store.locks().reads(range).stream()
+            .anyMatch(lock -> lock.lockHolder().yielding() && !lock.txn().equals(self))) {
+      long now = context.now();
+      contested.add(range, now + timeout * 1_000_000L + CONTEST_NANOS, now);
+    }
     await(new LockQueue.Waiter<>(
         range,
         self,
@@ -259,6 +272,22 @@ public final class LockWaitLoop {
     } else {
       call.fail(context.errors().epochMismatch());
     }
+  }
+
+  /** Returns whether the lock yields, and a writer waits for it. Thread-safe. */
+  boolean mustYield(Lock lock) {
+    return lock instanceof ReadLock
+        && lock.lockHolder().yielding()
+        && contested.overlaps(lock.range(), context.now());
+  }
+
+  /** Like the other method, and refuses yielding read locks for which a writer would have to wait again. */
+  public Optional<Refusal> check(LockHolder holder, ReadWriteSet what) {
+    return what.reads().stream()
+        .filter(range -> mustYield(new ReadLock(range, holder)))
+        .findFirst()
+        .map(range -> Refusal.turn(range.start()))
+        .or(() -> check(holder.txn(), what, /* atOnce= */ false));
   }
 
   /**

@@ -62,6 +62,9 @@ public final class TxnLoop {
    */
   private static final long PUSH_PAUSE_NANOS = 100_000_000;
 
+  /** Most transactions end by themselves within this time. */
+  private static final long YIELD_AFTER_MILLIS = 100;
+
   private final RegionContext context;
   private final RegionStore store;
   private final TxnAgeTracker ages;
@@ -142,6 +145,28 @@ public final class TxnLoop {
     return List.copyOf(found.values());
   }
 
+  /** Returns transactions whose yielding locks have kept a writer waiting, at most {@code limit}. Thread-safe. */
+  public List<Overdue> yielding(int limit) {
+    LockTable locks = store.locks();
+    return locks.holders().stream()
+        .filter(txn -> ages.age(txn) >= YIELD_AFTER_MILLIS)
+        .map(txn -> locks.locksOf(txn, KeyRange.ALL))
+        .filter(own -> own.stream().anyMatch(lockWaits::mustYield))
+        .limit(limit)
+        .map(TxnLoop::overdue)
+        .toList();
+  }
+
+  private static Overdue overdue(List<Lock> locks) {
+    LockHolder holder = locks.get(0).lockHolder();
+    return new Overdue(
+        holder.txn(),
+        holder.start(),
+        holder.primary(),
+        locks.stream().map(Lock::range).toList(),
+        true);
+  }
+
   /** Returns the transaction with these locks if they have exceeded their TTL. */
   private Optional<Overdue> expired(List<Lock> locks, long now) {
     if (locks.isEmpty()) {
@@ -153,14 +178,7 @@ public final class TxnLoop {
             .anyMatch(lock -> lock instanceof WriteLock write
                 && write.isPrimary()
                 && ages.ttlLeft(write, now) > 0);
-    return alive
-        ? Optional.empty()
-        : Optional.of(new Overdue(
-            holder.txn(),
-            holder.start(),
-            holder.primary(),
-            locks.stream().map(Lock::range).toList(),
-            true));
+    return alive ? Optional.empty() : Optional.of(overdue(locks));
   }
 
   /** Returns the locks of a transaction that overlap the range, with their age. Thread-safe. */

@@ -1,6 +1,7 @@
 package io.quorate.region.serve.watch;
 
 import io.quorate.region.oracle.Oracle;
+import io.quorate.region.oracle.OracleState;
 import io.quorate.region.order.ResolvedRevision;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +14,7 @@ import java.util.stream.IntStream;
 
 /**
  * Advances the resolved revisions of a store's regions. One request to the oracle serves all regions: immediately when
- * a watcher waits, and periodically for regions led by this store. Thread-safe; never blocks.
+ * a watcher waits and the store knows no newer revision, and periodically for regions led by this store. Thread-safe; never blocks.
  */
 public final class ResolvedRevisionLoop {
   /** Regions without watchers that one periodic round covers. Their resolved revisions only let followers serve reads of the past. */
@@ -35,11 +36,16 @@ public final class ResolvedRevisionLoop {
    * leader otherwise.
    */
   public void want(WatchedRegion region) {
-    if (region.leading()) {
+    OracleState known = oracle.newestKnown();
+    if (!region.leading()) {
+      followers.requestResolvedRevision(region);
+    } else if (known.revision() > region.resolver().attempted()) {
+      // Any assigned revision will do, and this one usually suffices. If not, the watcher asks
+      // again.
+      region.resolver().advance(known);
+    } else {
       wanted.add(region);
       requestResolvedRevision();
-    } else {
-      followers.requestResolvedRevision(region);
     }
   }
 

@@ -9,6 +9,7 @@ import io.quorate.region.order.ResolvedRevision;
 import io.quorate.region.serve.call.RegionContext;
 import io.quorate.region.serve.write.InFlightWrites;
 import io.quorate.region.storage.RegionStore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,8 @@ public final class Resolver {
   private boolean confirming;
 
   private @Nullable OracleState waiting;
+
+  private final AtomicLong attempted = new AtomicLong();
 
   /**
    * @param publish receives each resolved revision; called on any thread
@@ -63,9 +66,10 @@ public final class Resolver {
   /**
    * Determines a new resolved revision. Has no effect on a replica that is not the leader. Thread-safe.
    *
-   * @param current oracle state, requested after the need for a resolved revision arose
+   * @param current any response of the oracle; the resolved revision will not be above it
    */
   void advance(OracleState current) {
+    attempted.accumulateAndGet(current.revision(), Math::max);
     ResolvedRevision known = newest;
     if (known.revision() >= current.revision()
         && known.epochVersion() == context.descriptor().epoch().version()) {
@@ -74,6 +78,11 @@ public final class Resolver {
     } else {
       context.post(() -> start(current));
     }
+  }
+
+  /** Returns the highest revision that {@link #advance} was called with. Thread-safe. */
+  long attempted() {
+    return attempted.get();
   }
 
   /** Returns the resolved revision for the region's current epoch version; 0 if there is none. Thread-safe. */
@@ -133,7 +142,7 @@ public final class Resolver {
       return;
     }
     if (confirming) {
-      waiting = current;
+      waiting = waiting == null || waiting.revision() < current.revision() ? current : waiting;
     } else {
       confirming = true;
       var unused = raft.readIndex()
@@ -153,7 +162,7 @@ public final class Resolver {
       ResolvedRevision created = new ResolvedRevision(
           now.descriptor().epoch().version(),
           ResolvedRevision.decide(current.revision(), inFlight.lowestRevision(), lowestCommit),
-          store.appliedIndex(),
+          store.startedIndex(),
           context.appliedRevision());
       newest = newest.or(created);
       publish.accept(created);

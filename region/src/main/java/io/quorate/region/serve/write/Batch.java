@@ -5,7 +5,6 @@ import io.quorate.region.command.Command;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
-import io.quorate.region.command.Put;
 import io.quorate.region.command.Txn;
 import io.quorate.region.command.codec.HintedCommands;
 import io.quorate.region.command.codec.LogCodec;
@@ -127,12 +126,13 @@ final class Batch {
     return new LoggedCommand(revisionBatch().first(), epochVersion, IdempotencyKey.NONE, NOTHING);
   }
 
-  /** Lets the mailbox read the heads of the puts while PD assigns the revisions. A failed read stops the replica, as in apply. */
+  /** Lets the mailbox read the heads of the puts and compares while PD assigns the revisions. A failed read stops the replica, as in apply. */
   void requestHints(RegionContext context) {
     List<Bytes> keys = new ArrayList<>(calls.size());
     for (Call call : calls) {
-      if (call.command() instanceof Put put) {
-        keys.add(put.key());
+      Bytes key = HeadHints.key(call.command());
+      if (key != null) {
+        keys.add(key);
       }
     }
     HintReader reader = context.store().hints();

@@ -47,7 +47,7 @@ public final class WriteLoop implements WriteQueue {
   private final Alarm alarm;
   private final GroupCommitPolicy groupCommitPolicy;
   private final InFlightWrites inFlight;
-  private final OutcomeResponder responder;
+  private final WriteResponder responder;
 
   private final ArrayDeque<Call> queue = new ArrayDeque<>();
   private long queuedBytes;
@@ -60,6 +60,8 @@ public final class WriteLoop implements WriteQueue {
   /** Whether {@link #alarm} is set. */
   private boolean alarmed;
 
+  /** @deprecated reads large results on the mailbox; pass a {@link WriteResponder} */
+  @Deprecated
   public WriteLoop(
       RegionContext context,
       RegionHostConfig config,
@@ -68,6 +70,24 @@ public final class WriteLoop implements WriteQueue {
       Alarm alarm,
       InFlightWrites inFlight,
       OutcomeResponder responder) {
+    this(
+        context,
+        config,
+        oracle,
+        raft,
+        alarm,
+        inFlight,
+        new WriteResponder(context, responder, Runnable::run));
+  }
+
+  public WriteLoop(
+      RegionContext context,
+      RegionHostConfig config,
+      Oracle oracle,
+      ReplicatedLog<EntryResult> raft,
+      Alarm alarm,
+      InFlightWrites inFlight,
+      WriteResponder responder) {
     this.context = context;
     this.config = config;
     this.oracle = oracle;

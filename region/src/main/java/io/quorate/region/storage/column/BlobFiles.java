@@ -10,7 +10,9 @@ import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.format.RegionMeta;
 import java.util.List;
+import java.util.OptionalLong;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -23,8 +25,17 @@ import org.rocksdb.Slice;
  * estimates. Thread-safe. Blocks on disk I/O.
  */
 public final class BlobFiles {
+  /** Size at which a file is complete. */
+  public static final int FILE_BYTES = 32 << 20;
+
   /** Share of garbage above which the oldest files are rewritten. Doing that at all times would almost double the writes. */
   private static final double MAX_GARBAGE = 0.4;
+
+  /** The same share on a full disk. */
+  private static final double MAX_GARBAGE_IF_SHORT = 0.02;
+
+  /** Share of the files that one compaction rewrites: RocksDB's default. */
+  private static final double OLDEST_SHARE = 0.25;
 
   /** Number of lengths from which the rest of a range is extrapolated. */
   private static final int SAMPLE = 16_384;
@@ -34,8 +45,9 @@ public final class BlobFiles {
   private final int sizesId;
   private final int minBytes;
 
+  /** Share of the files that is being rewritten; 0 if none. */
   @GuardedBy("this")
-  private boolean collecting;
+  private double collecting;
 
   private BlobFiles(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
     this.database = database;
@@ -48,10 +60,18 @@ public final class BlobFiles {
   static BlobFiles enable(StoreDatabase database, ColumnFamilyHandle sizes, int minBytes) {
     BlobFiles files = new BlobFiles(database, sizes, minBytes);
     // RocksDB's limit is for the whole record. No shorter value may reach it.
-    files.set(MutableColumnFamilyOptions.builder()
-        .setEnableBlobFiles(true)
-        .setMinBlobSize((long) minBytes + VersionRecord.HEAD_BYTES + Integer.BYTES)
-        .build());
+    long minRecordBytes = (long) minBytes + VersionRecord.HEAD_BYTES + Integer.BYTES;
+    // For each change RocksDB writes, syncs and verifies a file with all options.
+    try (ColumnFamilyOptions current = database.data().getDescriptor().getOptions()) {
+      if (!current.enableBlobFiles() || current.minBlobSize() != minRecordBytes) {
+        files.set(MutableColumnFamilyOptions.builder()
+            .setEnableBlobFiles(true)
+            .setMinBlobSize(minRecordBytes)
+            .build());
+      }
+    } catch (RocksDBException e) {
+      throw StoreDatabase.failed("reading the options of blob files", e);
+    }
     return files;
   }
 
@@ -119,16 +139,38 @@ public final class BlobFiles {
     return database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-size");
   }
 
-  /** Starts or stops the rewriting of the oldest files, by the share of garbage. Must be called regularly. */
-  public synchronized void limitGarbage() {
-    boolean much = database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-garbage-size")
-        > MAX_GARBAGE * fileBytes();
-    if (much != collecting) {
+  /**
+   * Starts or stops the rewriting of the oldest files, by the share of garbage. Must be called regularly.
+   *
+   * @param shortage the free bytes of a disk that is below its reserve
+   */
+  public synchronized void limitGarbage(OptionalLong shortage) {
+    double share = shareToRewrite(
+        fileBytes(),
+        database.property(StoreDatabase.DATA, "rocksdb.live-blob-file-garbage-size"),
+        database.property(StoreDatabase.DATA, "rocksdb.num-blob-files"),
+        shortage);
+    if (share != collecting) {
       set(MutableColumnFamilyOptions.builder()
-          .setEnableBlobGarbageCollection(much)
+          .setEnableBlobGarbageCollection(share > 0)
+          .setBlobGarbageCollectionAgeCutoff(share)
           .build());
-      collecting = much;
+      collecting = share;
     }
+  }
+
+  /** On a full disk, the files of one compaction take at most half of the free space, or it is a single file that fits. */
+  static double shareToRewrite(long bytes, long garbage, long files, OptionalLong shortage) {
+    if (files == 0
+        || garbage <= bytes * (shortage.isPresent() ? MAX_GARBAGE_IF_SHORT : MAX_GARBAGE)) {
+      return 0;
+    }
+    if (shortage.isEmpty()) {
+      return OLDEST_SHARE;
+    }
+    long fitting = shortage.getAsLong() / FILE_BYTES;
+    // RocksDB rounds the number of files down.
+    return fitting == 0 ? 0 : Math.min(1, (Math.max(1, fitting / 2) + 0.5) / (double) files);
   }
 
   private void set(MutableColumnFamilyOptions options) {

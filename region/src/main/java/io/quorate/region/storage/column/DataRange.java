@@ -7,12 +7,14 @@ import io.quorate.region.mvcc.VersionKey;
 import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
+import org.rocksdb.SstFileMetaData;
 
 /** Bounds and sizes of a key range in the column family {@code data}. Stateless. */
 public final class DataRange {
@@ -47,6 +49,21 @@ public final class DataRange {
       return db.getApproximateSizes(
               family, List.of(new Range(from, to)), SizeApproximationFlag.INCLUDE_FILES)[0];
     }
+  }
+
+  /** Returns the last keys of those files of the family's deepest level that end inside the slice, in order. */
+  public static List<Bytes> fileEnds(StoreDatabase database, RegionColumnRanges.FamilySlice slice) {
+    List<SstFileMetaData> deepest =
+        database.db().getColumnFamilyMetaData(database.family(slice.family())).levels().stream()
+            .map(LevelMetaData::files)
+            .filter(files -> !files.isEmpty())
+            .reduce(List.of(), (upper, lower) -> lower);
+    return deepest.stream()
+        .map(file -> Bytes.wrap(file.largestKey()))
+        .filter(last -> last.compareTo(slice.lower()) >= 0 && last.compareTo(slice.upper()) < 0)
+        .sorted()
+        .distinct()
+        .toList();
   }
 
   /**

@@ -45,7 +45,7 @@ public final class HeadIndex {
     return Bytes.wrap(Arrays.copyOfRange(stored, 1, stored.length));
   }
 
-  static RegionColumnRanges.FamilySlice slice(KeyRange range) {
+  public static RegionColumnRanges.FamilySlice slice(KeyRange range) {
     byte[] upper = range.isUnbounded() ? VersionKey.endOf(Keyspace.USER) : storageKey(range.end());
     return new RegionColumnRanges.FamilySlice(
         StoreDatabase.HEADS, Bytes.wrap(storageKey(range.start())), Bytes.wrap(upper));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -110,58 +111,87 @@ public final class LeaseColumnFamily {
   /** Returns the leases that the range owns, ordered by id as unsigned number, at most {@code limit}. */
   public static List<LeaseRecord> ownedLeases(StoreDatabase database, KeyRange range, int limit) {
     List<LeaseRecord> found = new ArrayList<>();
-    // Use an upper bound: after the range there may be many deleted leases.
-    try (Slice end = new Slice(ownedEnd(range));
-        ReadOptions options = new ReadOptions().setIterateUpperBound(end);
-        RocksIterator entry =
-            database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
-      for (entry.seek(ownedBound(range.start()));
-          found.size() < limit && entry.isValid();
-          entry.next()) {
-        found.add(LeaseRecord.decode(entry.value()));
-      }
-      entry.status();
+    try (ReadOptions options = new ReadOptions()) {
+      scan(
+          database,
+          options,
+          ownedBound(range.start()),
+          ownedEnd(range),
+          entry -> found.size() < limit && found.add(LeaseRecord.decode(entry.value())));
     } catch (RocksDBException e) {
       throw database.readFailed("reading leases", e);
     }
     return found;
   }
 
+  /** Returns the number of leases that the range owns. */
+  public static long countOwned(StoreDatabase database, KeyRange range) {
+    try (ReadOptions options = new ReadOptions().setFillCache(false)) {
+      long[] count = {0};
+      scan(database, options, ownedBound(range.start()), ownedEnd(range), entry -> {
+        count[0]++;
+        return true;
+      });
+      return count[0];
+    } catch (RocksDBException e) {
+      throw database.readFailed("counting leases", e);
+    }
+  }
+
   /** Returns the keys of the range that are indexed under the lease, in order, at most {@code limit}. */
   static List<Bytes> keys(StoreDatabase database, long lease, KeyRange range, int limit) {
     List<Bytes> found = new ArrayList<>();
-    try (ReadOptions options = new ReadOptions();
-        RocksIterator entry =
-            database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
-      collect(entry, lease, range, limit, found);
-      entry.status();
-    } catch (RocksDBException e) {
-      throw database.readFailed("reading the keys of a lease", e);
+    if (limit > 0) {
+      visitKeys(database, lease, range, key -> found.add(key) && found.size() < limit);
     }
     return found;
   }
 
-  private static void collect(
-      RocksIterator entry, long lease, KeyRange range, int limit, List<Bytes> to)
-      throws RocksDBException {
-    byte[] head = key(lease, Bytes.EMPTY);
-    for (entry.seek(key(lease, range.start()));
-        to.size() < limit && StoreDatabase.isValid(entry);
-        entry.next()) {
-      byte[] key = entry.key();
-      if (key.length < KEY_HEAD || !Arrays.equals(key, 0, KEY_HEAD, head, 0, KEY_HEAD)) {
-        return;
-      }
-      Bytes userKey = Bytes.wrap(Arrays.copyOfRange(key, KEY_HEAD, key.length));
-      if (!range.contains(userKey)) {
-        return;
-      }
-      to.add(userKey);
+  /** Receives the keys of a lease. */
+  interface KeyVisitor {
+    /** Returns whether to continue. */
+    boolean visit(Bytes key) throws RocksDBException;
+  }
+
+  /** Visits the keys of the range that are indexed under the lease, in order. */
+  static void visitKeys(StoreDatabase database, long lease, KeyRange range, KeyVisitor visitor) {
+    try (ReadOptions options = new ReadOptions()) {
+      visitKeys(database, options, lease, range, visitor);
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading the keys of a lease", e);
     }
   }
 
-  private static boolean isBefore(RocksIterator entry, byte[] end) throws RocksDBException {
-    return StoreDatabase.isValid(entry) && Arrays.compareUnsigned(entry.key(), end) < 0;
+  private static void visitKeys(
+      StoreDatabase database, ReadOptions asOf, long lease, KeyRange range, KeyVisitor visitor)
+      throws RocksDBException {
+    byte[] end = range.isUnbounded()
+        ? KeyRange.prefix(Bytes.wrap(key(lease, Bytes.EMPTY))).end().unsafeArray()
+        : key(lease, range.end());
+    scan(database, asOf, key(lease, range.start()), end, entry -> {
+      byte[] key = entry.key();
+      return visitor.visit(Bytes.wrap(Arrays.copyOfRange(key, KEY_HEAD, key.length)));
+    });
+  }
+
+  private interface RecordVisitor {
+    /** Returns whether to continue. */
+    boolean visit(RocksIterator entry) throws RocksDBException;
+  }
+
+  /** RocksDB must know the end. Otherwise it passes all deleted records after it, such as the keys of other leases that have ended. */
+  private static void scan(
+      StoreDatabase database, ReadOptions asOf, byte[] start, byte[] end, RecordVisitor visitor)
+      throws RocksDBException {
+    try (Slice bound = new Slice(end);
+        ReadOptions options = new ReadOptions(asOf).setIterateUpperBound(bound);
+        RocksIterator entry =
+            database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
+      entry.seek(start);
+      while (StoreDatabase.isValid(entry) && visitor.visit(entry)) {
+        entry.next();
+      }
+    }
   }
 
   static @Nullable Registration registration(StoreDatabase database, RegionId region, long lease) {
@@ -169,47 +199,61 @@ public final class LeaseColumnFamily {
     return record == null ? null : Registration.decode(record);
   }
 
-  private static List<Registration> registrations(
-      StoreDatabase database, RegionId region, ReadOptions options) throws RocksDBException {
-    List<Registration> found = new ArrayList<>();
-    try (RocksIterator entry =
-        database.db().newIterator(database.family(StoreDatabase.LEASE), options)) {
-      byte[] end = registrations(region.value() + 1);
-      for (entry.seek(registrations(region.value())); isBefore(entry, end); entry.next()) {
-        found.add(Registration.decode(entry.value()));
-      }
-      entry.status();
-    }
-    return found;
+  private interface RegistrationVisitor {
+    void visit(Registration registration) throws RocksDBException;
+  }
+
+  /** Visits the registrations of a region in order. With the records of ended leases, they may be too many for a list. */
+  private static void visitRegistrations(
+      StoreDatabase database, RegionId region, ReadOptions options, RegistrationVisitor visitor)
+      throws RocksDBException {
+    scan(
+        database,
+        options,
+        registrations(region.value()),
+        registrations(region.value() + 1),
+        entry -> {
+          visitor.visit(Registration.decode(entry.value()));
+          return true;
+        });
   }
 
   /** Copies all records of the region, in key order. */
   public static void copy(
       StoreDatabase database, ReadOptions asOf, RegionId region, KeyRange range, Sink to)
       throws RocksDBException {
-    try (RocksIterator entry =
-        database.db().newIterator(database.family(StoreDatabase.LEASE), asOf)) {
-      byte[] end = ownedEnd(range);
-      for (entry.seek(ownedBound(range.start())); isBefore(entry, end); entry.next()) {
-        to.put(entry.key(), entry.value());
-      }
-      List<Registration> registrations = registrations(database, region, asOf);
-      // Registrations are ordered by lease id as unsigned number, as the index entries must be.
-      for (Registration one : registrations) {
-        List<Bytes> keys = new ArrayList<>();
-        collect(entry, one.lease(), range, Integer.MAX_VALUE, keys);
-        for (Bytes key : keys) {
+    copy(database, asOf, region, range, any -> true, to);
+  }
+
+  /** Same, with only some registrations and their keys. */
+  public static void copy(
+      StoreDatabase database,
+      ReadOptions asOf,
+      RegionId region,
+      KeyRange range,
+      Predicate<Registration> included,
+      Sink to)
+      throws RocksDBException {
+    RecordVisitor copy = entry -> {
+      to.put(entry.key(), entry.value());
+      return true;
+    };
+    scan(database, asOf, ownedBound(range.start()), ownedEnd(range), copy);
+    // Registrations are ordered by lease id as unsigned number, as the index entries must be.
+    visitRegistrations(database, region, asOf, one -> {
+      if (included.test(one)) {
+        visitKeys(database, asOf, one.lease(), range, key -> {
           to.put(key(one.lease(), key), new byte[0]);
-        }
+          return true;
+        });
       }
-      for (Registration one : registrations) {
+    });
+    visitRegistrations(database, region, asOf, one -> {
+      if (included.test(one)) {
         to.put(registration(region, one.lease()), one.encode());
       }
-      for (entry.seek(expiry(range.start())); isBefore(entry, expiryEnd(range)); entry.next()) {
-        to.put(entry.key(), entry.value());
-      }
-      entry.status();
-    }
+    });
+    scan(database, asOf, expiry(range.start()), expiryEnd(range), copy);
   }
 
   /** Adds the record of a change to a write. */
@@ -264,11 +308,12 @@ public final class LeaseColumnFamily {
         database.family(StoreDatabase.LEASE), ownedBound(part.start()), ownedEnd(part));
     batch.deleteRange(database.family(StoreDatabase.LEASE), expiry(part.start()), expiryEnd(part));
     try (ReadOptions options = new ReadOptions()) {
-      for (Registration one : registrations(database, region, options)) {
-        for (Bytes key : keys(database, one.lease(), part, Integer.MAX_VALUE)) {
+      visitRegistrations(database, region, options, one -> {
+        visitKeys(database, one.lease(), part, key -> {
           batch.delete(database.family(StoreDatabase.LEASE), key(one.lease(), key));
-        }
-      }
+          return true;
+        });
+      });
     }
   }
 
@@ -287,14 +332,14 @@ public final class LeaseColumnFamily {
       Set<Long> awaited)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
-      for (Registration one : registrations(database, parent, options)) {
+      visitRegistrations(database, parent, options, one -> {
         if (!one.isLive()
             || awaited.contains(one.lease())
             || !keys(database, one.lease(), range, 1).isEmpty()) {
           batch.put(
               database.family(StoreDatabase.LEASE), registration(child, one.lease()), one.encode());
         }
-      }
+      });
     }
   }
 
@@ -302,13 +347,13 @@ public final class LeaseColumnFamily {
   public static void unite(StoreDatabase database, WriteBatch batch, RegionId into, RegionId from)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
-      for (Registration one : registrations(database, from, options)) {
+      visitRegistrations(database, from, options, one -> {
         Registration own = registration(database, into, one.lease());
         batch.put(
             database.family(StoreDatabase.LEASE),
             registration(into, one.lease()),
             (own == null ? one : Registration.unite(own, one)).encode());
-      }
+      });
     }
     batch.deleteRange(
         database.family(StoreDatabase.LEASE),
@@ -324,11 +369,11 @@ public final class LeaseColumnFamily {
       StoreDatabase database, WriteBatch batch, RegionId region, long gcSafePoint)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions()) {
-      for (Registration one : registrations(database, region, options)) {
+      visitRegistrations(database, region, options, one -> {
         if (!one.isLive() && !one.isMark(gcSafePoint)) {
           batch.delete(database.family(StoreDatabase.LEASE), registration(region, one.lease()));
         }
-      }
+      });
     }
   }
 }

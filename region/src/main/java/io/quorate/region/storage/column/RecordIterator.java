@@ -10,6 +10,9 @@ final class RecordIterator {
   /** Number of records to step over before a seek. A seek costs about as much as these steps. */
   private static final int STEPS_BEFORE_SEEK = 6;
 
+  /** Length from which a value costs more than a seek. RocksDB reads the blob of every record that an iterator passes. */
+  private static final int LONG_VALUE_BYTES = 8 << 10;
+
   private static final byte[] NOTHING = new byte[0];
 
   private final StoreDatabase database;
@@ -51,7 +54,10 @@ final class RecordIterator {
 
   /** Moves to the first record at or after the target. Never moves back, so it passes a run of deleted records only once. */
   void advanceTo(byte[] target) {
-    for (int i = 0; i < STEPS_BEFORE_SEEK && isBefore(target); i++) {
+    // The records after a long value are likely to be its older versions.
+    for (int i = 0;
+        i < STEPS_BEFORE_SEEK && isBefore(target) && valueBytes() < LONG_VALUE_BYTES;
+        i++) {
       next();
     }
     if (!started || isBefore(target)) {

@@ -52,7 +52,7 @@ public final class RegionColumnRanges {
     if (database.hasVersionsInPlace()) {
       return List.of(HeadIndex.slice(range), byKey(range).get(0).in(StoreDatabase.SIZES));
     }
-    return database.heads() == null ? List.of() : List.of(HeadIndex.slice(range));
+    return !database.layout().hasHeads() ? List.of() : List.of(HeadIndex.slice(range));
   }
 
   /** Adds the deletion of all versions in the range to the batch. */

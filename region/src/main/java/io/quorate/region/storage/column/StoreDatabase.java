@@ -8,6 +8,7 @@ import io.quorate.region.storage.format.RegionMeta;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -81,14 +82,21 @@ public final class StoreDatabase {
     blobs = BlobFiles.enable(this, sizes, blobBytes);
   }
 
-  /** Returns whether {@code data} may lack newest versions. Becomes true before the first one is missing, and stays so. */
-  public boolean hasVersionsInPlace() {
-    return blobs != null;
+  /** Returns the current layout. It changes before the first record of the next one is written. */
+  public StorageLayout layout() {
+    return blobs != null
+        ? StorageLayout.IN_PLACE
+        : heads != null ? StorageLayout.INDEXED : StorageLayout.VERSIONS;
   }
 
-  /** Returns the blob files; null unless the store {@link #hasVersionsInPlace}. */
-  public @Nullable BlobFiles blobs() {
-    return blobs;
+  /** Returns whether {@code data} may lack newest versions. Becomes true before the first one is missing, and stays so. */
+  public boolean hasVersionsInPlace() {
+    return layout() == StorageLayout.IN_PLACE;
+  }
+
+  /** Returns the blob files of a store that {@link #hasVersionsInPlace}. */
+  public BlobFiles blobs() {
+    return Objects.requireNonNull(blobs, "the layout has no blob files");
   }
 
   /** Deletes all meta records of the region except its tombstone. */
@@ -285,6 +293,15 @@ public final class StoreDatabase {
     long bytes = Math.max(
         blobBytes, DataRange.bytes(this, RegionColumnRanges.byKey(range).get(0)));
     return hasVersionsInPlace() ? bytes + DataRange.bytes(this, HeadIndex.slice(range)) : bytes;
+  }
+
+  /** Estimates the size of the range's keys with their newest short values. */
+  public long newestBytes(KeyRange range) {
+    return DataRange.bytes(
+        this,
+        hasVersionsInPlace()
+            ? HeadIndex.slice(range)
+            : RegionColumnRanges.byKey(range).get(0));
   }
 
   /** Counts deletions that are not compacted yet, see {@link DataRange#removals}. */

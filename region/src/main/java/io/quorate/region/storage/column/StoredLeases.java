@@ -9,6 +9,7 @@ import io.quorate.region.lease.LeaseView;
 import io.quorate.region.lease.Registration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The lease records of one region on disk. Thread-safe. */
@@ -28,6 +29,11 @@ public record StoredLeases(StoreDatabase database, RegionDescriptor region) impl
   @Override
   public List<Bytes> keys(long lease, KeyRange range, int limit) {
     return LeaseColumnFamily.keys(database, lease, range, limit);
+  }
+
+  @Override
+  public void visitKeys(long lease, KeyRange range, Predicate<Bytes> visitor) {
+    LeaseColumnFamily.visitKeys(database, lease, range, visitor::test);
   }
 
   @Override

@@ -70,6 +70,11 @@ public final class DedupeStore {
     return new DedupeResult(revision, false, Optional.of(refusal));
   }
 
+  /** Returns the revision of the write that left a record. */
+  public static long revision(byte[] record) {
+    return read(record).revision();
+  }
+
   /** Returns the dedupe record at the key, if there is one. */
   static Optional<DedupeResult> findRecord(
       StoreDatabase database, Bytes key, IdempotencyKey idempotencyKey) {
@@ -81,6 +86,30 @@ public final class DedupeStore {
   public static void deleteExpired(
       StoreDatabase database, WriteBatch batch, KeyRange range, long horizon)
       throws RocksDBException {
+    scan(database, range, record -> {
+      if (revision(record.value()) <= horizon) {
+        batch.delete(database.family(StoreDatabase.DEDUPE), record.key());
+      }
+    });
+  }
+
+  /** Returns the greatest revision of the dedupe records in the range; 0 if there is none. */
+  public static long newestRevision(StoreDatabase database, KeyRange range) {
+    long[] newest = {0};
+    try {
+      scan(database, range, record -> newest[0] = Math.max(newest[0], revision(record.value())));
+    } catch (RocksDBException e) {
+      throw database.readFailed("reading dedupe records", e);
+    }
+    return newest[0];
+  }
+
+  private interface Visitor {
+    void visit(RocksIterator record) throws RocksDBException;
+  }
+
+  private static void scan(StoreDatabase database, KeyRange range, Visitor visitor)
+      throws RocksDBException {
     try (Slice lower = new Slice(DataRange.lower(range));
         Slice upper = new Slice(DataRange.upper(range.end()));
         ReadOptions options =
@@ -88,9 +117,7 @@ public final class DedupeStore {
         RocksIterator marks =
             database.db().newIterator(database.family(StoreDatabase.DEDUPE), options)) {
       for (marks.seekToFirst(); marks.isValid(); marks.next()) {
-        if (read(marks.value()).revision() <= horizon) {
-          batch.delete(database.family(StoreDatabase.DEDUPE), marks.key());
-        }
+        visitor.visit(marks);
       }
       marks.status();
     }

@@ -55,28 +55,49 @@ public final class PendingDedupeEntries implements DedupeView {
     this.versions = versions;
   }
 
+  /** Returns whether a write of the batch has this key. */
+  public boolean isPending(IdempotencyKey idempotencyKey) {
+    return recent.findPending(idempotencyKey).isPresent();
+  }
+
+  /*
+   * The cache differs between replicas, and a client may use a key for anything. So the cache only tells which revisions
+   * need no search, and the stored records decide.
+   */
   @Override
   public Optional<DedupeResult> find(IdempotencyKey idempotencyKey, Command command) {
-    Optional<DedupeResult> known = recent.find(idempotencyKey);
-    if (known.isPresent() || recent.isComplete(idempotencyKey)) {
-      return known;
+    Optional<DedupeResult> pending = recent.findPending(idempotencyKey);
+    if (pending.isPresent()) {
+      return pending;
     }
-    List<KeyRange> written = command.writes();
-    for (KeyRange range : written) {
+    long upTo = recent.mayBeStored(idempotencyKey) ? recent.storedRevision() : recent.since();
+    Optional<DedupeResult> changed = idempotencyKey.after() < upTo
+        ? findVersion(idempotencyKey, command, upTo)
+        : Optional.empty();
+    if (changed.isPresent() || !recent.mayHaveRecord(idempotencyKey)) {
+      return changed;
+    }
+    return DedupeView.place(command.writes())
+        .flatMap(key -> DedupeStore.findRecord(database, key, idempotencyKey))
+        .filter(found -> found.revision() > idempotencyKey.after());
+  }
+
+  private Optional<DedupeResult> findVersion(
+      IdempotencyKey idempotencyKey, Command command, long upTo) {
+    for (KeyRange range : command.writes()) {
       if (range.isEmpty()
           || (range.isSingle()
               && versions.head(range.start()).modRevision() <= idempotencyKey.after())) {
         continue;
       }
       OptionalLong revision = command instanceof Append append
-          ? search.find(append, region, idempotencyKey, recent.since())
-          : search.find(range.intersect(region), idempotencyKey, recent.since());
+          ? search.find(append, region, idempotencyKey, upTo)
+          : search.find(range.intersect(region), idempotencyKey, upTo);
       if (revision.isPresent()) {
         return Optional.of(new DedupeResult(revision.getAsLong(), true, Optional.empty()));
       }
     }
-    return DedupeView.place(written)
-        .flatMap(key -> DedupeStore.findRecord(database, key, idempotencyKey));
+    return Optional.empty();
   }
 
   @Override

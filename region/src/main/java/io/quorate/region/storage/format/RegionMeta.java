@@ -5,6 +5,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
 import io.quorate.model.Wire;
+import io.quorate.raft.LogEntry;
 import io.quorate.region.mvcc.ByteReader;
 import io.quorate.region.mvcc.ByteWriter;
 import java.util.List;
@@ -27,6 +28,9 @@ public final class RegionMeta {
   /** Exists if every key of the replica is in the {@code HeadIndex}. Contains its {@code ReplicaIndex.Stage}. */
   public static final byte INDEXED = 'i';
 
+  /** The log entry of which only the first commands are applied, see {@link Position#commands}. */
+  public static final byte PARTIAL_ENTRY = 'e';
+
   /** The parts of a write that is too large for one batch, see {@code StagedWrite}. Their numbers follow the region id. */
   private static final byte STAGED = 'w';
 
@@ -38,6 +42,9 @@ public final class RegionMeta {
   /** Format of an applied position whose effects are still partly staged. */
   private static final int FORMAT_UNFINISHED = 2;
 
+  /** Is added to both formats of an applied position that lies inside an entry. */
+  private static final int INSIDE_ENTRY = 2;
+
   private static final int KEY_BYTES = 9;
 
   private RegionMeta() {}
@@ -48,8 +55,23 @@ public final class RegionMeta {
    * @param index index of the last applied entry
    * @param term term of this entry
    * @param lastRevision greatest revision applied so far
+   * @param commands number of applied commands of the next entry. Unless it is 0, {@code term} may be that of an earlier entry
    */
-  public record Position(long index, long term, long lastRevision) {}
+  public record Position(long index, long term, long lastRevision, int commands) {
+    /** Creates the position after an entry. */
+    public Position(long index, long term, long lastRevision) {
+      this(index, term, lastRevision, 0);
+    }
+
+    public boolean isInsideEntry() {
+      return commands > 0;
+    }
+
+    /** Returns the index of the last entry that may have visible effects. */
+    public long startedIndex() {
+      return isInsideEntry() ? index + 1 : index;
+    }
+  }
 
   public static byte[] key(byte kind, RegionId region) {
     return new ByteWriter(KEY_BYTES).putByte(kind).putLong(region.value()).toByteArray();
@@ -97,23 +119,43 @@ public final class RegionMeta {
   }
 
   public static boolean isUnfinished(byte[] position) {
-    return position.length > 0 && position[0] == FORMAT_UNFINISHED;
+    return position.length > 0
+        && (position[0] == FORMAT_UNFINISHED || position[0] == FORMAT_UNFINISHED + INSIDE_ENTRY);
   }
 
   private static byte[] position(int format, Position position) {
-    return new ByteWriter(32)
-        .putByte(format)
+    ByteWriter out = new ByteWriter(32)
+        .putByte(position.isInsideEntry() ? format + INSIDE_ENTRY : format)
         .putVarint(position.index())
         .putVarint(position.term())
-        .putVarint(position.lastRevision())
+        .putVarint(position.lastRevision());
+    if (position.isInsideEntry()) {
+      out.putVarint(position.commands());
+    }
+    return out.putChecksum(0).toByteArray();
+  }
+
+  public static Position position(byte[] record) {
+    int format = isUnfinished(record) ? FORMAT_UNFINISHED : FORMAT;
+    boolean inside = record.length > 0 && record[0] == format + INSIDE_ENTRY;
+    ByteReader in = open(record, "applied position", inside ? format + INSIDE_ENTRY : format);
+    return new Position(
+        in.takeVarint(), in.takeVarint(), in.takeVarint(), inside ? (int) in.takeVarint() : 0);
+  }
+
+  public static byte[] partialEntry(LogEntry entry) {
+    return new ByteWriter(32)
+        .putByte(FORMAT)
+        .putVarint(entry.index())
+        .putVarint(entry.term())
+        .putLast(entry.data())
         .putChecksum(0)
         .toByteArray();
   }
 
-  public static Position position(byte[] record) {
-    ByteReader in =
-        open(record, "applied position", isUnfinished(record) ? FORMAT_UNFINISHED : FORMAT);
-    return new Position(in.takeVarint(), in.takeVarint(), in.takeVarint());
+  public static LogEntry partialEntry(byte[] record) {
+    ByteReader in = open(record, "partly applied log entry");
+    return new LogEntry(in.takeVarint(), in.takeVarint(), in.takeRest());
   }
 
   public static byte[] number(long number) {

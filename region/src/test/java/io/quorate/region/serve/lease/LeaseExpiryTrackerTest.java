@@ -30,6 +30,37 @@ class LeaseExpiryTrackerTest {
   }
 
   @Test
+  void revokedLeasesLeaveNoTimersBehind() {
+    tracker.learn(LEASE, 0);
+    for (long id = 100; id < 10_000; id++) {
+      tracker.learn(new LeaseRecord(id, id, 3600, 0, false, KeyRanges.NONE), 0);
+      tracker.forget(id);
+    }
+
+    assertThat(tracker.timerCount()).isLessThan(20);
+    assertThat(tracker.step(10 * SECOND, 100).expired()).containsExactly(LEASE);
+  }
+
+  @Test
+  void aLeaseOutlastsAnOutageByItsTimeToLive() {
+    tracker.learn(LEASE, 0);
+    for (long second = 2; second <= 60; second++) {
+      tracker.onOutage(second * SECOND);
+      assertThat(tracker.step(second * SECOND, 100).expired()).isEmpty();
+    }
+    assertThat(tracker.remainingTimes(60 * SECOND))
+        .extracting(time -> time.millis())
+        .containsExactly(10_000L);
+    assertThat(tracker.step(69 * SECOND, 100).expired()).isEmpty();
+    assertThat(tracker.step(70 * SECOND, 100).expired()).hasSize(1);
+
+    tracker.onOutage(71 * SECOND);
+    assertThat(tracker.renew(LEASE.id(), 71 * SECOND))
+        .as("it stays expired")
+        .isEqualTo(LeaseExpiryTracker.Renewal.LATER);
+  }
+
+  @Test
   void aHeldLeaseNeedsNoKeepAliveUntilItsOwnerRenewsIt() {
     tracker.learn(LEASE, 0);
     assertThat(tracker.hold(LEASE.id(), 3600, SECOND))

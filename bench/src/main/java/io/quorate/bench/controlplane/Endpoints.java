@@ -1,0 +1,64 @@
+package io.quorate.bench.controlplane;
+
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One connection to each server of etcd's API. Requests use them in turns. Thread-safe. */
+final class Endpoints implements AutoCloseable {
+  private static final long TIMEOUT_SECONDS = 60;
+
+  private final List<ManagedChannel> channels;
+  private final AtomicLong turn = new AtomicLong();
+
+  /** @param addresses host:port, with or without http:// */
+  Endpoints(List<String> addresses) {
+    channels = addresses.stream()
+        .map(address -> Grpc.newChannelBuilder(
+                address.replaceFirst("^http://", ""), InsecureChannelCredentials.create())
+            .directExecutor()
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .build())
+        .toList();
+  }
+
+  /** Returns the connection with this number, counted in a circle. */
+  ManagedChannel channel(long number) {
+    return channels.get((int) (number % channels.size()));
+  }
+
+  /** Sends a request. The future completes on the connection's event loop. */
+  <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
+    CompletableFuture<A> result = new CompletableFuture<>();
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    ClientCalls.asyncUnaryCall(
+        channel(turn.getAndIncrement()).newCall(method, options), request, new StreamObserver<>() {
+          @Override
+          public void onNext(A response) {
+            result.complete(response);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            result.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+    return result;
+  }
+
+  @Override
+  public void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+}

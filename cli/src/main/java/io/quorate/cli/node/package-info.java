@@ -1,5 +1,0 @@
-/** A store and a placement driver in one process: its directory, how it finds its cluster, its start and stop. */
-@NullMarked
-package io.quorate.cli.node;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,217 @@
+package io.quorate.cli.proof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.quorate.cli.ChildJvm;
+import io.quorate.cli.Quorate;
+import io.quorate.client.ClientConfig;
+import io.quorate.client.KeyValue;
+import io.quorate.client.QuorateClient;
+import io.quorate.memory.MemoryBudget;
+import io.quorate.memory.MemoryBudget.Role;
+import io.quorate.model.Bytes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Three stores and a placement driver as processes with the least memory. They keep two regions, divided at {@code m}. */
+final class BoundsCluster implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int STORES = 3;
+  private static final String USED = "quorate_request_memory_used_bytes";
+
+  private final Path directory;
+  private final long storeMemory =
+      Long.getLong("bounds.memory", Role.STORE.leastBytes() >> 20) << 20;
+  private final int basePort = FreeBase.port();
+  private final Map<String, Process> running = new TreeMap<>();
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final QuorateClient client;
+
+  BoundsCluster(Path directory) {
+    this.directory = directory;
+    start(
+        "pd",
+        MemoryBudget.ofPlacementDriver(Role.PLACEMENT_DRIVER.leastBytes()),
+        "pd",
+        "run",
+        "--listen=" + address(0),
+        "--split-keys=m",
+        "--bootstrap-stores=" + STORES);
+    IntStream.rangeClosed(1, STORES).forEach(this::startStore);
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            Files.readAllLines(log("store-1")).stream().anyMatch(line -> line.endsWith("ready")));
+    client = newClient();
+  }
+
+  private String address(int offset) {
+    return "127.0.0.1:" + (basePort + offset);
+  }
+
+  private void startStore(int store) {
+    start(
+        "store-" + store,
+        MemoryBudget.ofStore(storeMemory),
+        "store",
+        "run",
+        "--pd=" + address(0),
+        "--listen=" + address(5 * store),
+        "--peer-listen=" + address(5 * store + 1),
+        "--metrics-listen=" + address(5 * store + 2),
+        "--region-split-size=1GiB",
+        "--split-load-bytes=100GiB");
+  }
+
+  /** Sizes the JVM as the launcher does. */
+  private void start(String name, MemoryBudget memory, String... arguments) {
+    List<String> options = List.of(
+        "-Xmx" + memory.heap(),
+        "-XX:MaxDirectMemorySize=" + memory.direct(),
+        "-XX:+UseSerialGC",
+        "-XX:NewRatio=3",
+        "-XX:+ExitOnOutOfMemoryError");
+    List<String> line = new ArrayList<>(List.of(arguments));
+    line.addAll(List.of("--data-dir=" + directory.resolve(name), "--memory=" + memory.total()));
+    try {
+      running.put(
+          name,
+          new ProcessBuilder(ChildJvm.command(options, line))
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()))
+              .start());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path log(String name) {
+    return directory.resolve(name + ".log");
+  }
+
+  QuorateClient client() {
+    return client;
+  }
+
+  /** The caller must close it. */
+  QuorateClient newClient() {
+    return QuorateClient.open(
+        ClientConfig.of(address(0)).withTimeouts(TIMEOUT, Duration.ofSeconds(20)));
+  }
+
+  /** Opens a connection to etcd's API of the first store. It is closed after the current load. */
+  ManagedChannel connect() {
+    channels.add(ManagedChannelBuilder.forTarget(address(5))
+        .usePlaintext()
+        .maxInboundMessageSize(Integer.MAX_VALUE)
+        .build());
+    return channels.get(channels.size() - 1);
+  }
+
+  /** Calls etcd's API of the first store by JSON, and returns the HTTP status. */
+  CompletableFuture<Integer> post(String path, String body) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address(5) + path))
+        .POST(HttpRequest.BodyPublishers.ofString(body))
+        .build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+        .thenApply(HttpResponse::statusCode);
+  }
+
+  void disconnect() {
+    channels.forEach(ManagedChannel::shutdownNow);
+    channels.clear();
+  }
+
+  void assertAllAlive() throws IOException {
+    for (Map.Entry<String, Process> process : running.entrySet()) {
+      List<String> log = Files.readAllLines(log(process.getKey()));
+      assertThat(log.stream()
+              .filter(line -> line.matches(".*OutOf(Direct)?MemoryError.*"))
+              .limit(3))
+          .as("log of %s", process.getKey())
+          .isEmpty();
+      assertThat(process.getValue().isAlive())
+          .as(
+              "%s runs; its log ends with %s",
+              process.getKey(), log.subList(Math.max(0, log.size() - 5), log.size()))
+          .isTrue();
+    }
+  }
+
+  /** Waits until both regions serve a client. */
+  void assertServing() {
+    await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+      for (Bytes key : List.of(Bytes.utf8("a-neighbour"), Bytes.utf8("z-neighbour"))) {
+        long revision = client.blocking().put(key, key).revision();
+        assertThat(client.blocking().get(key).map(KeyValue::modRevision)).hasValue(revision);
+      }
+    });
+  }
+
+  void assertAccountsEmpty() {
+    for (int store = 1; store <= STORES; store++) {
+      HttpRequest metrics = HttpRequest.newBuilder(
+              URI.create("http://" + address(5 * store + 2) + "/metrics"))
+          .build();
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .ignoreException(IOException.class)
+          .untilAsserted(() -> assertThat(http.send(metrics, HttpResponse.BodyHandlers.ofLines())
+                  .body()
+                  .filter(line -> line.startsWith(USED))
+                  .toList())
+              .isNotEmpty()
+              .allMatch(line -> line.endsWith(" 0.0")));
+    }
+  }
+
+  /** Kills all stores and starts them again, so that they replay their logs. */
+  void restartStores() {
+    for (int store = 1; store <= STORES; store++) {
+      Objects.requireNonNull(running.get("store-" + store))
+          .destroyForcibly()
+          .onExit()
+          .join();
+      startStore(store);
+    }
+  }
+
+  void assertReplicasEqual() {
+    await().atMost(TIMEOUT).untilAsserted(() -> {
+      StringWriter out = new StringWriter();
+      PrintWriter both = new PrintWriter(out, true);
+      assertThat(Quorate.execute(
+              both, both, "region", "check", "--wait", "--timeout=30s", "--pd=" + address(0)))
+          .as("%s", out)
+          .isZero();
+    });
+  }
+
+  @Override
+  public void close() {
+    disconnect();
+    client.close();
+    running.values().forEach(process -> process.destroyForcibly().onExit().join());
+  }
+}

@@ -1,0 +1,68 @@
+package io.quorate.client.lease;
+
+import io.quorate.api.Internal;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.call.ComposedOperation;
+import io.quorate.client.call.OpKind;
+import io.quorate.client.call.RegionClient;
+import io.quorate.client.route.Route;
+import io.quorate.client.route.RoutingTable;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Sends lease requests to their regions. Owned by {@link QuorateClient}. Thread-safe.
+ *
+ * @param regions sends the requests
+ * @param timers runs short scheduled tasks
+ * @param callbacks runs the user's callbacks
+ * @param timeout of a request that sets none
+ *
+ * @hidden
+ */
+@Internal
+public record RegionLeaseCalls(
+    RegionClient regions, ScheduledExecutorService timers, Executor callbacks, Duration timeout)
+    implements LeaseCalls {
+  private static final Object UNKNOWN = new Object();
+
+  @Override
+  public <T> CompletableFuture<T> call(Ask<T> request, Duration timeout) {
+    ComposedOperation<T> operation = new ComposedOperation<>(
+        OpKind.LEASE,
+        request.key(),
+        request.span(),
+        request.writes(),
+        /* respectsLocks= */ true,
+        request.sizeBytes(),
+        request.fill(),
+        request.answer(),
+        request.result());
+    return regions.execute(
+        operation, regions.deadlineNanos(Optional.of(timeout)), /* direct= */ true);
+  }
+
+  @Override
+  public CompletableFuture<List<KeyRange>> parts(KeyRange range, Duration timeout) {
+    return regions
+        .plan(range, regions.deadlineNanos(Optional.of(timeout)))
+        .thenApply(pieces -> pieces.stream().map(RoutingTable.Piece::range).toList());
+  }
+
+  @Override
+  public CompletableFuture<Void> pause(Duration time) {
+    return regions.cancellableDelays().pause(time.toNanos());
+  }
+
+  @Override
+  public Object regionOf(Bytes key) {
+    Route route = regions.directory().table().find(key);
+    return route == null ? UNKNOWN : route.region().id();
+  }
+}

@@ -1,0 +1,85 @@
+package io.quorate.client.txn;
+
+import io.quorate.client.KeyValue;
+import io.quorate.client.RangeResult;
+import io.quorate.client.RefusedException;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An etcd-style transaction that has been evaluated at a start revision, and has written nothing yet. Owned by one attempt.
+ *
+ * @param direct results of plain reads by position of the operation
+ * @param readSet ranges that must not change before the commit
+ */
+record AttemptPlan(
+    StartReads reads,
+    TxnPath path,
+    StartState state,
+    Map<Integer, RangeResult> direct,
+    List<KeyRange> readSet,
+    List<KeyWrite> writes) {
+
+  /** Reads what the compares and then the chosen branches need. Fails if these cannot be executed. */
+  static CompletableFuture<AttemptPlan> of(Txn txn, StartReads reads) {
+    StartState state = new StartState();
+    return choosePath(txn, reads, state).thenCompose(path -> of(path, reads, state));
+  }
+
+  private static CompletableFuture<AttemptPlan> of(
+      TxnPath path, StartReads reads, StartState state) {
+    TxnReads needed = TxnReads.ofPath(path);
+    return ConflictException.accessing(reads.fetch(needed, state), needed::readSet)
+        .thenApply(direct -> {
+          Optional<RefusedException> refused = TxnRun.check(path, state);
+          if (refused.isPresent()) {
+            throw refused.get();
+          }
+          TxnRun.Ran ran =
+              TxnRun.run(path, state, direct, reads.start(), Map.of(), reads.requests()::newId);
+          ReadSet read = new ReadSet(needed.readSet());
+          List<KeyWrite> writes = ran.writes().stream()
+              .map(write -> write.evaluated() != null && !read.contains(write.key())
+                  ? write.asBlind()
+                  : write)
+              .toList();
+          return new AttemptPlan(reads, path, state, direct, needed.readSet(), writes);
+        });
+  }
+
+  /**
+   * Evaluates the transaction at a revision that may be outdated. Only a prewrite can prove such reads current, so the result is empty
+   * unless the compares hold and the transaction writes. An error may be outdated too, and also gives an empty result.
+   */
+  static CompletableFuture<Optional<AttemptPlan>> speculate(Txn txn, StartReads reads) {
+    StartState state = new StartState();
+    return choosePath(txn, reads, state)
+        .thenCompose(path -> path.succeeded()
+            ? of(path, reads, state).thenApply(Optional::of)
+            : CompletableFuture.completedFuture(Optional.<AttemptPlan>empty()))
+        .thenApply(found -> found.filter(plan -> !plan.writes().isEmpty()))
+        .exceptionally(failure -> Optional.empty());
+  }
+
+  private static CompletableFuture<TxnPath> choosePath(Txn txn, StartReads reads, StartState into) {
+    TxnReads compared = TxnReads.ofCompares(txn);
+    return ConflictException.accessing(
+            reads.fetch(compared, into), () -> List.copyOf(compared.whole().keySet()))
+        .thenApply(none -> TxnPath.of(txn, into::meets));
+  }
+
+  /**
+   * Returns the response for the commit revision, or for the start revision if nothing is written.
+   *
+   * @param updated the versions that blind updates have written
+   */
+  TxnResult result(long revision, Map<Bytes, KeyValue> updated) {
+    return TxnRun.run(path, state, direct, revision, updated, () -> Bytes.EMPTY).result();
+  }
+}

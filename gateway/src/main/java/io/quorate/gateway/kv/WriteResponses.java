@@ -1,0 +1,149 @@
+package io.quorate.gateway.kv;
+
+import io.quorate.client.InlineClient;
+import io.quorate.client.KeyValue;
+import io.quorate.client.RangeOptions;
+import io.quorate.client.RefusedException;
+import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
+import io.quorate.concurrent.Futures;
+import io.quorate.gateway.call.CallMemory;
+import io.quorate.gateway.call.ResponseHeaders;
+import io.quorate.gateway.large.LargeMessage;
+import io.quorate.memory.MemoryExhaustedException;
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.proto.etcd.DeleteRangeResponse;
+import io.quorate.proto.etcd.PutResponse;
+import io.quorate.proto.etcd.TxnResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the responses of writes within the gateway's memory. A response that finds none when it arrives is dropped, and its
+ * keys are read again from the history. Owned by a {@link KvService}. Thread-safe.
+ */
+final class WriteResponses {
+  private record Attempt<R>(R result, boolean whole) {}
+
+  private final InlineClient inline;
+  private final LargeRange ranges;
+  private final ResponseHeaders headers;
+  private final Supplier<LargeMessage> messages;
+
+  WriteResponses(
+      InlineClient inline,
+      LargeRange ranges,
+      ResponseHeaders headers,
+      Supplier<LargeMessage> messages) {
+    this.inline = inline;
+    this.ranges = ranges;
+    this.headers = headers;
+    this.messages = messages;
+  }
+
+  /** Returns whether a request has written nothing, and may succeed with a large response. */
+  static boolean isTooLarge(Throwable failure) {
+    Throwable cause = Futures.cause(failure);
+    return cause instanceof MemoryExhaustedException
+        || (cause instanceof RefusedException refused && refused.isTooLarge());
+  }
+
+  /**
+   * Runs a transaction with its reads, or without them if they are too large. The second way follows the first only if
+   * that has certainly written nothing.
+   *
+   * @param execute runs this transaction, or the one without its reads
+   * @param respond builds the response from the result, and receives whether that has the reads
+   */
+  <R> CompletableFuture<Object> run(
+      Txn txn,
+      Optional<Duration> time,
+      CallMemory memory,
+      Function<Txn, CompletableFuture<R>> execute,
+      BiFunction<R, Boolean, CompletableFuture<Object>> respond) {
+    CompletableFuture<Void> measured = TxnSplit.has(txn, TxnSplit::returnsMany)
+        ? TxnRanges.measure(
+            txn, inline, time, TxnSplit.isPossible(txn) ? memory.ofSmallResponse() : memory)
+        : CompletableFuture.completedFuture(null);
+    return measured
+        .thenCompose(fits -> execute.apply(txn))
+        .thenApply(whole -> new Attempt<>(whole, /* whole= */ true))
+        .exceptionallyCompose(failure -> isTooLarge(failure) && TxnSplit.isPossible(txn)
+            ? execute
+                .apply(TxnSplit.withoutLargeReads(txn))
+                .thenApply(small -> new Attempt<>(small, /* whole= */ false))
+            : CompletableFuture.failedFuture(failure))
+        .thenCompose(done -> respond.apply(done.result(), done.whole()));
+  }
+
+  /** @param whole whether the result has its reads */
+  CompletableFuture<Object> txn(Txn txn, TxnResult result, boolean whole, CallMemory memory) {
+    TxnResponse response = KvResponses.txn(headers.at(result.revision()), result);
+    // Reads that cannot be separated were measured, and their memory reserved, before the write.
+    if (whole && (memory.tryHold(response.getSerializedSize()) || !TxnSplit.isPossible(txn))) {
+      return CompletableFuture.completedFuture(response);
+    }
+    TxnResponse small = KvResponses.withoutKeys(response);
+    return large(
+        memory, result.revision(), KvResponses.writes(result), rest -> rest.complete(txn, small));
+  }
+
+  /** @param whole whether the response has the previous keys */
+  CompletableFuture<Object> delete(
+      KeyRange keys, DeleteRangeResponse response, boolean whole, CallMemory memory) {
+    int bytes = response.getSerializedSize();
+    if (whole && memory.tryHold(bytes)) {
+      return CompletableFuture.completedFuture(response);
+    }
+    DeleteRangeResponse small = response.toBuilder().clearPrevKvs().build();
+    long revision = small.getHeader().getRevision();
+    if (whole && keys.isSingle()) {
+      return previous(keys, revision, bytes, memory)
+          .thenApply(
+              kvs -> small.toBuilder().mergeFrom(KvResponses.previousKeys(kvs)).build());
+    }
+    return large(memory, revision, small.getDeleted() > 0, rest -> rest.complete(keys, small));
+  }
+
+  CompletableFuture<PutResponse> put(Bytes key, PutResponse response, CallMemory memory) {
+    int bytes = response.getSerializedSize();
+    if (!response.hasPrevKv() || memory.tryHold(bytes)) {
+      return CompletableFuture.completedFuture(response);
+    }
+    PutResponse small = response.toBuilder().clearPrevKv().build();
+    return previous(KeyRange.single(key), small.getHeader().getRevision(), bytes, memory)
+        .thenApply(
+            kvs -> small.toBuilder().mergeFrom(KvResponses.previousKey(kvs)).build());
+  }
+
+  /** Reads the version that a write has replaced, when its memory is reserved. */
+  private CompletableFuture<List<KeyValue>> previous(
+      KeyRange key, long revision, int bytes, CallMemory memory) {
+    return memory
+        .await(bytes)
+        .thenCompose(
+            held -> inline.range(key, LargeRange.pinned(RangeOptions.DEFAULT, revision - 1)))
+        .handle((found, failure) -> {
+          if (failure != null) {
+            throw LargeTxn.committedAt(revision, failure);
+          }
+          return found.kvs();
+        });
+  }
+
+  private CompletableFuture<Object> large(
+      CallMemory memory,
+      long revision,
+      boolean wrote,
+      Function<LargeTxn, CompletableFuture<Void>> complete) {
+    LargeMessage response = messages.get();
+    return memory.sendLarge(
+        response, () -> complete.apply(new LargeTxn(ranges, response, revision, wrote)));
+  }
+}

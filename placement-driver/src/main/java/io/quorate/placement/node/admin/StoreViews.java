@@ -1,0 +1,62 @@
+package io.quorate.placement.node.admin;
+
+import io.quorate.model.StoreId;
+import io.quorate.placement.registry.ClusterInfo;
+import io.quorate.placement.schedule.OperatorController;
+import io.quorate.placement.schedule.StoreView;
+import io.quorate.proto.ServerMember.Role;
+import io.quorate.proto.ServerTable;
+import io.quorate.proto.StoreStats;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Converts the reports of the stores into the input of the schedulers. Stateless. */
+final class StoreViews {
+  private StoreViews() {}
+
+  /** Reads the store limits of the controller, under the caller's lock. */
+  static List<StoreView> of(
+      ClusterInfo cluster, ServerTable servers, OperatorController operators) {
+    Map<Long, Role> roles = new HashMap<>();
+    servers.getServersList().forEach(server -> roles.put(server.getStoreId(), server.getRole()));
+    boolean removing = roles.containsValue(Role.LEAVING);
+    Duration longestUptime = cluster.stores().stream()
+        .map(StoreViews::uptime)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+    List<StoreView> views = new ArrayList<>();
+    for (ClusterInfo.StoreInfo reported : cluster.stores()) {
+      StoreId id = reported.store().id();
+      StoreStats stats = reported.stats().orElse(StoreStats.getDefaultInstance());
+      StoreView.Quota quota =
+          operators.quota(id, uptime(reported), longestUptime, cluster.nowNanos());
+      views.add(new StoreView(
+          reported.store(),
+          reported.liveness(),
+          new StoreView.Disk(
+              stats.getCapacityBytes(),
+              stats.getAvailableBytes(),
+              stats.getUsedBytes(),
+              stats.getOutOfSpace(),
+              stats.getDiskStalled()),
+          stats.getStopping(),
+          stats.getRegionCount(),
+          // An operator waits for these replicas. Balancing stays limited by the stores that give
+          // them.
+          removing || stats.getFilling()
+              ? new StoreView.Quota(StoreView.Quota.FREE.add(), quota.remove(), quota.leaderShare())
+              : quota,
+          StoreView.Tally.NONE,
+          roles.getOrDefault(id.value(), Role.VOTER)));
+    }
+    return views;
+  }
+
+  private static Duration uptime(ClusterInfo.StoreInfo store) {
+    return Duration.ofMillis(store.stats().map(StoreStats::getUptimeMs).orElse(0L));
+  }
+}

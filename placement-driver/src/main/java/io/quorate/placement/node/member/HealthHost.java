@@ -1,0 +1,132 @@
+package io.quorate.placement.node.member;
+
+import io.quorate.health.ClusterHealth;
+import io.quorate.model.StoreId;
+import io.quorate.namespace.NamespaceKeys;
+import io.quorate.namespace.NamespaceSizes;
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.group.PlacementGroup;
+import io.quorate.placement.schedule.ScheduleConfig;
+import io.quorate.placement.schedule.Setting;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.Replication;
+import io.quorate.proto.StoreHealthReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Evaluates the health of the cluster on PD's leader, and keeps the result for the heartbeats of the stores. Thread-safe. */
+public final class HealthHost {
+  static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final StoreHealthReport NOT_EVALUATED = StoreHealthReport.getDefaultInstance();
+
+  private final PlacementConfig config;
+  private final PlacementGroup group;
+  private final Supplier<List<MemberStatus>> members;
+
+  private volatile Map<Long, StoreHealthReport> reports = Map.of();
+
+  private volatile boolean bootstrapped;
+  private volatile Runnable refresh = () -> {};
+
+  /** Confined to the thread that calls {@link #check}. */
+  private Optional<ClusterHealth> previous = Optional.empty();
+
+  /** @param members returns the PD group as its leader sees it */
+  public HealthHost(
+      PlacementConfig config, PlacementGroup group, Supplier<List<MemberStatus>> members) {
+    this.config = config;
+    this.group = group;
+    this.members = members;
+  }
+
+  /** The periodic evaluation. */
+  void check() {
+    previous = publish();
+  }
+
+  /** Evaluates the health, and sends each store its report if that has changed. */
+  Optional<ClusterHealth> publish() {
+    Optional<ClusterHealth> now = evaluate();
+    bootstrapped = now.filter(health -> !health.isStarting()).isPresent();
+    Map<Long, StoreHealthReport> before = reports;
+    reports = now.map(health -> health.reports(previous)).orElse(Map.of());
+    reports.forEach((store, report) -> {
+      if (!withoutSize(report).equals(withoutSize(before.getOrDefault(store, NOT_EVALUATED)))) {
+        group.registry().order(new StoreId(store), List.of());
+      }
+    });
+    return now;
+  }
+
+  private static StoreHealthReport withoutSize(StoreHealthReport report) {
+    return report.toBuilder().clearQuota().build();
+  }
+
+  /** Reports that a store stops or has closed its stream. Others must not go on saying that they can stop. Never blocks. */
+  public void storeEnds() {
+    refresh.run();
+  }
+
+  /** Reports a heartbeat. A store that waits for its first verdict gets it at once, since it is not ready before. Never blocks. */
+  public void onHeartbeat(long store) {
+    if (!bootstrapped || !reports.containsKey(store)) {
+      refresh.run();
+    }
+  }
+
+  /** @param wake runs {@link #publish} soon */
+  void refreshWith(Runnable wake) {
+    refresh = wake;
+  }
+
+  /** Returns the last result for a store. */
+  public StoreHealthReport report(long store) {
+    return reports.getOrDefault(store, NOT_EVALUATED);
+  }
+
+  /** Evaluates all regions now; empty if this member is not the leader. */
+  Optional<ClusterHealth> evaluate() {
+    // In this order: a cluster that counts as bootstrapped has regions.
+    return listing()
+        .flatMap(cluster ->
+            group.registry().regionStates().map(regions -> new ClusterHealth(cluster, regions)));
+  }
+
+  /** Returns the processes as an operator sees them; empty if this member is not the leader. */
+  Optional<ListStoresResponse> listing() {
+    return group.registry().stores().map(stores -> {
+      ListStoresResponse.Builder cluster = ListStoresResponse.newBuilder().addAllStores(stores);
+      describe(cluster, /* withPlacement= */ true);
+      group
+          .image()
+          .namespaces()
+          .table()
+          .find(NamespaceKeys.DEFAULT)
+          .filter(info -> NamespaceSizes.lowerQuota(info) > 0)
+          .flatMap(info -> group.usage(List.of(info)))
+          .ifPresent(usage -> cluster.setNamespace(usage.get(0)));
+      return cluster.build();
+    });
+  }
+
+  /** Adds to a listing of the stores what {@link ClusterHealth} needs besides them. */
+  public void describe(ListStoresResponse.Builder cluster, boolean withPlacement) {
+    ScheduleConfig schedule = config.scheduleConfig();
+    List<String> labels = schedule.names(Setting.LOCATION_LABELS);
+    int levels = schedule.names(Setting.ISOLATION_LEVEL).stream()
+        .mapToInt(level -> labels.indexOf(level) + 1)
+        .sum();
+    cluster.setReplication(Replication.newBuilder()
+        .setMaxReplicas(schedule.count(Setting.MAX_REPLICAS))
+        .addAllIsolationLabels(labels.subList(0, levels))
+        .setBootstrapStores(group.image().isBootstrapped() ? 0 : config.bootstrapStores()));
+    cluster.addAllServers(group.image().servers().getServersList());
+    if (withPlacement) {
+      cluster.addAllPlacementMembers(members.get());
+    }
+  }
+}

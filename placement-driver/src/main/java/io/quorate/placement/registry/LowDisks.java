@@ -1,0 +1,25 @@
+package io.quorate.placement.registry;
+
+import io.quorate.model.DeletionRoom;
+import io.quorate.model.StoreId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds the stores whose free space limits deletions. Stateless. */
+final class LowDisks {
+  private LowDisks() {}
+
+  /** Returns the {@link DeletionRoom} of those live stores that have less than ample room, by their ids. */
+  static Map<Long, Long> deletionRoom(HeartbeatTracker heartbeats, List<StoreId> alive) {
+    Map<Long, Long> rooms = new HashMap<>();
+    for (StoreId store : alive) {
+      heartbeats
+          .stats(store)
+          .map(stats -> DeletionRoom.of(stats.getAvailableBytes(), stats.getReserveBytes()))
+          .filter(room -> room < DeletionRoom.AMPLE)
+          .ifPresent(room -> rooms.put(store.value(), room));
+    }
+    return rooms;
+  }
+}

@@ -1,0 +1,54 @@
+package io.quorate.placement.schedule;
+
+import io.quorate.model.RegionId;
+import io.quorate.placement.registry.RegionInfo;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Merges the emptied regions of dropped namespaces into their left neighbours. The keys that such a neighbour gains belong to no
+ * namespace, so no request names them. Only the empty region moves. Pure.
+ */
+public final class DroppedRegionChecker {
+  private static final String NAME = "dropped-region-checker";
+
+  private DroppedRegionChecker() {}
+
+  /** Returns the next operators for these regions of dropped namespaces, in which nothing is left. */
+  public static List<Operator> plan(
+      ClusterView view, ScheduleConfig config, Set<RegionId> emptied) {
+    int capacity = config.count(Setting.MERGE_SCHEDULE_LIMIT) - view.running(Operator.Kind.MERGE);
+    SchedulingPlan plan = new SchedulingPlan(view);
+    for (int i = 1; i < view.regionCount() && plan.planned().size() < capacity; i++) {
+      RegionInfo left = view.region(i - 1);
+      RegionInfo right = view.region(i);
+      if (emptied.contains(right.descriptor().id())
+          && left.descriptor().range().end().equals(right.descriptor().range().start())
+          && isReady(plan, config, left)
+          && isReady(plan, config, right)) {
+        merge(plan, config, left, right).ifPresent(plan::add);
+        // The right region is no left one in this round.
+        i++;
+      }
+    }
+    return plan.planned();
+  }
+
+  private static boolean isReady(SchedulingPlan plan, ScheduleConfig config, RegionInfo region) {
+    return plan.busy(region) == null && plan.leader(region) >= 0 && plan.isWhole(region, config);
+  }
+
+  private static Optional<Operator> merge(
+      SchedulingPlan plan, ScheduleConfig config, RegionInfo left, RegionInfo right) {
+    String reason = "region " + right.descriptor().id() + " is left from a dropped namespace";
+    if (MergeChecker.stores(left).equals(MergeChecker.stores(right))) {
+      return Optional.of(new Operator(
+          NAME, Operator.Kind.MERGE, left, List.of(new Step.Merge(right.descriptor())), reason));
+    }
+    List<Step> steps = MergeChecker.align(plan, config, right, left);
+    return steps.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Operator(NAME, Operator.Kind.MERGE, right, steps, reason));
+  }
+}

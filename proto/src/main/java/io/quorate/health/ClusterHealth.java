@@ -1,0 +1,162 @@
+package io.quorate.health;
+
+import io.quorate.model.RegionId;
+import io.quorate.model.ServerMembers;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.ServerMember;
+import io.quorate.proto.StoreHealthReport;
+import io.quorate.proto.StoreStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The health of a cluster, as a function of what PD's leader knows. PD sends each store its part, and commands and the console evaluate
+ * the same listing themselves. Immutable.
+ */
+public final class ClusterHealth {
+  private final ListStoresResponse cluster;
+  private final List<RegionState> regions;
+  private final Stores stores;
+  private final Majorities majorities;
+  private final ReplicaShares shares;
+
+  /** @param regions all regions that the caller may see; none before the cluster has its first ones */
+  public ClusterHealth(ListStoresResponse cluster, List<RegionState> regions) {
+    this.cluster = cluster;
+    this.regions = List.copyOf(regions);
+    this.stores = new Stores(cluster);
+    this.majorities = new Majorities(stores, cluster.getPlacementMembersList(), regions);
+    this.shares = new ReplicaShares(stores, cluster.getReplication(), regions);
+  }
+
+  public ListStoresResponse cluster() {
+    return cluster;
+  }
+
+  public List<RegionState> regions() {
+    return regions;
+  }
+
+  public Majorities majorities() {
+    return majorities;
+  }
+
+  /** Returns what needs attention, the worst first. */
+  public List<Problem> problems() {
+    return Problems.of(cluster, stores, regions, shares);
+  }
+
+  /** Returns whether all keys are served, and all processes and replicas are in place. */
+  public boolean isHealthy() {
+    return problems().stream().allMatch(Problem::early);
+  }
+
+  /** Returns the severity of the worst problem, or {@code ok}. */
+  public String state() {
+    return problems().stream()
+        .findFirst()
+        .map(worst -> worst.severity().name().toLowerCase(Locale.ROOT))
+        .orElse("ok");
+  }
+
+  /** Describes the cluster in one sentence. */
+  public String summary() {
+    if (isStarting()) {
+      return "The cluster is starting.";
+    }
+    List<StoreStatus> members = stores();
+    long up = members.stream()
+        .filter(store -> stores.isRunning(store.getStore().getStoreId()))
+        .count();
+    long led = regions.stream().filter(RegionState::led).count();
+    return share(up, members.size(), "store") + " up, " + share(led, regions.size(), "region")
+        + " with a leader.";
+  }
+
+  private static String share(long some, long all, String what) {
+    String noun = what + (all == 1 ? "" : "s");
+    return some == all ? all + " " + noun : some + " of " + all + " " + noun;
+  }
+
+  /** Returns the stores that belong to the cluster: neither retired nor replaced. */
+  public List<StoreStatus> stores() {
+    return stores.ids().stream()
+        .filter(id -> !stores.isGone(id))
+        .map(stores::status)
+        .toList();
+  }
+
+  /** Returns whether the store responds and has caught up since its start. */
+  public boolean isReliable(long store) {
+    return stores.isReliable(store);
+  }
+
+  /** Returns the number of regions that wait for a replica on the store. */
+  public int missingReplicas(long store) {
+    return shares.missing(store);
+  }
+
+  /** Returns whether the cluster still waits for the stores of its first regions. */
+  public boolean isStarting() {
+    return cluster.getReplication().getBootstrapStores() > 0;
+  }
+
+  /**
+   * Returns the part of each store, by its id.
+   *
+   * @param before the previous evaluation. A region is unavailable only if it had no leader then, too: a transfer takes a moment
+   */
+  public Map<Long, StoreHealthReport> reports(Optional<ClusterHealth> before) {
+    StoreHealthReport.Builder common = StoreHealthReport.newBuilder()
+        .setUnavailable(unavailable(before))
+        .setFailuresSurvived(majorities.failuresSurvived());
+    if (cluster.hasNamespace()) {
+      common.setQuota(cluster.getNamespace());
+    }
+    Map<Long, StoreHealthReport> reports = new HashMap<>();
+    for (ServerMember member : ServerMembers.of(cluster)) {
+      reports.put(
+          member.getStoreId(),
+          common
+              .setIncomplete(incomplete(member))
+              .setNeeded(majorities.stopRefusal(member))
+              .build());
+    }
+    return reports;
+  }
+
+  private String unavailable(Optional<ClusterHealth> before) {
+    if (isStarting()) {
+      return "the cluster waits for " + cluster.getReplication().getBootstrapStores() + " stores";
+    }
+    Set<RegionId> lasting = leaderless();
+    lasting.retainAll(before.map(ClusterHealth::leaderless).orElseGet(Set::of));
+    return lasting.isEmpty()
+        ? ""
+        : lasting.size() + " of " + regions.size() + " regions have no leader";
+  }
+
+  private Set<RegionId> leaderless() {
+    return regions.stream()
+        .filter(region -> !region.led())
+        .map(region -> region.descriptor().id())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private String incomplete(ServerMember member) {
+    int missing = missingReplicas(member.getStoreId());
+    if (missing > 0) {
+      return missing + " of " + regions.size() + " regions wait for a replica on this store";
+    }
+    return member.getRole() == ServerMember.Role.LEARNER
+        ? "this server is a learner: run 'etcdctl member promote "
+            + Long.toHexString(member.getMemberId()) + "'"
+        : "";
+  }
+}

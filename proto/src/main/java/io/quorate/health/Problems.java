@@ -1,0 +1,180 @@
+package io.quorate.health;
+
+import io.quorate.health.Problem.Severity;
+import io.quorate.model.ServerMembers;
+import io.quorate.proto.ListStoresResponse;
+import io.quorate.proto.MemberDisk;
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.ServerMember;
+import io.quorate.proto.ServerMember.Role;
+import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStats;
+import io.quorate.proto.StoreStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Lists what needs attention in a cluster. For a single use. */
+final class Problems {
+  /** A store with less free space than this many reserves is nearly full. */
+  private static final int RESERVES_LEFT = 2;
+
+  private final List<Problem> found = new ArrayList<>();
+
+  private Problems() {}
+
+  /** Returns the problems, the worst first. */
+  static List<Problem> of(
+      ListStoresResponse cluster, Stores stores, List<RegionState> regions, ReplicaShares shares) {
+    Problems problems = new Problems();
+    int awaited = cluster.getReplication().getBootstrapStores();
+    if (awaited > 0) {
+      problems.add(
+          Severity.CRITICAL,
+          cluster.getStoresCount() + " of " + awaited
+              + " stores have joined; the first regions are created when all have",
+          "quorate store run --pd …");
+    }
+    problems.addRegions(regions, shares);
+    stores.ids().stream()
+        .filter(id -> !stores.isGone(id))
+        .forEach(id -> problems.addStore(stores, id));
+    cluster.getPlacementMembersList().forEach(problems::addPd);
+    cluster.getMemberDisksList().forEach(problems::addPdDisk);
+    ServerMembers.of(cluster).forEach(server -> problems.addServer(server, stores));
+    if (cluster.getNamespace().getInfo().getNoSpace()) {
+      problems.add(
+          Severity.CRITICAL,
+          "the keys have reached their quota, and writes are refused: delete keys, or raise the quota",
+          "quorate namespace list");
+    }
+    return problems.found.stream()
+        .sorted(Comparator.comparing(Problem::severity))
+        .toList();
+  }
+
+  private void add(Severity severity, String message, String command) {
+    found.add(new Problem(severity, message, command));
+  }
+
+  private void addRegions(List<RegionState> regions, ReplicaShares shares) {
+    addRegions(
+        regions.stream().filter(region -> !region.led()).toList(),
+        Severity.CRITICAL,
+        "without a leader: their keys cannot be read or written");
+    addRegions(
+        regions.stream().filter(RegionState::readOnly).toList(),
+        Severity.CRITICAL,
+        "read-only, because a store is out of disk space");
+    addRegions(
+        regions.stream()
+            .filter(region -> region.led() && !region.down().isEmpty())
+            .toList(),
+        Severity.WARNING,
+        "with a replica that does not respond");
+    addRegions(shares.incomplete(), Severity.WARNING, "with a missing replica");
+  }
+
+  private void addRegions(List<RegionState> affected, Severity severity, String what) {
+    if (!affected.isEmpty()) {
+      add(
+          severity,
+          affected.size() + (affected.size() == 1 ? " region " : " regions ") + what,
+          "quorate region why " + affected.get(0).descriptor().id());
+    }
+  }
+
+  private void addStore(Stores stores, long id) {
+    StoreStatus store = stores.status(id);
+    String name = "store " + id;
+    String why = "quorate store why " + id;
+    if (stores.state(id) == StoreState.DRAINING) {
+      add(
+          Severity.NOTICE,
+          name + " is draining: " + store.getStats().getRegionCount() + " replicas remain",
+          why);
+    } else if (stores.state(id) == StoreState.MAINTENANCE) {
+      add(
+          Severity.NOTICE,
+          name + " is in maintenance: its regions are not repaired",
+          "quorate store maintenance " + id + " --off");
+    }
+    if (!stores.isRunning(id)) {
+      add(
+          Severity.WARNING,
+          name + " at " + store.getStore().getClientAddress() + " has sent no heartbeat for "
+              + store.getSilenceMs() / 1_000 + " s",
+          why);
+      return;
+    }
+    if (store.getStats().getStarting()) {
+      add(Severity.WARNING, name + " has not caught up since its start", why);
+    }
+    addDisk(id, store.getStats());
+  }
+
+  private void addDisk(long id, StoreStats stats) {
+    String name = "store " + id;
+    if (stats.getDiskStalled()) {
+      add(
+          Severity.WARNING,
+          name + " has a stalled disk and serves no region: check the disk",
+          "quorate store why " + id);
+    }
+    long available = stats.getAvailableBytes();
+    long reserve = stats.getReserveBytes();
+    if (stats.getOutOfSpace()) {
+      add(
+          Severity.CRITICAL,
+          name + " is out of disk space and refuses writes: free space, or move its replicas away",
+          "quorate store drain " + id);
+    } else if (reserve > 0 && available < RESERVES_LEFT * reserve) {
+      found.add(new Problem(
+          Severity.WARNING,
+          name + " is nearly out of disk space: " + (available >> 20)
+              + " MiB left, it refuses writes below " + (reserve >> 20) + " MiB",
+          "quorate store drain " + id,
+          /* early= */ true));
+    }
+  }
+
+  private void addPd(MemberStatus pd) {
+    if (ServerMembers.isVoter(pd) && !pd.getUp()) {
+      addPd(pd.getMemberId(), "at " + pd.getAddress() + " is unavailable");
+    }
+  }
+
+  private void addPdDisk(MemberDisk pd) {
+    if (pd.getStalled()) {
+      addPd(pd.getMemberId(), "has a stalled disk and does not vote: check the disk");
+    } else if (pd.getJoining()) {
+      addPd(pd.getMemberId(), "has a new data directory and does not vote yet");
+    } else if (pd.getFull()) {
+      addPd(pd.getMemberId(), "is out of disk space: free space");
+    }
+  }
+
+  private void addPd(long id, String what) {
+    add(Severity.WARNING, "placement driver " + id + " " + what, "quorate pd list");
+  }
+
+  private void addServer(ServerMember server, Stores stores) {
+    String id = Long.toHexString(server.getMemberId());
+    String remove = "etcdctl member remove " + id;
+    if (server.getStoreId() == 0) {
+      add(Severity.WARNING, "member " + id + " was added, but has not started", remove);
+    } else if (server.getRole() == Role.LEARNER) {
+      add(
+          Severity.NOTICE,
+          "server " + server.getName() + " is a learner and does not vote",
+          "etcdctl member promote " + id);
+    } else if (server.getRole() == Role.VOTER
+        && stores.state(server.getStoreId()) == StoreState.RETIRED) {
+      found.add(new Problem(
+          Severity.NOTICE,
+          "server " + server.getName() + " has a placement driver, but its store is retired",
+          remove,
+          /* early= */ true));
+    }
+  }
+}

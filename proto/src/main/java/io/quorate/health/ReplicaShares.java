@@ -1,0 +1,86 @@
+package io.quorate.health;
+
+import io.quorate.model.StoreId;
+import io.quorate.proto.Replication;
+import io.quorate.proto.ServerMember.Role;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the regions that lack a replica, and the stores that they wait for. A store holds its share when no region waits for it. A
+ * replica on a store that has just stopped is not missing: PD waits for its return. Immutable.
+ */
+final class ReplicaShares {
+  private final Stores stores;
+  private final List<String> isolation;
+  private final int maxReplicas;
+  private final List<Long> candidates;
+  private final List<RegionState> incomplete = new ArrayList<>();
+  private final Map<Long, Integer> missing = new HashMap<>();
+
+  ReplicaShares(Stores stores, Replication replication, List<RegionState> regions) {
+    this.stores = stores;
+    this.isolation = replication.getIsolationLabelsList();
+    this.maxReplicas = replication.getMaxReplicas();
+    this.candidates = stores.ids().stream().filter(stores::isInService).toList();
+    regions.forEach(this::count);
+  }
+
+  private void count(RegionState region) {
+    List<Long> voters =
+        region.voters().stream().map(peer -> peer.store().value()).toList();
+    List<Long> lasting = voters.stream().filter(store -> !stores.isLost(store)).toList();
+    List<Long> awaited = lasting.size() >= maxReplicas
+        ? List.of()
+        : candidates.stream()
+            .filter(store -> !voters.contains(store) && isFarEnough(store, lasting))
+            .filter(store -> stores.role(store) != Role.LEARNER || !hasCopy(region, store))
+            .toList();
+    if (awaited.isEmpty() && hasSurplusVoter(voters, lasting)) {
+      // The lost voter still counts for the majority, so the others cannot spare one.
+      awaited = lasting;
+    }
+    awaited.forEach(store -> missing.merge(store, 1, Integer::sum));
+    if (!awaited.isEmpty()) {
+      incomplete.add(region);
+    }
+  }
+
+  private boolean hasSurplusVoter(List<Long> voters, List<Long> lasting) {
+    return lasting.size() < voters.size()
+        && ((maxReplicas > 0 && lasting.size() >= maxReplicas)
+            || voters.stream().anyMatch(store -> stores.role(store) == Role.REPLACED));
+  }
+
+  private static boolean hasCopy(RegionState region, long store) {
+    return region.led()
+        && region
+            .descriptor()
+            .peerOn(new StoreId(store))
+            .filter(region::isCaughtUp)
+            .isPresent();
+  }
+
+  private boolean isFarEnough(long store, List<Long> others) {
+    return isolation.isEmpty()
+        || others.stream().noneMatch(other -> location(other).equals(location(store)));
+  }
+
+  private List<String> location(long store) {
+    return isolation.stream()
+        .map(label -> stores.status(store).getStore().getLabelsOrDefault(label, ""))
+        .toList();
+  }
+
+  /** Returns the regions that lack a replica which a store could hold. */
+  List<RegionState> incomplete() {
+    return incomplete;
+  }
+
+  /** Returns the number of regions that wait for the store. */
+  int missing(long store) {
+    return missing.getOrDefault(store, 0);
+  }
+}

@@ -1,0 +1,93 @@
+package io.quorate.raft.host;
+
+import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.storage.LogManager;
+import io.quorate.raft.LogEntry;
+import io.quorate.raft.Membership;
+import io.quorate.raft.ReplicaId;
+import io.quorate.raft.storage.PeerIds;
+import io.quorate.raft.storage.SnapshotMetadata;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the applied membership of a replica, and reports its changes to the state machine. Only the apply stage may call it, except for
+ * {@link #current}.
+ */
+final class MembershipTracker {
+  private final ReplicaId self;
+  private final PeerIds peers;
+  private final GroupMachine<?> machine;
+  private final Runnable onPromotion;
+
+  private volatile Membership membership = Membership.ofVoters(List.of());
+  private long reported;
+
+  /** @param onPromotion called when this replica has changed from learner to voter */
+  MembershipTracker(ReplicaId self, PeerIds peers, GroupMachine<?> machine, Runnable onPromotion) {
+    this.self = self;
+    this.peers = peers;
+    this.machine = machine;
+    this.onPromotion = onPromotion;
+  }
+
+  Membership current() {
+    return membership;
+  }
+
+  /** Continues from a snapshot that has replaced the state. Returns whether it has changed the membership. */
+  boolean onSnapshot(SnapshotMetadata snapshot) {
+    reported = Math.max(reported, snapshot.index());
+    boolean changed = snapshot.previous().isEmpty() && !snapshot.membership().equals(membership);
+    if (changed) {
+      membership = snapshot.membership();
+    }
+    return changed;
+  }
+
+  /**
+   * Reports membership changes. They come in log order with the entries. jraft reports joint
+   * configurations only. Every stable configuration is reported, even if several of them are between two entries, so
+   * that all replicas see the same sequence.
+   */
+  void report(@Nullable LogManager entries, long upTo) {
+    if (entries == null || upTo <= reported) {
+      return;
+    }
+    Deque<ConfigurationEntry> changes = new ArrayDeque<>();
+    ConfigurationEntry at = entries.getConfiguration(upTo);
+    while (at.getId().getIndex() > reported) {
+      changes.push(at);
+      at = entries.getConfiguration(at.getId().getIndex() - 1);
+    }
+    reported = upTo;
+    for (ConfigurationEntry next : changes) {
+      if (!next.getConf().isEmpty() && next.getOldConf().isEmpty()) {
+        follow(entries, next.getId(), next.getConf());
+      }
+    }
+  }
+
+  private void follow(LogManager entries, LogId id, Configuration configuration) {
+    Membership now = peers.toMembership(configuration);
+    if (now.equals(membership)) {
+      return;
+    }
+    boolean promoted = membership.learners().contains(self) && now.voters().contains(self);
+    membership = now;
+    if (promoted) {
+      onPromotion.run();
+    }
+    Optional<LogEntry> recovery = RecoveryEntry.read(entries, id);
+    if (recovery.isPresent()) {
+      machine.recovered(recovery.get(), now);
+    } else {
+      machine.membership(id.getIndex(), id.getTerm(), now);
+    }
+  }
+}

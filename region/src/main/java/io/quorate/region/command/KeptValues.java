@@ -1,0 +1,84 @@
+package io.quorate.region.command;
+
+import io.quorate.model.Bytes;
+import io.quorate.model.KeyRange;
+import io.quorate.region.mvcc.KeyWalk;
+import io.quorate.region.mvcc.Version;
+import io.quorate.region.mvcc.VersionSource;
+import java.util.Set;
+
+/** Shows the versions of one command with the values that they {@linkplain Mutation#omitsValue omit}. Not thread-safe. */
+final class KeptValues implements VersionSource {
+  private final VersionSource during;
+  private final VersionSource before;
+  private final long commandRevision;
+  private final Set<Integer> omitted;
+
+  /**
+   * @param during the state with the command's versions so far
+   * @param omitted sub-revisions of those without their values; the command adds to them
+   */
+  KeptValues(
+      VersionSource during, VersionSource before, long commandRevision, Set<Integer> omitted) {
+    this.during = during;
+    this.before = before;
+    this.commandRevision = commandRevision;
+    this.omitted = omitted;
+  }
+
+  private Version withValue(Bytes key, Version version) {
+    return version.modRevision() == commandRevision && omitted.contains(version.sub())
+        ? version.withValue(before.newest(key).value())
+        : version;
+  }
+
+  @Override
+  public Version newest(Bytes key) {
+    return withValue(key, during.newest(key));
+  }
+
+  @Override
+  public Version head(Bytes key) {
+    return during.head(key);
+  }
+
+  @Override
+  public Version at(Bytes key, long revision) {
+    return withValue(key, during.at(key, revision));
+  }
+
+  @Override
+  public KeyWalk walk(KeyRange range, long revision, boolean values) {
+    KeyWalk walk = during.walk(range, revision, values);
+    if (!values || omitted.isEmpty()) {
+      return walk;
+    }
+    return new KeyWalk() {
+      @Override
+      public boolean next() {
+        return walk.next();
+      }
+
+      @Override
+      public Bytes key() {
+        return walk.key();
+      }
+
+      @Override
+      public boolean isLive() {
+        return walk.isLive();
+      }
+
+      @Override
+      public Version version() {
+
+        return withValue(walk.key(), walk.version());
+      }
+
+      @Override
+      public void close() {
+        walk.close();
+      }
+    };
+  }
+}

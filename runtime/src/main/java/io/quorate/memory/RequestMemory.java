@@ -1,0 +1,220 @@
+package io.quorate.memory;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Limits the bytes that requests use in one process, with one pool for each kind. The shares are fixed, so no kind of
+ * request can block another. A request that needs memory of two kinds cannot deadlock with itself. Thread-safe.
+ */
+public final class RequestMemory {
+  /** No setting admits a larger request. */
+  public static final int MAX_REQUEST_BYTES = 16 << 20;
+
+  /** With less memory, a request of etcd's maximum size would not fit into its pool. */
+  public static final long LEAST_BYTES = 16 << 20;
+
+  public static final Duration DEFAULT_MAX_WAIT = Duration.ofSeconds(5);
+
+  /** @deprecated use {@link #DEFAULT_MAX_WAIT} */
+  @Deprecated
+  public static final Duration DEFAULT_PATIENCE = DEFAULT_MAX_WAIT;
+
+  /** The kinds of request memory. */
+  public enum Part {
+    /** Requests of etcd's API, from their arrival to their response. */
+    CALLS("requests", 14),
+    /** Responses of etcd's API, from the first read until the last byte is written to the connection. */
+    ANSWERS("answers", 14),
+    /** Responses to large ranges, which are built and sent in parts. */
+    RANGES("large ranges", 40),
+    /** Requests to the store's regions, from their arrival to their response. */
+    REGION_REQUESTS("region requests", 14),
+    /** Responses of the store's regions, until they are written to the connection. */
+    REGION_ANSWERS("region answers", 10),
+    /** Events that are queued for watchers. */
+    WATCHES("watch events", 8);
+
+    private final String label;
+    private final int percent;
+
+    Part(String label, int percent) {
+      this.label = label;
+      this.percent = percent;
+    }
+
+    /** Returns the name in metrics and error messages. */
+    public String label() {
+      return label;
+    }
+  }
+
+  /** What outlives a request. Its limits are given in percent of the memory for requests, and come in addition to it. */
+  public enum State {
+    /** Watches of etcd's API, and callers that wait for its locks and elections. */
+    ETCD_WATCHES("etcd watches", 100),
+    /** Watches of the store's regions. */
+    REGION_WATCHES("region watches", 75),
+    /** Events that connections of the SDK have not written yet. They are in direct buffers. */
+    WATCH_MESSAGES("watch messages", 50);
+
+    private final String label;
+    private final int percent;
+
+    State(String label, int percent) {
+      this.label = label;
+      this.percent = percent;
+    }
+
+    /** Returns the name in metrics and error messages. */
+    public String label() {
+      return label;
+    }
+  }
+
+  private final long bytes;
+  private final Duration timeout;
+  private final Spool spool;
+  private final Map<Part, MemoryPool> pools = new EnumMap<>(Part.class);
+  private final Map<State, MemoryPool> states = new EnumMap<>(State.class);
+  private final Map<Integer, RequestMemory> shares = new ConcurrentHashMap<>();
+  private final Map<Long, Client> clients = new ConcurrentHashMap<>();
+
+  /** A client's share of the responses of regions, with the number of its streams. */
+  private record Client(MemoryPool responses, int streams) {}
+
+  /**
+   * Divides a budget.
+   *
+   * @param bytes sum of all parts, at least {@link #LEAST_BYTES}
+   * @param timeout how long a request may wait for memory before it is rejected
+   */
+  public RequestMemory(long bytes, Duration timeout) {
+    this(bytes, timeout, Spool.temporary());
+  }
+
+  /**
+   * Divides a budget.
+   *
+   * @param spool takes the responses that are too large for memory
+   */
+  public RequestMemory(long bytes, Duration timeout, Spool spool) {
+    if (bytes < LEAST_BYTES) {
+      throw new IllegalArgumentException(
+          "the memory for requests must be at least " + LEAST_BYTES + " bytes, not " + bytes);
+    }
+    this.bytes = bytes;
+    this.timeout = timeout;
+    this.spool = spool;
+    for (State state : State.values()) {
+      states.put(state, new MemoryPool(state.label(), bytes / 100 * state.percent, timeout));
+    }
+    for (Part part : Part.values()) {
+      long limit = bytes / 100 * part.percent;
+      pools.put(
+          part,
+          MemoryPool.overdrawing(
+              part.label(), limit, part == Part.REGION_ANSWERS ? bytes : limit, timeout));
+    }
+  }
+
+  private RequestMemory(RequestMemory whole) {
+    this.bytes = whole.bytes;
+    this.timeout = whole.timeout;
+    this.spool = whole.spool.share();
+    whole.pools.forEach((part, pool) -> pools.put(part, pool.share()));
+    whole.states.forEach((state, pool) -> states.put(state, pool.share()));
+  }
+
+  /** Returns the memory that a namespace may use: half of each part and of the spool, and all of them for {@code default}. */
+  public RequestMemory of(int namespace) {
+    return namespace == 0 ? this : shares.computeIfAbsent(namespace, id -> new RequestMemory(this));
+  }
+
+  /** Gives a client its own share of {@link Part#REGION_ANSWERS}, so that it cannot hold all of it by not reading. */
+  public void connect(long client) {
+    clients.compute(
+        client,
+        (id, known) -> known == null
+            ? new Client(pool(Part.REGION_ANSWERS).share(), 1)
+            : new Client(known.responses(), known.streams() + 1));
+  }
+
+  /** Must be called once for each {@link #connect}. */
+  public void disconnect(long client) {
+    clients.computeIfPresent(
+        client,
+        (id, known) ->
+            known.streams() == 1 ? null : new Client(known.responses(), known.streams() - 1));
+  }
+
+  /** Returns the pool for the responses of regions to a client. */
+  public MemoryPool responsesOf(long client) {
+    Client known = clients.get(client);
+    return known == null ? pool(Part.REGION_ANSWERS) : known.responses();
+  }
+
+  /** Forgets the shares of dropped namespaces. Their requests still release what they hold. */
+  public void forget(IntPredicate namespaces) {
+    shares.keySet().removeIf(namespaces::test);
+  }
+
+  /** Creates pools from the default share of the heap, with a timeout of five seconds. */
+  public static RequestMemory ofHeap() {
+    return new RequestMemory(defaultBytes(), DEFAULT_MAX_WAIT);
+  }
+
+  /** Returns the share of this JVM's heap that {@link MemoryBudget#requestBytes} assigns to requests. */
+  public static long defaultBytes() {
+    return Math.max(LEAST_BYTES, MemoryBudget.requestBytes(Runtime.getRuntime().maxMemory()));
+  }
+
+  /** Returns the sum of all parts. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Returns the size of the largest request that fits into its pools beside some small ones. */
+  public int maxRequestBytes() {
+    return (int) Math.min(MAX_REQUEST_BYTES, bytes / 8);
+  }
+
+  /** Returns how long a request may wait for memory. */
+  public Duration maxWait() {
+    return timeout;
+  }
+
+  /** @deprecated use {@link #maxWait} */
+  @Deprecated
+  public Duration patience() {
+    return timeout;
+  }
+
+  /** Returns the temporary files for responses that are too large for memory. */
+  public Spool spool() {
+    return spool;
+  }
+
+  public MemoryPool pool(State state) {
+    return Objects.requireNonNull(states.get(state));
+  }
+
+  /** Returns the pools of all parts and states. */
+  public List<MemoryPool> pools() {
+    return Stream.concat(pools.values().stream(), states.values().stream()).toList();
+  }
+
+  public MemoryPool pool(Part part) {
+    MemoryPool pool = pools.get(part);
+    if (pool == null) {
+      throw new IllegalStateException("no pool for " + part);
+    }
+    return pool;
+  }
+}

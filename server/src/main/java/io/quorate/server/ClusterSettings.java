@@ -1,0 +1,73 @@
+package io.quorate.server;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * How a server finds its cluster. All addresses are those of peer ports.
+ *
+ * @param self advertised address of this server
+ * @param initial addresses of {@code --initial-cluster} by PD id
+ * @param token must be the same on all servers that create a cluster
+ * @param join further addresses of an existing cluster
+ * @param existing whether the cluster is declared to exist
+ * @param addPlacement whether this server adds a PD member whenever it has none
+ * @param sharesKey whether the cluster key is generated, and passed to servers with a peer certificate
+ * @param rebuild name of a rebuild of PD's data; empty if there is none
+ */
+public record ClusterSettings(
+    String self,
+    Map<Long, String> initial,
+    String token,
+    List<String> join,
+    boolean existing,
+    boolean addPlacement,
+    boolean sharesKey,
+    String rebuild) {
+  public ClusterSettings {
+    initial = Collections.unmodifiableMap(new TreeMap<>(initial));
+    join = List.copyOf(join);
+    if (!rebuild.isEmpty() && initial.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--rebuild needs the servers of the new placement drivers in --initial-cluster");
+    }
+  }
+
+  /** Returns the id of this server's address among the members; 0 if it is not one of them. */
+  long idIn(Map<Long, String> members) {
+    return members.entrySet().stream()
+        .filter(member -> member.getValue().equals(self))
+        .mapToLong(Map.Entry::getKey)
+        .max()
+        .orElse(0);
+  }
+
+  boolean isListed() {
+    return idIn(initial) != 0;
+  }
+
+  boolean mayCreateCluster() {
+    return isListed() && !existing && join.isEmpty() && rebuild.isEmpty();
+  }
+
+  /** Returns whether the settings describe a cluster of this server alone. */
+  public boolean isSingle() {
+    return mayCreateCluster() && contacts().isEmpty();
+  }
+
+  /** Returns the configured addresses of other processes. */
+  List<String> contacts() {
+    return Stream.concat(initial.values().stream(), join.stream())
+        .filter(address -> !address.equals(self))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns what all servers that create a cluster must agree on. */
+  String fingerprint() {
+    return "members=" + initial + " token=" + token + " generated-key=" + sharesKey;
+  }
+}

@@ -1,0 +1,154 @@
+package io.quorate.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.file.DurableFile;
+import io.quorate.file.FileStatus;
+import io.quorate.file.OwnerOnly;
+import io.quorate.placement.node.member.MemberIdentityStore;
+import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.raft.storage.DataDirectory;
+import io.quorate.store.StoreStartException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The data directory of a server: {@code server} with its identity and key, {@code store}, and {@code pd-ID}. Locked against a second
+ * process. Blocks on disk I/O, except where noted. Thread-safe.
+ */
+public final class ServerDirectory implements AutoCloseable {
+  private static final String KEY_FILE = "cluster-key";
+
+  private final Path root;
+  private final DataDirectory own;
+  private volatile ServerIdentity identity;
+
+  private ServerDirectory(Path root, DataDirectory own) throws IOException {
+    this.root = root;
+    this.own = own;
+    Optional<byte[]> stored = own.readIdentity();
+    if (stored.isPresent()) {
+      identity = ServerIdentity.decode(new String(stored.get(), UTF_8));
+    } else {
+      identity = ServerIdentity.empty(
+          new SecureRandom().nextLong(), hasData(root) ? Stage.JOINING : Stage.NEW);
+      own.writeIdentity(identity.encode().getBytes(UTF_8));
+    }
+  }
+
+  /** Returns the directory of the server's store. */
+  public static Path store(Path root) {
+    return root.resolve("store");
+  }
+
+  /** Creates the directory if it is missing. Changes nothing in that of another program. */
+  static ServerDirectory open(Path root) {
+    refuseForeign(root);
+    DataDirectory own;
+    try {
+      own = DataDirectory.open(root.resolve("server"), "identity", "server");
+    } catch (DataDirectory.RefusedException e) {
+      throw new StoreStartException(String.valueOf(e.getMessage()));
+    }
+    try {
+      OwnerOnly.warnIfOpen(root);
+      return new ServerDirectory(root, own);
+    } catch (IOException | UncheckedIOException e) {
+      own.close();
+      throw new StoreStartException(own.identityFile() + " cannot be used (" + e.getMessage()
+          + "): check the disk, its permissions and the version of this program");
+    }
+  }
+
+  private static void refuseForeign(Path root) {
+    if (Files.exists(root.resolve("member"))) {
+      throw new StoreStartException(
+          "data directory " + root
+              + " belongs to etcd and was not changed. Start with an empty --data-dir, and move the data in: from the running etcd with 'quorate migrate', or from a file of 'etcdctl snapshot save' with 'quorate restore'");
+    }
+    if (Files.exists(root.resolve("db"))) {
+      throw new StoreStartException(
+          "data directory " + root
+              + " belongs to 'store run' or 'pd run'. To take over a store, move its directory to DIR/store, and start with --data-dir DIR and --join");
+    }
+  }
+
+  private static boolean hasData(Path root) throws IOException {
+    try (Stream<Path> files = Files.list(root)) {
+      return files.anyMatch(file -> file.getFileName().toString().matches("store|pd(-.*)?")
+          && Files.exists(file.resolve("db")));
+    }
+  }
+
+  /** Does not block. */
+  ServerIdentity identity() {
+    return identity;
+  }
+
+  /** Replaces the identity. The change is durable when the method returns. */
+  synchronized void write(ServerIdentity changed) {
+    if (changed.equals(identity)) {
+      return;
+    }
+    try {
+      own.writeIdentity(changed.encode().getBytes(UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    identity = changed;
+  }
+
+  /** Each PD member and each rebuild has a directory of its own, so none is ever deleted or renamed. */
+  Path placement() {
+    ServerIdentity now = identity;
+    return root.resolve("pd-" + now.placementId()
+        + (now.rebuild().isEmpty() ? "" : "-" + URLEncoder.encode(now.rebuild(), UTF_8)));
+  }
+
+  /** Returns whether the store has data and the PD member, which starts before it, has none. */
+  boolean lacksPlacementData() {
+    try {
+      return FileStatus.exists(store(root).resolve("db"))
+          && !MemberIdentityStore.exists(placement());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Path keyFile() {
+    return own.path().resolve(KEY_FILE);
+  }
+
+  /** Returns the generated cluster key; empty if there is none. */
+  String key() {
+    try {
+      return FileStatus.exists(keyFile()) ? Files.readString(keyFile()).strip() : "";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Stores the generated cluster key, or removes it if it is empty. Only the owner can read it. */
+  void writeKey(String key) {
+    try {
+      if (key.isEmpty()) {
+        Files.deleteIfExists(keyFile());
+        return;
+      }
+      DurableFile.replace(keyFile(), (key + "\n").getBytes(UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    own.close();
+  }
+}

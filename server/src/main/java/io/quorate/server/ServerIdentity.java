@@ -1,0 +1,92 @@
+package io.quorate.server;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.file.Checksums;
+import io.quorate.proto.ServerDescription.Stage;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What a server keeps about its place in the cluster.
+ *
+ * @param incarnation random number of the data directory
+ * @param founders incarnations of the directories that created the cluster; empty unless this is one of them
+ * @param members the last known peer addresses of PD's members, by id
+ * @param placementId id of this server's PD member; 0 if it has none
+ * @param rebuild name of the last rebuild of PD's data that this server has begun; empty if there was none
+ */
+record ServerIdentity(
+    long incarnation,
+    Stage stage,
+    List<Long> founders,
+    Map<Long, String> members,
+    Placement placement,
+    long placementId,
+    String rebuild) {
+  private static final int FORMAT = 1;
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  /** The relation of this server's PD member to its group. The names are stored. */
+  enum Placement {
+    NONE,
+    /** One of the first members of a new or rebuilt group. */
+    INITIAL,
+    /** Not yet added to the group. */
+    CANDIDATE,
+    /** Was added later, or replaces its lost directory. */
+    JOINED
+  }
+
+  ServerIdentity {
+    founders = List.copyOf(founders);
+    members = Collections.unmodifiableMap(new TreeMap<>(members));
+  }
+
+  static ServerIdentity empty(long incarnation, Stage stage) {
+    return new ServerIdentity(incarnation, stage, List.of(), Map.of(), Placement.NONE, 0, "");
+  }
+
+  ServerIdentity withMembers(Map<Long, String> current) {
+    return new ServerIdentity(
+        incarnation, Stage.MEMBER, founders, current, placement, placementId, rebuild);
+  }
+
+  ServerIdentity withPlacement(Placement relation, long id) {
+    return new ServerIdentity(incarnation, stage, founders, members, relation, id, rebuild);
+  }
+
+  /** Returns the identity of a server whose PD group begins with {@code --initial-cluster}. */
+  ServerIdentity inNewGroup(ClusterSettings settings, List<Long> incarnations) {
+    return new ServerIdentity(
+        incarnation,
+        Stage.MEMBER,
+        incarnations,
+        settings.initial(),
+        settings.isListed() ? Placement.INITIAL : Placement.NONE,
+        settings.idIn(settings.initial()),
+        settings.rebuild());
+  }
+
+  /** Returns two lines: format and checksum, then the components as JSON. */
+  String encode() throws IOException {
+    String json = JSON.writeValueAsString(this) + "\n";
+    return header(json) + json;
+  }
+
+  static ServerIdentity decode(String text) throws IOException {
+    String json = text.substring(text.indexOf('\n') + 1);
+    if (!text.startsWith(header(json))) {
+      throw new IOException("the identity is corrupt, or has another format than " + FORMAT);
+    }
+    return JSON.readValue(json, ServerIdentity.class);
+  }
+
+  private static String header(String json) {
+    return "kind=server format=" + FORMAT + " checksum=" + Checksums.hex(json) + "\n";
+  }
+}

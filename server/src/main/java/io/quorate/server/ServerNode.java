@@ -1,0 +1,286 @@
+package io.quorate.server;
+
+import io.grpc.ServerMethodDefinition;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.auth.ClusterKey;
+import io.quorate.auth.ProvisionalKey;
+import io.quorate.client.transport.Endpoint;
+import io.quorate.client.transport.ListenerTls;
+import io.quorate.concurrent.Termination;
+import io.quorate.health.HealthProbe;
+import io.quorate.health.ProcessHealth;
+import io.quorate.health.ProcessHealth.Condition;
+import io.quorate.model.ServerMembers;
+import io.quorate.placement.node.PlacementConfig;
+import io.quorate.placement.node.PlacementNode;
+import io.quorate.placement.node.PlacementParts;
+import io.quorate.placement.node.SharedPorts;
+import io.quorate.proto.MemberStatus;
+import io.quorate.proto.ServerDescription.Stage;
+import io.quorate.region.oracle.OracleState;
+import io.quorate.server.ServerIdentity.Placement;
+import io.quorate.store.ServerPorts;
+import io.quorate.store.StoreConfig;
+import io.quorate.store.StoreNode;
+import io.quorate.store.listen.ProvisionalAccess;
+import io.quorate.store.placement.LocalMember;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A store and, on some servers, a PD member on the same two ports. The two share no thread, database or Raft log, and talk to each other
+ * like separate processes. Start and close block the owner's thread; the other methods are thread-safe.
+ */
+public final class ServerNode implements AutoCloseable {
+  /** Ids of added PD members are drawn, so that servers can join at the same time. */
+  private static final long DRAWN_ID_MIN = 1_000_000;
+
+  private final ServerConfig config;
+  private final MeterRegistry metrics;
+  private final Deque<AutoCloseable> parts;
+  private final CompletableFuture<String> failure = new CompletableFuture<>();
+  private final MemberReferral referral = new MemberReferral();
+
+  private final ServerDirectory directory;
+  private final Optional<ClusterKey> key;
+  private final DiscoveryService discovery;
+  private final ServerPorts ports;
+  private final StoreNode store;
+  private volatile Optional<PlacementNode> placement = Optional.empty();
+
+  /**
+   * Finds or creates the cluster, and returns when the store has joined it. After a failure nothing is left running.
+   *
+   * @param startStore runs the start of the store, and may repeat it
+   */
+  public static ServerNode start(
+      ServerConfig config,
+      MeterRegistry metrics,
+      Function<Supplier<StoreNode>, StoreNode> startStore) {
+    Deque<AutoCloseable> parts = new ArrayDeque<>();
+    try {
+      return new ServerNode(config, metrics, startStore, parts);
+    } catch (RuntimeException e) {
+      Termination.closeAll(parts);
+      throw e;
+    }
+  }
+
+  private ServerNode(
+      ServerConfig config,
+      MeterRegistry metrics,
+      Function<Supplier<StoreNode>, StoreNode> startStore,
+      Deque<AutoCloseable> parts) {
+    this.config = config;
+    this.metrics = metrics;
+    this.parts = parts;
+    directory = ServerDirectory.open(config.dataDir());
+    parts.push(directory);
+    findCluster();
+    key = findKey();
+    StoreConfig storeConfig = storeConfig();
+    discovery = new DiscoveryService(config.cluster(), directory::identity, directory.key());
+    ports = new ServerPorts(storeConfig, config.clients(), config.peers(), metrics, parts);
+    serveReferral();
+    parts.push(this::stopPlacement);
+    if (directory.identity().placement() != Placement.NONE) {
+      startPlacement(storeConfig);
+    }
+    Registration registration = new Registration(config.member(), directory);
+    store = startStore.apply(() -> ports.startStore(
+        config.engine(),
+        config.clientTls(),
+        failure,
+        this::placementHealth,
+        registration::register,
+        localMember()));
+    parts.push(store);
+    var unused = store.failure().thenAccept(failure::complete);
+    // The store needs PD for its last requests, and closes the ports when it stops.
+    parts.push(() -> placement.ifPresent(PlacementNode::handOver));
+    MembershipLoop membership = new MembershipLoop(
+        ServerPorts.membersOf(store),
+        directory,
+        this::onMembers,
+        registration,
+        this::stopPlacement,
+        failure::complete);
+    parts.push(membership);
+    membership.run();
+  }
+
+  private LocalMember localMember() {
+    return new LocalMember(
+        () -> placement.flatMap(PlacementNode::witness),
+        () -> placement
+            .flatMap(PlacementNode::unconfirmedRevision)
+            .map(window -> new OracleState(window.counter(), 0, 0, 0, window.term())));
+  }
+
+  private void findCluster() {
+    SecureRandom random = new SecureRandom();
+    byte[] secret = new byte[ClusterKey.MIN_BYTES];
+    random.nextBytes(secret);
+    StartRule rule = new StartRule(
+        config.cluster(),
+        random.nextLong(DRAWN_ID_MIN, 10 * DRAWN_ID_MIN),
+        HexFormat.of().formatHex(secret));
+    if (directory.identity().stage() != Stage.MEMBER) {
+      new DiscoveryLoop(config, directory, rule).run();
+    }
+    directory.write(rule.resume(directory.identity(), directory.lacksPlacementData()));
+  }
+
+  /** Returns the last known members of the PD group, and that of this server. */
+  private Map<Long, String> members() {
+    ServerIdentity identity = directory.identity();
+    Map<Long, String> members = new TreeMap<>(identity.members());
+    if (identity.placement() != Placement.NONE) {
+      members.put(identity.placementId(), config.cluster().self());
+    }
+    return members;
+  }
+
+  private StoreConfig storeConfig() {
+    StoreConfig configured = config
+        .stores()
+        .apply(Stream.concat(members().values().stream(), config.cluster().join().stream())
+            .distinct()
+            .map(Endpoint::parse)
+            .toList());
+    Map<String, String> labels = new HashMap<>(configured.labels());
+    labels.put(ServerMembers.LABEL, config.member().getName());
+    return configured.withLabels(labels).withKey(key);
+  }
+
+  /** A single server without a key receives a provisional one, so that it can enable authentication. */
+  private Optional<ClusterKey> findKey() {
+    Optional<ClusterKey> configured = config.store().key();
+    if (configured.isPresent()) {
+      return configured;
+    }
+    if (!directory.key().isEmpty()) {
+      return Optional.of(ClusterKey.read(directory.keyFile()));
+    }
+    return directory.identity().placement() != Placement.NONE
+            && members().size() == 1
+            && config.cluster().rebuild().isEmpty()
+        ? Optional.of(ProvisionalKey.generate(directory.keyFile()))
+        : Optional.empty();
+  }
+
+  private void startPlacement(StoreConfig storeConfig) {
+    ServerIdentity identity = directory.identity();
+    boolean initial = identity.placement() == Placement.INITIAL;
+    Map<Long, String> members = members();
+    PlacementConfig member = config
+        .placements()
+        .apply(directory.placement())
+        .withMember(identity.placementId(), config.cluster().self(), "", members)
+        .withRebuild(initial ? identity.rebuild() : "")
+        .withRejoin(!initial && members.size() > 1);
+    // TLS is a matter of the ports and the channels.
+    PlacementParts provided = PlacementParts.plaintext(
+            PlacementMeters.within(metrics), storeConfig.key())
+        .withChannels(ports::openToMember)
+        .withCertificates(
+            storeConfig.security().clients().map(ListenerTls::namesUsers).orElse(false))
+        .withTokenTtl(config.tokenTtl())
+        .withBackendQuota(config.backendQuota());
+    String clientAddress =
+        storeConfig.addresses().advertisedClient().orElseThrow().toString();
+    PlacementNode node = PlacementNode.start(
+        member,
+        provided,
+        new SharedPorts(clientAddress, this::servePeers, ports.forClients()::set));
+    placement = Optional.of(node);
+    var unused = node.failure()
+        .thenAccept(reason -> placement.ifPresent(running -> failure.complete(reason)));
+  }
+
+  private void onMembers(List<MemberStatus> members) {
+    referral.set(members);
+    placement.ifPresent(node -> node.learn(members));
+  }
+
+  private void stopPlacement() {
+    serveReferral();
+    PlacementMeters.removeFrom(metrics);
+    Optional<PlacementNode> running = placement;
+    placement = Optional.empty();
+    running.ifPresent(PlacementNode::close);
+  }
+
+  private void serveReferral() {
+    Collection<ServerMethodDefinition<?, ?>> methods = referral.bindService().getMethods();
+    servePeers(methods);
+    ports.forClients().set(methods);
+  }
+
+  private void servePeers(Collection<ServerMethodDefinition<?, ?>> methods) {
+    List<ServerMethodDefinition<?, ?>> all = new ArrayList<>();
+    methods.forEach(method -> all.add(withProvisionalAccess(method)));
+    all.addAll(discovery.bindService().getMethods());
+    ports.forPeers().set(all);
+  }
+
+  private <Q, A> ServerMethodDefinition<Q, A> withProvisionalAccess(
+      ServerMethodDefinition<Q, A> method) {
+    return key.filter(ProvisionalKey::isUnconfirmed)
+        .map(ProvisionalAccess::new)
+        .map(access -> method.withServerCallHandler(
+            (call, headers) -> access.interceptCall(call, headers, method.getServerCallHandler())))
+        .orElse(method);
+  }
+
+  /** Describes the parts and addresses of the server in one line. */
+  public String summary() {
+    return "server with store " + store.identity().store()
+        + ofPlacement(node -> " and placement driver " + node.memberId()) + " serves clients on "
+        + store.clientAddress() + ", peers on " + store.peerAddress();
+  }
+
+  /** Returns a future that completes with the reason when the store or the PD member cannot continue. */
+  public CompletableFuture<String> failure() {
+    return failure.copy();
+  }
+
+  /** Returns the probe behind the health pages. */
+  public HealthProbe health() {
+    return store.health();
+  }
+
+  private ProcessHealth placementHealth() {
+
+    return ProcessHealth.GOOD
+        .with(
+            Condition.STARTING,
+            directory.identity().placement() == Placement.CANDIDATE
+                ? "the placement driver does not vote yet"
+                : "")
+        .and(placement.map(PlacementNode::health).orElse(ProcessHealth.GOOD));
+  }
+
+  private String ofPlacement(Function<PlacementNode, String> text) {
+    return placement.map(text).orElse("");
+  }
+
+  /** Transfers the leaderships of PD and of the regions, and stops in bounded time. */
+  @Override
+  public synchronized void close() {
+    Termination.closeAll(parts);
+  }
+}
