@@ -303,6 +303,7 @@
               <include>**/*Properties.java</include>
             </includes>
             <forkCount>${cluster.test.forks}</forkCount>
+            <systemPropertyVariables><quorate.test.fork>$${surefire.forkNumber}</quorate.test.fork></systemPropertyVariables>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
           </configuration>
           <executions>

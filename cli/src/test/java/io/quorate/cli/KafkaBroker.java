@@ -1,10 +1,8 @@
 package io.quorate.cli;
 
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,20 +13,47 @@ import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.LoggerFactory;
 
-/** A Kafka broker with its controller in this process. */
+/**
+ * A Kafka broker with its controller. It has a process of its own, because Kafka halts its JVM at a fatal fault, such as a port in use. The
+ * process ends with its standard input.
+ */
 final class KafkaBroker implements AutoCloseable {
-  private final KafkaRaftServer server;
+  private static final String STARTED = "started";
+
+  private final Process process;
   private final String address;
 
-  private KafkaBroker(KafkaRaftServer server, String address) {
-    this.server = server;
+  private KafkaBroker(Process process, String address) {
+    this.process = process;
     this.address = address;
   }
 
   static KafkaBroker start(Path directory) throws IOException {
-    String address = "127.0.0.1:" + freePort();
-    String controller = "127.0.0.1:" + freePort();
+    int base = FreeBase.port(2);
+    String address = "127.0.0.1:" + base;
+    Path log = directory.resolve("broker.log");
+    Process process = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx512m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-cp",
+            System.getProperty("java.class.path"),
+            KafkaBroker.class.getName(),
+            writeConfig(directory, address, "127.0.0.1:" + (base + 1)).toString())
+        .redirectError(log.toFile())
+        .start();
+    if (process.inputReader(StandardCharsets.UTF_8).lines().noneMatch(STARTED::equals)) {
+      throw new IOException("the broker did not start: " + Files.readString(log));
+    }
+    return new KafkaBroker(process, address);
+  }
+
+  private static Path writeConfig(Path directory, String address, String controller)
+      throws IOException {
     Properties properties = new Properties();
     properties.putAll(Map.ofEntries(
         Map.entry("process.roles", "broker,controller"),
@@ -42,29 +67,30 @@ final class KafkaBroker implements AutoCloseable {
         Map.entry("offsets.topic.replication.factor", "1"),
         Map.entry("transaction.state.log.replication.factor", "1"),
         Map.entry("transaction.state.log.min.isr", "1"),
-        // By default 128 MiB, which the tests of a JVM share.
+        // By default 128 MiB.
         Map.entry("log.cleaner.dedupe.buffer.size", "4194304"),
         Map.entry("transaction.state.log.num.partitions", "2")));
     Path file = directory.resolve("server.properties");
     try (OutputStream out = Files.newOutputStream(file)) {
       properties.store(out, null);
     }
-    String[] format = {
-      "format", "--cluster-id", Uuid.randomUuid().toString(), "--config", file.toString()
-    };
-    int exitCode = StorageTool.execute(
-        format, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
-    if (exitCode != 0) {
-      throw new IOException("formatting the broker's directory failed: " + exitCode);
-    }
-    KafkaRaftServer server = new KafkaRaftServer(new KafkaConfig(properties), Time.SYSTEM);
-    server.startup();
-    return new KafkaBroker(server, address);
+    return file;
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+  /** Runs the broker of the configuration file that is the only argument. */
+  public static void main(String[] arguments) {
+    try {
+      String file = arguments[0];
+      String[] format = {"format", "--cluster-id", Uuid.randomUuid().toString(), "--config", file};
+      if (StorageTool.execute(format, System.err) == 0) {
+        new KafkaRaftServer(new KafkaConfig(Utils.loadProps(file)), Time.SYSTEM).startup();
+        System.out.println(STARTED);
+        System.in.transferTo(OutputStream.nullOutputStream());
+      }
+    } catch (IOException | RuntimeException e) {
+      LoggerFactory.getLogger(KafkaBroker.class).error("broker failed", e);
+    } finally {
+      Runtime.getRuntime().halt(1);
     }
   }
 
@@ -74,7 +100,6 @@ final class KafkaBroker implements AutoCloseable {
 
   @Override
   public void close() {
-    server.shutdown();
-    server.awaitShutdown();
+    process.destroyForcibly().onExit().join();
   }
 }

@@ -66,7 +66,11 @@ class S3IT {
     List<String> line = ChildJvm.withTools(
         S3Server.jvmOptions(directory),
         List.of(withEndpoint("archive", ARCHIVE, "--pd=" + cluster.pdAddresses())));
-    return new ProcessBuilder(line).inheritIO().start();
+    // The test's own standard input and output are the build's channel to its JVM.
+    return new ProcessBuilder(line)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .start();
   }
 
   private static long write(QuorateClient client, int from) {

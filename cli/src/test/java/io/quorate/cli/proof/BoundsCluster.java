@@ -13,6 +13,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import io.quorate.model.Bytes;
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

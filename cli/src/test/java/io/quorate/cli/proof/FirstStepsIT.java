@@ -3,6 +3,7 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

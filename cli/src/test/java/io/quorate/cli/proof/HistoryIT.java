@@ -13,6 +13,7 @@ import io.quorate.client.RefusedException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
+import io.quorate.testing.FreeBase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

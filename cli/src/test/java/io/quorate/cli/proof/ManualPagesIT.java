@@ -1,5 +1,6 @@
 package io.quorate.cli.proof;
 
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

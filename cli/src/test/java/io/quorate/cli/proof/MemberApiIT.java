@@ -25,6 +25,7 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.server.ServerNode;
+import io.quorate.testing.FreeBase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;

@@ -14,6 +14,7 @@ import io.quorate.client.placement.PlacementException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
+import io.quorate.testing.FreeBase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

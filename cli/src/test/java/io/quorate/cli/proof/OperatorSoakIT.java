@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Quorate;
 import io.quorate.soak.member.Machines;
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -7,6 +7,7 @@ import io.quorate.soak.RoundReport;
 import io.quorate.soak.SoakLoop;
 import io.quorate.soak.fault.Fault;
 import io.quorate.soak.load.LoadKeys;
+import io.quorate.testing.FreeBase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -16,6 +16,7 @@ import io.quorate.placement.node.PlacementNode;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
+import io.quorate.testing.FreeBase;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

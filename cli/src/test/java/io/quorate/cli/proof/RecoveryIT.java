@@ -13,6 +13,7 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.model.Bytes;
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -32,6 +32,7 @@ import io.quorate.server.ServerNode;
 import io.quorate.store.StoreAddresses;
 import io.quorate.store.StoreConfig;
 import io.quorate.store.StoreNode;
+import io.quorate.testing.FreeBase;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -19,6 +19,7 @@ import io.quorate.model.LostAddress;
 import io.quorate.proto.DescribeServerRequest;
 import io.quorate.proto.MemberStatus;
 import io.quorate.proto.ServerDiscoveryGrpc;
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -42,6 +42,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.health.HealthCheckRequest;
 import io.quorate.proto.health.HealthCheckResponse;
 import io.quorate.proto.health.HealthGrpc;
+import io.quorate.testing.FreeBase;
 import io.quorate.testing.ReceivedResponses;
 import io.quorate.testing.SilentProxy;
 import java.io.PrintWriter;

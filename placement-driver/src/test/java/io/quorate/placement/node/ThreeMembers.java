@@ -3,9 +3,7 @@ package io.quorate.placement.node;
 import io.quorate.model.Bytes;
 import io.quorate.placement.oracle.OracleLimits;
 import io.quorate.placement.registry.RegistryLimits;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.quorate.testing.FreeBase;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,16 +16,11 @@ final class ThreeMembers {
   private ThreeMembers() {}
 
   /** Of which each has a directory of its own. */
-  static List<PlacementConfig> in(Path dir) throws IOException {
+  static List<PlacementConfig> in(Path dir) {
     Map<Long, String> members = new HashMap<>();
-    List<ServerSocket> sockets = new ArrayList<>();
+    int base = FreeBase.port(4);
     for (long id = 1; id <= 3; id++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      members.put(id, "127.0.0.1:" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      members.put(id, "127.0.0.1:" + (base + id));
     }
     List<PlacementConfig> configs = new ArrayList<>();
     members.forEach((id, address) -> configs.add(PlacementConfig.defaults(dir.resolve("pd" + id))

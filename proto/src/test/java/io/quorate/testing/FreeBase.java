@@ -1,4 +1,4 @@
-package io.quorate.cli.proof;
+package io.quorate.testing;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -6,8 +6,16 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
-/** Finds base ports for clusters. The next thirty ports are free at that moment. */
+/**
+ * Finds base ports for servers of tests. The next thirty ports are free at that moment. They are below those that the system assigns, so no
+ * other socket receives one before its server binds it.
+ */
 public final class FreeBase {
+  /** The build runs up to four test JVMs at a time. Each searches a range of its own. */
+  private static final int FORKS = 4;
+
+  private static final int PORTS_OF_FORK = 3_000;
+
   private FreeBase() {}
 
   /** The property {@code quorate.test.ports} restricts the search to the thousand ports from its value. */
@@ -16,13 +24,12 @@ public final class FreeBase {
   }
 
   /** Same, with this many free ports. */
-  static int port(int count) {
+  public static int port(int count) {
     Integer restricted = Integer.getInteger("quorate.test.ports");
-    // Tests in two other JVMs search at the same time, in the other thirds.
-    int from = 20_000 + Integer.getInteger("surefire.forkNumber", 1) % 3 * 4_000;
+    int from = 20_000 + Integer.getInteger("quorate.test.fork", 0) % FORKS * PORTS_OF_FORK;
     while (true) {
       int base = restricted == null
-          ? ThreadLocalRandom.current().nextInt(from, from + 3_970)
+          ? ThreadLocalRandom.current().nextInt(from, from + PORTS_OF_FORK - count)
           : restricted + ThreadLocalRandom.current().nextInt(1_000 - count);
       if (IntStream.range(base, base + count).allMatch(FreeBase::isFree)) {
         return base;
