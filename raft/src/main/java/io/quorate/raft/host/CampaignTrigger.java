@@ -40,13 +40,15 @@ final class CampaignTrigger {
   private static final class Failover {
     final ReplicaId lost;
     final int place;
+    final CampaignOrder order;
     final long sinceMillis = GroupSleep.now();
     /** Completed at the end, or when requests must not wait any longer. */
     final CompletableFuture<Void> waited = new CompletableFuture<>();
 
     volatile OptionalLong preVoteMillis = OptionalLong.empty();
 
-    Failover(ReplicaId lost, int place) {
+    Failover(ReplicaId lost, int place, CampaignOrder order) {
+      this.order = order;
       this.lost = lost;
       this.place = place;
     }
@@ -56,6 +58,7 @@ final class CampaignTrigger {
   private final GroupNode node;
   private final SharedMetaStorage meta;
   private final GroupTimers timers;
+  private final GroupTimeouts timeouts;
   private final HostParts host;
   private final Participation participation;
   private final AtomicReference<@Nullable Failover> failover = new AtomicReference<>();
@@ -63,11 +66,17 @@ final class CampaignTrigger {
   /** When this replica last granted a pre-vote or a vote. It may do so before it notices the failure itself. */
   private volatile OptionalLong supportMillis = OptionalLong.empty();
 
-  CampaignTrigger(Group group, SharedMetaStorage meta, GroupTimers timers, HostParts host) {
+  CampaignTrigger(
+      Group group,
+      SharedMetaStorage meta,
+      GroupTimers timers,
+      GroupTimeouts timeouts,
+      HostParts host) {
     this.group = group;
     this.node = group.node();
     this.meta = meta;
     this.timers = timers;
+    this.timeouts = timeouts;
     this.host = host;
     this.participation = host.participation();
   }
@@ -119,7 +128,7 @@ final class CampaignTrigger {
       return;
     }
     CampaignOrder.place(group.id(), group.membership().voters(), leader.get().store(), group.self())
-        .ifPresent(place -> begin(new Failover(leader.get(), place)));
+        .ifPresent(place -> begin(new Failover(leader.get(), place, timeouts.order())));
   }
 
   private void begin(Failover next) {
@@ -127,11 +136,11 @@ final class CampaignTrigger {
       return;
     }
     LOG.debug("the leader's store is down: group={} leader={}", group.id(), next.lost);
-    host.timers().later(CampaignOrder.ELECTION_MILLIS, () -> next.waited.complete(null));
+    host.timers().later(next.order.electionMillis(), () -> next.waited.complete(null));
     if (next.place == 0) {
       takeTurn(next);
     } else {
-      host.timers().later(next.place * CampaignOrder.TURN_MILLIS, () -> takeTurn(next));
+      host.timers().later(next.place * next.order.turnMillis(), () -> takeTurn(next));
     }
   }
 
@@ -148,7 +157,7 @@ final class CampaignTrigger {
             .isPresent();
     CampaignOrder.Step step = replaced || !group.ready()
         ? CampaignOrder.Step.END
-        : CampaignOrder.step(current.place, electing(current, now), now - current.sinceMillis);
+        : current.order.step(current.place, electing(current, now), now - current.sinceMillis);
     if (step == CampaignOrder.Step.END) {
       failover.compareAndSet(current, null);
       current.waited.complete(null);
@@ -158,7 +167,7 @@ final class CampaignTrigger {
       current.preVoteMillis = OptionalLong.of(now);
       preVote();
     }
-    host.timers().later(2 * CampaignOrder.TURN_MILLIS, () -> takeTurn(current));
+    host.timers().later(2 * current.order.turnMillis(), () -> takeTurn(current));
   }
 
   private OptionalLong electing(Failover current, long now) {
@@ -205,7 +214,7 @@ final class CampaignTrigger {
     if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
       supportMillis = OptionalLong.of(now);
     } else if (current != null
-        && CampaignOrder.overtakes(age(current.preVoteMillis, now), electing(current, now))) {
+        && current.order.overtakes(age(current.preVoteMillis, now), electing(current, now))) {
       current.preVoteMillis = OptionalLong.of(now);
       preVote();
     }
@@ -215,7 +224,7 @@ final class CampaignTrigger {
   /** Returns whether this replica is the first in the order, and its log is as good as the candidate's. */
   private boolean precedes(Failover current, RequestVoteRequest candidate) {
     LogId theirs = new LogId(candidate.getLastLogIndex(), candidate.getLastLogTerm());
-    return CampaignOrder.refusesPreVotes(current.place, GroupSleep.now() - current.sinceMillis)
+    return current.order.refusesPreVotes(current.place, GroupSleep.now() - current.sinceMillis)
         && JraftFields.log(node).getLastLogId(/* isFlush= */ true).compareTo(theirs) >= 0;
   }
 

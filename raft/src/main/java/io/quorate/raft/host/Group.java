@@ -111,7 +111,7 @@ final class Group implements GroupMachine.Events {
     this.timeouts = new GroupTimeouts(this, meta, host);
     this.timers = new GroupTimers(host.timers(), timeouts);
     this.sleep = new GroupSleep(this, meta, timers, host);
-    this.campaignTrigger = new CampaignTrigger(this, meta, timers, host);
+    this.campaignTrigger = new CampaignTrigger(this, meta, timers, timeouts, host);
     this.logTruncator = new LogTruncator(this, storage, snapshots, host, kind);
   }
 

@@ -8,10 +8,11 @@ import io.quorate.raft.host.timer.GroupTimers;
 import io.quorate.raft.jraft.JraftFields;
 import io.quorate.raft.sleep.StoreLiveness;
 import io.quorate.raft.storage.SharedMetaStorage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Lengthens the timeouts of one replica while its group is overloaded. Further elections would only add to the load. Reads do not
+ * Lengthens the timeouts of one replica while its group is overloaded, or its voters are far apart. Reads do not
  * depend on a leader's lease, so these times cannot affect safety. Thread-safe.
  */
 final class GroupTimeouts implements GroupTimers.Policy {
@@ -34,6 +35,24 @@ final class GroupTimeouts implements GroupTimers.Policy {
   /** Called at the start, and when the replica leads or follows a leader. */
   void reset() {
     lastLeaderTerm = meta.promisedTerm();
+  }
+
+  /** Returns the times of a campaign at the measured distances. */
+  CampaignOrder order() {
+    long farthest = group.membership().voters().stream()
+        .mapToLong(voter -> host.transport().roundTripNanos(voter.store()))
+        .max()
+        .orElse(0);
+    return new CampaignOrder(TimeUnit.NANOSECONDS.toMillis(farthest));
+  }
+
+  @Override
+  public boolean postponesElection() {
+    return group.ready()
+        && order()
+            .waitsForDistantLeader(
+                GroupSleep.now() - JraftFields.leaderContact(group.node()),
+                host.config().electionTimeout().toMillis());
   }
 
   @Override

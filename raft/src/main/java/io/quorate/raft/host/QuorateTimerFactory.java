@@ -18,7 +18,7 @@ import io.quorate.raft.host.timer.GroupTimers;
 public final class QuorateTimerFactory implements RaftTimerFactory {
   @Override
   public Timer getElectionTimer(boolean shared, String name) {
-    return createTimer(name);
+    return GroupTimers.starting().newElectionTimer();
   }
 
   @Override

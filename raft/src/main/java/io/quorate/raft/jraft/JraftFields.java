@@ -146,6 +146,11 @@ public final class JraftFields {
     set(LEADER_CONTACT, node, millis);
   }
 
+  /** Returns the time that {@link #setLeaderContact} and the leader's messages set. */
+  public static long leaderContact(NodeImpl node) {
+    return (Long) get(LEADER_CONTACT, node);
+  }
+
   /** The options that jraft copies for each new replicator. */
   public static ReplicatorOptions replicatorOptions(ReplicatorGroup replicators) {
     return (ReplicatorOptions) get(REPLICATOR_OPTIONS, replicators);

@@ -8,13 +8,22 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
-/** Decides when each replica starts a pre-vote after the leader's store has failed, and how long it waits for an election. Stateless. */
-public final class CampaignOrder {
-  /** Time for one replica to ask the others for their pre-votes. */
-  public static final long TURN_MILLIS = 100;
+/**
+ * Decides when each replica starts a pre-vote after the leader's store has failed, and how long it waits for an election. Immutable.
+ *
+ * @param roundTripMillis the measured time to the farthest voter
+ */
+public record CampaignOrder(long roundTripMillis) {
+  private static final long LOCAL_TURN_MILLIS = 100;
 
-  /** Time for a candidate to win the election, including the fsync of the votes. */
-  public static final long ELECTION_MILLIS = 500;
+  /** Includes the fsync of the votes. */
+  static final long LOCAL_ELECTION_MILLIS = 500;
+
+  /** A longer sample shows a paused or overloaded store, not a distance. */
+  private static final long ROUND_TRIP_MAX_MILLIS = 500;
+
+  /** A lost packet delays heartbeats by several round trips. */
+  private static final int ROUND_TRIPS_PER_TIMEOUT = 10;
 
   /** After this time, only the election timeouts start further elections. */
   static final long LAST_TURN_MILLIS = 3_000;
@@ -29,7 +38,25 @@ public final class CampaignOrder {
     END
   }
 
-  private CampaignOrder() {}
+  public CampaignOrder {
+    roundTripMillis = Math.min(roundTripMillis, ROUND_TRIP_MAX_MILLIS);
+  }
+
+  /** Returns the time for one replica to ask the others for their pre-votes. */
+  public long turnMillis() {
+    return LOCAL_TURN_MILLIS + roundTripMillis;
+  }
+
+  /** Returns the time for a candidate to win the pre-vote and the election. */
+  public long electionMillis() {
+    return LOCAL_ELECTION_MILLIS + 2 * roundTripMillis;
+  }
+
+  /** Returns whether a follower whose election timeout has passed still waits, because the timeout is too short for the distance. */
+  public boolean waitsForDistantLeader(long silentMillis, long timeoutMillis) {
+    return silentMillis >= timeoutMillis
+        && silentMillis < ROUND_TRIPS_PER_TIMEOUT * roundTripMillis;
+  }
 
   /**
    * Decides what a replica does at its turn.
@@ -38,12 +65,12 @@ public final class CampaignOrder {
    * @param electingMillis time since this replica became a candidate or supported another one; empty if it did neither
    * @param waitedMillis time since the failure
    */
-  public static Step step(int place, OptionalLong electingMillis, long waitedMillis) {
+  public Step step(int place, OptionalLong electingMillis, long waitedMillis) {
     if (waitedMillis > LAST_TURN_MILLIS) {
       return Step.END;
     }
     return electingMillis.isPresent()
-            && electingMillis.getAsLong() < ELECTION_MILLIS + 2 * TURN_MILLIS * place
+            && electingMillis.getAsLong() < electionMillis() + 2 * turnMillis() * place
         ? Step.WAIT
         : Step.PRE_VOTE;
   }
@@ -52,8 +79,8 @@ public final class CampaignOrder {
    * Returns whether a replica refuses the pre-votes of others whose logs are no longer than its own. Two pre-votes that cross
    * would both succeed, and split the vote.
    */
-  public static boolean refusesPreVotes(int place, long waitedMillis) {
-    return place == 0 && waitedMillis < ELECTION_MILLIS;
+  public boolean refusesPreVotes(int place, long waitedMillis) {
+    return place == 0 && waitedMillis < electionMillis();
   }
 
   /**
@@ -62,9 +89,9 @@ public final class CampaignOrder {
    * @param preVoteMillis time since its own last pre-vote
    * @param electingMillis see {@link #step}
    */
-  public static boolean overtakes(OptionalLong preVoteMillis, OptionalLong electingMillis) {
-    return preVoteMillis.orElse(TURN_MILLIS) >= TURN_MILLIS
-        && electingMillis.orElse(ELECTION_MILLIS) >= ELECTION_MILLIS;
+  public boolean overtakes(OptionalLong preVoteMillis, OptionalLong electingMillis) {
+    return preVoteMillis.orElse(Long.MAX_VALUE) >= turnMillis()
+        && electingMillis.orElse(Long.MAX_VALUE) >= electionMillis();
   }
 
   /**

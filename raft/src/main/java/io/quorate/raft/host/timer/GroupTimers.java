@@ -26,6 +26,9 @@ public final class GroupTimers {
     /** Returns the factor for the timeouts of elections. */
     long backoff();
 
+    /** Returns whether a follower's election timeout, which is due, waits a little longer. */
+    boolean postponesElection();
+
     /** Returns whether a leader's check of its majority, which is due, waits a little longer. */
     boolean postponesQuorumCheck(long postponedMillis);
   }
@@ -73,7 +76,16 @@ public final class GroupTimers {
   }
 
   public Timer newTimer() {
-    NodeTimer timer = new NodeTimer(postponedMillis -> false);
+    return expirableTimer(postponedMillis -> false);
+  }
+
+  /** Returns the timer at which a follower starts a pre-vote. */
+  public Timer newElectionTimer() {
+    return expirableTimer(postponedMillis -> policy.postponesElection());
+  }
+
+  private Timer expirableTimer(LongPredicate postpones) {
+    NodeTimer timer = new NodeTimer(postpones);
     timers.add(timer);
     return timer;
   }

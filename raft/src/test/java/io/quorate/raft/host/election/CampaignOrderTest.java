@@ -14,6 +14,8 @@ class CampaignOrderTest {
   private static final ReplicaId TWO = new ReplicaId(2, 12);
   private static final ReplicaId THREE = new ReplicaId(3, 13);
   private static final List<ReplicaId> VOTERS = List.of(THREE, ONE, TWO);
+  private static final CampaignOrder LOCAL = new CampaignOrder(0);
+  private static final CampaignOrder DISTANT = new CampaignOrder(300);
 
   @Test
   void survivorsHaveDifferentPlacesAndShareTheFirstOneOverAllGroups() {
@@ -35,35 +37,58 @@ class CampaignOrderTest {
 
   @Test
   void aReplicaWaitsForAnElectionInProgress() {
-    assertThat(CampaignOrder.step(1, OptionalLong.empty(), 100)).isEqualTo(Step.PRE_VOTE);
-    assertThat(CampaignOrder.step(1, OptionalLong.of(90), 100)).isEqualTo(Step.WAIT);
+    assertThat(LOCAL.step(1, OptionalLong.empty(), 100)).isEqualTo(Step.PRE_VOTE);
+    assertThat(LOCAL.step(1, OptionalLong.of(90), 100)).isEqualTo(Step.WAIT);
   }
 
   @Test
   void afterASplitVoteTheFirstReplicaRepeatsAlone() {
-    OptionalLong electing = OptionalLong.of(CampaignOrder.ELECTION_MILLIS + 100);
-    assertThat(CampaignOrder.step(0, electing, 700)).isEqualTo(Step.PRE_VOTE);
-    assertThat(CampaignOrder.step(1, electing, 700)).isEqualTo(Step.WAIT);
+    OptionalLong electing = OptionalLong.of(CampaignOrder.LOCAL_ELECTION_MILLIS + 100);
+    assertThat(LOCAL.step(0, electing, 700)).isEqualTo(Step.PRE_VOTE);
+    assertThat(LOCAL.step(1, electing, 700)).isEqualTo(Step.WAIT);
   }
 
   @Test
   void ofTwoCrossingPreVotesOnlyTheFirstReplicasSucceeds() {
-    assertThat(CampaignOrder.refusesPreVotes(0, 150)).isTrue();
-    assertThat(CampaignOrder.refusesPreVotes(1, 150)).isFalse();
-    assertThat(CampaignOrder.refusesPreVotes(0, CampaignOrder.ELECTION_MILLIS)).isFalse();
+    assertThat(LOCAL.refusesPreVotes(0, 150)).isTrue();
+    assertThat(LOCAL.refusesPreVotes(1, 150)).isFalse();
+    assertThat(LOCAL.refusesPreVotes(0, CampaignOrder.LOCAL_ELECTION_MILLIS)).isFalse();
   }
 
   @Test
   void aReplicaThatRefusedACandidateStartsAtOnceUnlessItJustDid() {
     OptionalLong never = OptionalLong.empty();
-    assertThat(CampaignOrder.overtakes(never, never)).isTrue();
-    assertThat(CampaignOrder.overtakes(OptionalLong.of(10), never)).isFalse();
-    assertThat(CampaignOrder.overtakes(never, OptionalLong.of(10))).isFalse();
+    assertThat(LOCAL.overtakes(never, never)).isTrue();
+    assertThat(LOCAL.overtakes(OptionalLong.of(10), never)).isFalse();
+    assertThat(LOCAL.overtakes(never, OptionalLong.of(10))).isFalse();
+  }
+
+  @Test
+  void aDistantCandidateHasTimeForItsPreVoteAndItsElection() {
+    long twoRoundTrips = 600;
+    assertThat(DISTANT.turnMillis()).isGreaterThan(DISTANT.roundTripMillis());
+    assertThat(LOCAL.step(0, OptionalLong.of(twoRoundTrips), 700)).isEqualTo(Step.PRE_VOTE);
+    assertThat(DISTANT.step(0, OptionalLong.of(twoRoundTrips), 700)).isEqualTo(Step.WAIT);
+    assertThat(DISTANT.refusesPreVotes(0, twoRoundTrips)).isTrue();
+    assertThat(DISTANT.overtakes(OptionalLong.of(300), OptionalLong.empty())).isFalse();
+  }
+
+  @Test
+  void aFollowerWaitsTenRoundTripsButAtMostFiveSeconds() {
+    assertThat(LOCAL.waitsForDistantLeader(1_000, 1_000)).isFalse();
+    assertThat(DISTANT.waitsForDistantLeader(2_999, 1_000)).isTrue();
+    assertThat(DISTANT.waitsForDistantLeader(3_000, 1_000)).isFalse();
+    assertThat(new CampaignOrder(60_000).waitsForDistantLeader(5_000, 1_000)).isFalse();
+  }
+
+  @Test
+  void theTimerOfAFollowerThatHasALeaderRunsAsUsual() {
+    assertThat(DISTANT.waitsForDistantLeader(200, 1_000)).isFalse();
   }
 
   @Test
   void theTurnsEnd() {
-    assertThat(CampaignOrder.step(0, OptionalLong.empty(), CampaignOrder.LAST_TURN_MILLIS + 1))
+    assertThat(LOCAL.step(0, OptionalLong.empty(), CampaignOrder.LAST_TURN_MILLIS + 1))
         .isEqualTo(Step.END);
   }
 
