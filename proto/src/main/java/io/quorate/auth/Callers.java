@@ -56,7 +56,12 @@ public final class Callers {
 
   /** Returns the caller of the current call. Must be called on the thread on which gRPC delivered the call. */
   public static Principal current() {
-    Principal principal = PRINCIPAL.get();
+    return of(Context.current());
+  }
+
+  /** Returns the caller of the call that has this context. */
+  public static Principal of(Context call) {
+    Principal principal = PRINCIPAL.get(call);
     return principal == null ? Principal.ANONYMOUS : principal;
   }
 

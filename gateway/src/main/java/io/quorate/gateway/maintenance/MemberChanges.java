@@ -2,6 +2,7 @@ package io.quorate.gateway.maintenance;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.quorate.auth.Callers;
 import io.quorate.client.placement.PlacementClient;
 import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.proto.ChangeServerRequest;
@@ -30,7 +31,7 @@ final class MemberChanges {
   /**
    * Returns the member when the change is complete. Fails with etcd's errors.
    *
-   * @param call ends the wait when it is cancelled
+   * @param call has the caller, and ends the wait when it is cancelled
    * @param afterSuccess the refusal that a repeated request meets when the change is complete
    */
   CompletableFuture<ServerMember> complete(
@@ -38,7 +39,10 @@ final class MemberChanges {
     CompletableFuture<ServerMember> result = new CompletableFuture<>();
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
     request(
-        change, () -> call.isCancelled() || System.nanoTime() - deadline > 0, afterSuccess, result);
+        change.setAsUser(Callers.of(call).name()),
+        () -> call.isCancelled() || System.nanoTime() - deadline > 0,
+        afterSuccess,
+        result);
     return result;
   }
 
@@ -58,7 +62,7 @@ final class MemberChanges {
       } else if (late.getAsBoolean()) {
         result.completeExceptionally(EtcdErrors.TIMEOUT.asRuntimeException());
       } else {
-        AFTER_PAUSE.execute(() -> request(change, late, afterSuccess, result));
+        AFTER_PAUSE.execute(() -> request(change.setRepeated(true), late, afterSuccess, result));
       }
     });
   }

@@ -6,6 +6,7 @@ import com.google.protobuf.TextFormat;
 import io.quorate.auth.Principal;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AuthPlacementGrpc;
+import io.quorate.proto.ChangeServerRequest;
 import io.quorate.proto.HistoryServiceGrpc;
 import io.quorate.proto.MemberAdminGrpc;
 import io.quorate.proto.NamespaceAdminGrpc;
@@ -13,6 +14,7 @@ import io.quorate.proto.PlacementAdminGrpc;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.RebuildRequest;
 import io.quorate.proto.RecoveryAdminGrpc;
+import io.quorate.proto.ServerAdminGrpc;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class AuditText {
       HistoryServiceGrpc.getReleaseBarrierMethod().getFullMethodName(),
       HistoryServiceGrpc.getRaiseRevisionMethod().getFullMethodName(),
       MemberAdminGrpc.getChangeMemberMethod().getFullMethodName(),
+      ServerAdminGrpc.getChangeServerMethod().getFullMethodName(),
       NamespaceAdminGrpc.getChangeNamespaceMethod().getFullMethodName(),
       RecoveryAdminGrpc.getGiveUpStoresMethod().getFullMethodName(),
       RecoveryAdminGrpc.getRebuildPlacementMethod().getFullMethodName(),
@@ -67,11 +70,8 @@ final class AuditText {
    */
   static Optional<String> of(
       String method, Principal principal, String from, Message request, Message response) {
-    boolean reads = (request instanceof AdministerRequest administer
-            && READS.contains(administer.getCallCase()))
-        || (request instanceof RebuildRequest rebuild && !rebuild.getFinish());
     String result = result(response);
-    if (reads || result.equals(PlacementError.Code.NOT_LEADER.name())) {
+    if (!isChange(principal, request) || result.equals(PlacementError.Code.NOT_LEADER.name())) {
       return Optional.empty();
     }
     return Optional.of("user=" + user(principal, request) + " from=" + from + " operation="
@@ -79,12 +79,22 @@ final class AuditText {
         + text(request) + "}");
   }
 
+  private static boolean isChange(Principal principal, Message request) {
+    if (request instanceof AdministerRequest administer) {
+      return !READS.contains(administer.getCallCase());
+    } else if (request instanceof ChangeServerRequest change) {
+      // Servers register and refresh their own records. A user cannot hide a change that way.
+      return principal.kind() == Principal.Kind.USER
+          || !(change.getRepeated() || change.hasRegister() || change.hasRefresh());
+    }
+    return !(request instanceof RebuildRequest rebuild) || rebuild.getFinish();
+  }
+
   private static String user(Principal principal, Message request) {
     // A process of the cluster vouches for the user of etcd's API.
-    if (principal.isSystem()
-        && request instanceof AdministerRequest administer
-        && !administer.getAsUser().isEmpty()) {
-      return administer.getAsUser();
+    FieldDescriptor asUser = request.getDescriptorForType().findFieldByName("as_user");
+    if (principal.isSystem() && asUser != null && request.hasField(asUser)) {
+      return (String) request.getField(asUser);
     }
     return principal.kind() == Principal.Kind.USER
         ? principal.name()

@@ -8,12 +8,16 @@ import io.quorate.auth.Principal;
 import io.quorate.proto.AdministerRequest;
 import io.quorate.proto.AdministerResponse;
 import io.quorate.proto.AuthPlacementGrpc;
+import io.quorate.proto.ChangeServerRequest;
+import io.quorate.proto.ChangeServerResponse;
 import io.quorate.proto.ChangeStoreRequest;
 import io.quorate.proto.ChangeStoreResponse;
 import io.quorate.proto.Envelope;
 import io.quorate.proto.PlacementAdminGrpc;
 import io.quorate.proto.PlacementError;
 import io.quorate.proto.PlacementServiceGrpc;
+import io.quorate.proto.ServerAdminGrpc;
+import io.quorate.proto.ServerMember;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserListRequest;
 import java.util.Optional;
@@ -47,6 +51,27 @@ class AuditTextTest {
             USER_ADD,
             AdministerResponse.newBuilder().setRefusal("permission denied").build()))
         .hasValueSatisfying(line -> assertThat(line).startsWith("user=eve ").contains("REFUSED"));
+  }
+
+  @Test
+  void changeOfAMemberIsLoggedOnceWithTheUserOfEtcdsApi() {
+    MethodDescriptor<?, ?> method = ServerAdminGrpc.getChangeServerMethod();
+    ChangeServerRequest.Builder remove =
+        ChangeServerRequest.newBuilder().setAsUser("root").setRemove(7);
+    ChangeServerResponse accepted = ChangeServerResponse.getDefaultInstance();
+
+    assertThat(AuditText.mayChange(method.getFullMethodName())).isTrue();
+    assertThat(text(method, Principal.SYSTEM, remove.build(), accepted))
+        .contains(
+            "user=root from=10.0.0.5:4000 operation=ChangeServer result=OK request={remove: 7}");
+    assertThat(text(method, Principal.user("admin", 1), remove.setRepeated(true).build(), accepted))
+        .as("only a process of the cluster is believed")
+        .hasValueSatisfying(line -> assertThat(line).startsWith("user=admin "));
+    assertThat(text(method, Principal.SYSTEM, remove.build(), accepted)).isEmpty();
+    ChangeServerRequest refresh = ChangeServerRequest.newBuilder()
+        .setRefresh(ServerMember.getDefaultInstance())
+        .build();
+    assertThat(text(method, Principal.SYSTEM, refresh, accepted)).isEmpty();
   }
 
   @Test
