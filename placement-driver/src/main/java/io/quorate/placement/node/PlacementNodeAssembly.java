@@ -145,7 +145,7 @@ final class PlacementNodeAssembly {
         new ScheduleLoop(config.memberId(), schedules, config.scheduleConfig());
     List<BindableService> services = List.of(
         host.transportService(),
-        new PlacementService(config, group, recovery, levels, health, disks::disks, join::state),
+        placementService(group, recovery, levels, health, disks, join),
         members,
         serverService(group, members, health, scheduling),
         recoveryService(group, recovery, levels),
@@ -167,6 +167,18 @@ final class PlacementNodeAssembly {
         new PlacementNode(config, group, failure, open, address, storage, addresses);
     startHandovers(node, group, disks);
     return node;
+  }
+
+  private PlacementService placementService(
+      PlacementGroup group,
+      RecoveryHost recovery,
+      FeatureLevelHost levels,
+      HealthHost health,
+      MemberDiskLoop disks,
+      MemberJoinLoop join) {
+    boolean keyed = parts.key().isPresent();
+    return new PlacementService(
+        config, keyed, group, recovery, levels, health, disks::disks, join::state);
   }
 
   /** Starts the loops that move the leadership away from a full disk, and into the preferred zone. */

@@ -33,7 +33,7 @@ final class OracleStream extends GrpcSink<OracleResponse>
   private final Supplier<ClusterImage> image;
   private final RevisionSpans spans;
   private final int namespace = Selection.current().namespace();
-  private final boolean ofCluster = Callers.current().isSystem();
+  private final boolean mayWitness;
   private final BooleanSupplier operator;
   private final KnownGateways gateways;
   /** Absent for the processes of the cluster, which batch the requests of their clients, and in {@code default}. */
@@ -45,15 +45,18 @@ final class OracleStream extends GrpcSink<OracleResponse>
   @GuardedBy("this")
   private @Nullable NamespaceTable sent;
 
+  /** @param keyed whether PD has a cluster key; without one, every caller in {@code default} may also send Raft messages */
   OracleStream(
       ServerCallStreamObserver<OracleResponse> out,
       OracleHost oracle,
       Supplier<ClusterImage> image,
+      boolean keyed,
       BooleanSupplier operator,
       KnownGateways gateways,
       TenantRevisions tenants,
       RequestTracer tracer) {
     super(out);
+    this.mayWitness = keyed ? Callers.current().isSystem() : namespace == NamespaceKeys.DEFAULT;
     this.operator = operator;
     this.gateways = gateways;
     this.share = Optional.of(tenants)
@@ -83,7 +86,7 @@ final class OracleStream extends GrpcSink<OracleResponse>
       oracle.handleRequests(
           this,
           request.getAsksList(),
-          ofCluster
+          mayWitness
               ? Witness.of(request.getWitness(), image.get().marks().termBase())
               : Optional.empty());
     }

@@ -56,6 +56,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
   private static final int IDS_PER_REQUEST_MAX = 10_000;
 
   private final PlacementConfig config;
+  private final boolean keyed;
   private final PlacementGroup group;
   private final TenantRevisions tenants;
   private final RegistrationHost registration;
@@ -67,11 +68,13 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
   private final Supplier<MemberState> state;
 
   /**
+   * @param keyed whether this process has the cluster key
    * @param disks those of the members, as far as they reported lately
    * @param state of this member, for one that is joining
    */
   public PlacementService(
       PlacementConfig config,
+      boolean keyed,
       PlacementGroup group,
       RecoveryHost recovery,
       FeatureLevelHost levels,
@@ -81,6 +84,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
     this.disks = disks;
     this.state = state;
     this.config = config;
+    this.keyed = keyed;
     this.recovery = recovery;
     this.levels = levels;
     this.health = health;
@@ -138,6 +142,7 @@ public final class PlacementService extends PlacementServiceGrpc.PlacementServic
         // The log's own state instead of the provisional one: no revisions are assigned during a
         // rebuild.
         group.machine()::image,
+        keyed,
         () -> group.isOperator(caller),
         group.gateways(),
         tenants,
