@@ -8,6 +8,7 @@ import io.quorate.auth.PermissionChecker;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,30 +64,31 @@ public final class AuthView {
       return Optional.empty();
     }
     if (age > AuthLease.VALID.toNanos() / 2) {
-      var unused = fresh();
+      var unused = renew(placement.oracle()::currentWithNextMessage);
     }
     return Optional.of(now.permissionChecker());
   }
 
   /** Returns rules that are valid for every request that arrived before this call. Fails if PD does not respond. */
-  public synchronized CompletableFuture<PermissionChecker> fresh() {
+  public CompletableFuture<PermissionChecker> fresh() {
+    return renew(placement.oracle()::current);
+  }
+
+  private synchronized CompletableFuture<PermissionChecker> renew(
+      Supplier<CompletableFuture<OracleState>> current) {
     long now = nanoTime.getAsLong();
     PendingFetch running = pendingFetch;
     if (running != null && now - running.sinceNanos() < AuthLease.VALID.toNanos() / 2) {
       return running.response();
     }
-    CompletableFuture<PermissionChecker> response = placement
-        .oracle()
-        .current()
-        .thenCompose(state -> {
-          Held known = held;
-          return known != null
-                  && known.permissionChecker().image().revision() >= state.authRevision()
-              ? CompletableFuture.completedFuture(known.permissionChecker())
-              : known == null && state.authRevision() == 0
-                  ? CompletableFuture.completedFuture(new PermissionChecker(AuthImage.EMPTY))
-                  : auth.rules().thenApply(PermissionChecker::new);
-        });
+    CompletableFuture<PermissionChecker> response = current.get().thenCompose(state -> {
+      Held known = held;
+      return known != null && known.permissionChecker().image().revision() >= state.authRevision()
+          ? CompletableFuture.completedFuture(known.permissionChecker())
+          : known == null && state.authRevision() == 0
+              ? CompletableFuture.completedFuture(new PermissionChecker(AuthImage.EMPTY))
+              : auth.rules().thenApply(PermissionChecker::new);
+    });
     CompletableFuture<PermissionChecker> kept =
         response.thenApply(permissionChecker -> keep(permissionChecker, now));
     pendingFetch = new PendingFetch(now, kept);

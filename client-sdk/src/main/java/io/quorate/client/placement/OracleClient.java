@@ -39,6 +39,9 @@ import java.util.function.Supplier;
  */
 @Internal
 public final class OracleClient {
+  private static final Executor AFTER_MESSAGE_WAIT =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
   private final LeaderFinder finder;
   private final PlacementClientConfig config;
   private final ScheduledExecutorService loop;
@@ -115,7 +118,7 @@ public final class OracleClient {
     if (count < 1) {
       throw new IllegalArgumentException("count must be 1 or more, not " + count);
     }
-    return request(count, traces).block;
+    return request(count, traces, sends).block;
   }
 
   /**
@@ -133,7 +136,15 @@ public final class OracleClient {
    * @param traces W3C traceparent of each
    */
   public CompletableFuture<OracleState> current(List<String> traces) {
-    return request(0, traces).state;
+    return request(0, traces, sends).state;
+  }
+
+  /**
+   * Same as {@link #current()}, but shares the next message that another call sends, and waits a moment for one. PD confirms one
+   * message at a time, so a message of its own would delay a write that follows it by a round trip.
+   */
+  CompletableFuture<OracleState> currentWithNextMessage() {
+    return request(0, List.of(), AFTER_MESSAGE_WAIT).state;
   }
 
   private List<String> traces() {
@@ -168,7 +179,7 @@ public final class OracleClient {
     }
   }
 
-  private OracleWaiter request(int count, List<String> traces) {
+  private OracleWaiter request(int count, List<String> traces, Executor sender) {
     OracleWaiter waiter =
         new OracleWaiter(count, System.nanoTime() + config.requestTimeout().toNanos(), traces);
     if (pending.getAndIncrement() >= config.maxPendingAsks()) {
@@ -180,7 +191,7 @@ public final class OracleClient {
       return waiter;
     }
     arrivals.add(waiter);
-    sends.execute(wake);
+    sender.execute(wake);
     return waiter;
   }
 
