@@ -266,45 +266,26 @@ public final class LeaseClient {
    */
   record Page<T>(List<T> items, Bytes next) {}
 
-  /**
-   * Reads all regions of a range one after the other, page by page. A region that was split meanwhile is read in parts.
-   */
+  /** Reads all pages of a range within one timeout, from several regions at a time. */
   private <T> CompletableFuture<List<T>> pages(
       KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory) {
-    return pages(range, requestFactory, System.nanoTime() + calls.timeout().toNanos());
-  }
-
-  private <T> CompletableFuture<List<T>> pages(
-      KeyRange range, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory, long deadline) {
-    Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-    return calls.parts(range, left).thenCompose(parts -> {
+    long deadline = System.nanoTime() + calls.timeout().toNanos();
+    return calls.parts(range, calls.timeout()).thenCompose(parts -> {
       CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
       for (int i = 0; i < parts.size(); i += PARALLEL_REGIONS) {
         List<KeyRange> some = parts.subList(i, Math.min(parts.size(), i + PARALLEL_REGIONS));
         all = all.thenCompose(before -> {
           CompletableFuture<List<T>> next = CompletableFuture.completedFuture(before);
           for (KeyRange part : some) {
-            next = next.thenCombine(part(part, requestFactory, deadline), LeaseClient::joined);
+            next = next.thenCombine(
+                new LeasePages<>(calls, List.of(part), requestFactory).readAll(deadline),
+                LeaseClient::joined);
           }
           return next;
         });
       }
       return all;
     });
-  }
-
-  private <T> CompletableFuture<List<T>> part(
-      KeyRange part, Function<KeyRange, LeaseCalls.Ask<Page<T>>> requestFactory, long deadline) {
-    Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-    return FutureChain.of(
-        calls.call(requestFactory.apply(part), left),
-        page -> page.next().isEmpty()
-            ? CompletableFuture.completedFuture(page.items())
-            : part(KeyRange.of(page.next(), part.end()), requestFactory, deadline)
-                .thenApply(more -> joined(page.items(), more)),
-        failure -> code(failure) == RefusalCode.SPANS_REGIONS && deadline - System.nanoTime() > 0
-            ? pages(part, requestFactory, deadline)
-            : CompletableFuture.failedFuture(failure));
   }
 
   private static <T> List<T> joined(List<T> left, List<T> right) {

@@ -8,6 +8,7 @@ import io.quorate.model.Wire;
 import io.quorate.proto.RefusalCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ public final class LeasePages<T> {
   private final Function<KeyRange, LeaseCalls.Ask<Page<T>>> request;
   private final Deque<KeyRange> unread;
 
-  private LeasePages(
+  LeasePages(
       LeaseCalls calls,
       List<KeyRange> ranges,
       Function<KeyRange, LeaseCalls.Ask<Page<T>>> request) {
@@ -65,6 +66,21 @@ public final class LeasePages<T> {
   /** Reads the next page, which may be empty. Each page has the timeout of one request. */
   public CompletableFuture<List<T>> next() {
     return read(unread.remove(), System.nanoTime() + calls.timeout().toNanos());
+  }
+
+  /** Reads the remaining pages into one list. */
+  CompletableFuture<List<T>> readAll(long deadline) {
+    return readInto(new ArrayList<>(), deadline);
+  }
+
+  private CompletableFuture<List<T>> readInto(List<T> all, long deadline) {
+    if (!hasNext()) {
+      return CompletableFuture.completedFuture(all);
+    }
+    return read(unread.remove(), deadline).thenCompose(page -> {
+      all.addAll(page);
+      return readInto(all, deadline);
+    });
   }
 
   private CompletableFuture<List<T>> read(KeyRange range, long deadline) {

@@ -67,7 +67,11 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
   @Override
   public CompletableFuture<PrimaryState> check(
       TransactionId id, long pushAbove, boolean rollBackAbsent, long deadlineNanos) {
-    CheckTxnRequest body = TxnMessages.check(id, pushAbove, rollBackAbsent);
+    return check(id, TxnMessages.check(id, pushAbove, rollBackAbsent), deadlineNanos);
+  }
+
+  private CompletableFuture<PrimaryState> check(
+      TransactionId id, CheckTxnRequest body, long deadlineNanos) {
     return sender.atPrimary(
         id,
         body.getSerializedSize(),
@@ -97,13 +101,7 @@ public final class RegionLockCalls implements LockRequests, LockConflicts {
     CheckTxnRequest body = TxnMessages.check(id, pushAbove, /* rollBackAbsent= */ false).toBuilder()
         .setMet(Wire.range(lock))
         .build();
-    return sender.atPrimary(
-        new TransactionId(id.id(), id.start(), lock.start()),
-        body.getSerializedSize(),
-        request -> request.setCheckTxn(body),
-        Response.BodyCase.TXN_STATE,
-        response -> TxnMessages.state(response.getTxnState()),
-        deadlineNanos);
+    return check(new TransactionId(id.id(), id.start(), lock.start()), body, deadlineNanos);
   }
 
   @Override
