@@ -327,7 +327,8 @@ final class AdmissionController {
   private boolean mayGrant(Call call, Command command) {
     if (command instanceof LeaseOwnerCommand.Grant grant
         && !store
-            .leaseMemory()
+            .leaseRecords()
+            .memory()
             .admits(NamespaceKeys.of(context.descriptor().range()), context.now())
         && store.leases().home(grant.id()) == null) {
       call.refuse(Refusal.TOO_MANY_LEASES);

@@ -88,7 +88,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
     this.pending = new PendingVersions(this.stored);
     this.deletions = new BulkDeletions(store, before.descriptor(), pending);
     this.leases = new PendingLeases(new StoredLeases(store.database(), before.descriptor()));
-    DedupeCache recent = region.dedupeCache();
+    DedupeCache recent = region.summary().dedupeCache();
     recent.open(
         before.position().lastRevision(),
         before.descriptor().epoch().version(),
@@ -145,7 +145,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
   private void acceptHints(HintedCommands hinted) {
     stored.accept(
         HeadHints.decode(hinted.hints(), hinted.entry().commands()),
-        region.recentWrites(),
+        region.summary().recentWrites(),
         pending);
   }
 
@@ -268,13 +268,7 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** Returns the changes of leases that this region owns. */
   public List<LeaseChange.Home> ownedLeases() {
-    List<LeaseChange.Home> changed = new ArrayList<>(0);
-    for (LeaseChange change : leases.changes()) {
-      if (change instanceof LeaseChange.Home ownerChange) {
-        changed.add(ownerChange);
-      }
-    }
-    return changed;
+    return leaseChanges(LeaseChange.Home.class);
   }
 
   /** @deprecated use {@link #ownedLeases} */
@@ -285,10 +279,14 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   /** Returns the changes of the index of keys with a time to live, in order. */
   public List<LeaseChange.Expiry> expiries() {
-    List<LeaseChange.Expiry> changed = new ArrayList<>(0);
+    return leaseChanges(LeaseChange.Expiry.class);
+  }
+
+  private <T extends LeaseChange> List<T> leaseChanges(Class<T> kind) {
+    List<T> changed = new ArrayList<>(0);
     for (LeaseChange change : leases.changes()) {
-      if (change instanceof LeaseChange.Expiry expiry) {
-        changed.add(expiry);
+      if (kind.isInstance(change)) {
+        changed.add(kind.cast(change));
       }
     }
     return changed;
@@ -373,23 +371,24 @@ public final class ApplySession implements RegionView, AutoCloseable {
 
   private void updateMemory(SessionVersions versions) {
     RegionMeta.Position after = position.get();
+    ReplicaSummary summary = region.summary();
     if (events().size() == mutations().size() && deletions.isEmpty()) {
-      region.counts().applied(mutations(), after.lastRevision());
+      summary.counts().applied(mutations(), after.lastRevision());
     } else {
       // Restored keys appear in the past, and the keys of a bulk deletion are not listed.
-      region.counts().reset(after.lastRevision());
+      summary.counts().reset(after.lastRevision());
     }
     versions.written(/* evict= */ bulkLoad || !unlistedChanges().isEmpty());
     if (deletions.isEmpty()) {
-      region.recentWrites().add(after.startedIndex(), pending.keys());
+      summary.recentWrites().add(after.startedIndex(), pending.keys());
     } else {
-      region.recentWrites().reset(after.startedIndex());
+      summary.recentWrites().reset(after.startedIndex());
     }
     dedupeEntries.written(after.lastRevision());
     if (changesLocks()) {
       region.limitSettledRevision(before.position().lastRevision());
     }
-    region.leaseCount().add(leases.ownedGrowth());
+    summary.leases().add(leases.ownedGrowth());
     region.moveTo(before.at(after));
   }
 

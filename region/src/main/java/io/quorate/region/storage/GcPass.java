@@ -41,7 +41,7 @@ public final class GcPass {
 
   private final SharedStore store;
   private final RegionStore region;
-  private final RegionStore.Mark mark;
+  private final DataMark mark;
   /** Last revision at which every key needs only its newest version. */
   private final long goal;
 
@@ -71,11 +71,7 @@ public final class GcPass {
   }
 
   private GcPass(
-      SharedStore store,
-      RegionStore region,
-      RegionStore.Mark mark,
-      long goal,
-      GcCheckpoint recorded) {
+      SharedStore store, RegionStore region, DataMark mark, long goal, GcCheckpoint recorded) {
     this.store = store;
     this.region = region;
     this.mark = mark;
@@ -100,7 +96,7 @@ public final class GcPass {
   static Optional<GcPass> of(SharedStore store, RegionStore region) {
     long readMark = region.readMark();
     RegionStore.State now = region.state();
-    RegionStore.Mark mark = new RegionStore.Mark(now.descriptor(), readMark);
+    DataMark mark = new DataMark(now.descriptor(), readMark);
     RegionId id = now.descriptor().id();
     Optional<GcCheckpoint> recorded = store.gcCheckpoint(id);
     if (recorded.isEmpty()) {
@@ -163,13 +159,13 @@ public final class GcPass {
   private static boolean writeCheckpoint(
       SharedStore store,
       RegionStore region,
-      RegionStore.Mark mark,
+      DataMark mark,
       @Nullable GcCheckpoint from,
       GcCheckpoint to,
       Consumer<WriteBatch> more) {
     RegionId id = mark.region().id();
     synchronized (region.guard().gcLock()) {
-      if (!region.isUnchanged(mark) || !Objects.equals(store.gcCheckpoint(id).orElse(null), from)) {
+      if (!mark.isCurrent(region) || !Objects.equals(store.gcCheckpoint(id).orElse(null), from)) {
         return false;
       }
       try (WriteBatch batch = new WriteBatch()) {

@@ -35,7 +35,7 @@ public final class HeadIndexer {
   private final RegionStore region;
   private final HeadIndex index;
   private final ReplicaIndex.Stage goal;
-  private final RegionStore.Mark mark;
+  private final DataMark mark;
   private KeyRange remaining;
   private long indexed;
   private long movedBytes;
@@ -49,7 +49,7 @@ public final class HeadIndexer {
     this.region = region;
     this.index = index;
     this.goal = goal;
-    this.mark = region.mark();
+    this.mark = DataMark.of(region);
     this.remaining = mark.region().range();
   }
 
@@ -125,6 +125,7 @@ public final class HeadIndexer {
           }
         });
     region
+        .summary()
         .size()
         .blobsChanged(found.stream().mapToLong(one -> one.head().valueBytes()).sum());
     return written;

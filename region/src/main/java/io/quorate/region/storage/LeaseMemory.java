@@ -34,23 +34,27 @@ public final class LeaseMemory {
     this.replicas = replicas;
   }
 
-  /** Returns whether a grant may be proposed. A namespace other than {@code default} may have half of the leases. */
+  /** Returns whether a grant may be proposed. */
   public boolean admits(int namespace, long now) {
     Usage known = usage;
     if (known == null || now - known.at() > MAX_AGE_NANOS) {
       known = measure(now);
       usage = known;
     }
-    return known.leases() < maxLeases
-        && (namespace == NamespaceKeys.DEFAULT
-            || known.byNamespace().getOrDefault(namespace, 0L) < maxLeases / 2);
+    return admits(
+        namespace, known.byNamespace().getOrDefault(namespace, 0L), maxLeases - known.leases());
+  }
+
+  /** A namespace other than {@code default} must leave as many leases free as it has. So several of them still leave some for the others. */
+  static boolean admits(int namespace, long own, long free) {
+    return free > (namespace == NamespaceKeys.DEFAULT ? 0 : own);
   }
 
   private Usage measure(long now) {
     Map<Integer, Long> byNamespace = new HashMap<>();
     long all = 0;
     for (RegionStore replica : replicas) {
-      long leases = replica.leaseCount().get();
+      long leases = replica.leaseRecords().count();
       if (leases > 0) {
         byNamespace.merge(NamespaceKeys.of(replica.descriptor().range()), leases, Long::sum);
         all += leases;

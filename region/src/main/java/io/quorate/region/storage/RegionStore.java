@@ -8,17 +8,13 @@ import io.quorate.region.command.ComputeChecksum;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
-import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.lease.LeaseRecord;
 import io.quorate.region.lease.LeaseView;
 import io.quorate.region.mvcc.MvccReader;
 import io.quorate.region.mvcc.RangeQuery;
 import io.quorate.region.mvcc.Version;
-import io.quorate.region.storage.cache.KeyCounts;
-import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.NewestReader;
 import io.quorate.region.storage.column.StoredLeases;
-import io.quorate.region.storage.dedupe.DedupeCache;
 import io.quorate.region.storage.format.RegionMeta;
 import io.quorate.region.transaction.LockMemory;
 import io.quorate.region.transaction.LockTable;
@@ -32,15 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class RegionStore {
   private final SharedStore store;
   private final DataGuard guard = new DataGuard();
-  private final DedupeCache dedupeCache = new DedupeCache();
-
-  private final KeyCounts counts;
+  private final ReplicaSummary summary;
   private final RocksView versions;
   private final RegionChanges changes;
   private final ReplicaIndex index;
-  private final ReplicaSize size;
-  private final RecentWrites recentWrites;
-  private final LeaseCount leaseCount;
   private volatile State state;
   private volatile long settledLimit = Long.MAX_VALUE;
 
@@ -71,27 +62,16 @@ public final class RegionStore {
    */
   public record Shape(RegionDescriptor descriptor, long grownAt, boolean frozen, LockTable locks) {}
 
-  /**
-   * Identifies the range and the data for which work beside the apply thread has begun.
-   *
-   * @param readMark see {@link #readMark}
-   */
-  record Mark(RegionDescriptor region, long readMark) {}
-
   RegionStore(SharedStore store, State state, ReplicaIndex.Stage stage) {
     this.index = new ReplicaIndex(store, this, stage);
-    this.size = new ReplicaSize(store.database());
     this.store = store;
     this.state = state;
-    this.leaseCount = new LeaseCount(store.database(), state.descriptor().range());
-    this.recentWrites = new RecentWrites(state.position().index());
-    this.counts = new KeyCounts(
-        store.countedBlockKeys(), state.position().lastRevision(), store::hasCapacityForCounts);
+    this.summary = ReplicaSummary.of(store, state);
     this.versions = new RocksView(
         store,
         guard.sequence(),
         key -> descriptor().range().contains(key),
-        counts,
+        summary.counts(),
         this::gcSafePoint,
         new NewestReader(store.database(), index::isComplete));
     this.changes = new RegionChanges(store, this);
@@ -161,7 +141,7 @@ public final class RegionStore {
 
   /** Estimates the size of the versions in bytes. */
   public long approximateBytes() {
-    return size.bytes(mark());
+    return summary.size().bytes(DataMark.of(this));
   }
 
   /**
@@ -266,10 +246,7 @@ public final class RegionStore {
       install.run();
       store.forget(old);
       State installed = store.load(descriptor().id());
-      counts.reset(installed.position().lastRevision());
-      recentWrites.reset(installed.position().index());
-      leaseCount.recount(installed.descriptor().range());
-      dedupeCache.invalidate();
+      summary.onDataReplaced(installed);
       state = installed;
       index.setStage(ReplicaIndex.recorded(store, descriptor().id()));
     });
@@ -334,28 +311,12 @@ public final class RegionStore {
     return HeadIndexer.of(store, this);
   }
 
-  Mark mark() {
-    long readMark = readMark();
-    return new Mark(descriptor(), readMark);
-  }
-
-  /** Returns whether range and data are still those of the mark. The result holds as long as the caller has the GC lock. */
-  boolean isUnchanged(Mark mark) {
-    return !guard.isRetired()
-        && isWholeSince(mark.readMark())
-        && descriptor().epoch().version() == mark.region().epoch().version();
-  }
-
   public HintReader hints() {
     return new HintReader(store, this, versions);
   }
 
-  RecentWrites recentWrites() {
-    return recentWrites;
-  }
-
-  ReplicaSize size() {
-    return size;
+  ReplicaSummary summary() {
+    return summary;
   }
 
   ReplicaIndex index() {
@@ -423,34 +384,19 @@ public final class RegionStore {
     return new StoredLeases(store.database(), descriptor());
   }
 
-  /** Returns the leases in the range that this region owns, ordered by id as unsigned number. */
-  public List<LeaseRecord> ownedLeases(KeyRange range, int limit) {
-    return LeaseColumnFamily.ownedLeases(store.database(), range, limit);
+  public ReplicaLeases leaseRecords() {
+    return summary.leases();
   }
 
-  /** @deprecated use {@link #ownedLeases} */
+  /** @deprecated use {@link ReplicaLeases#owned} */
   @Deprecated
   public List<LeaseRecord> homes(KeyRange range, int limit) {
-    return ownedLeases(range, limit);
-  }
-
-  /** Returns the first keys of the range that have a time to live, until they have about this many bytes. */
-  public List<KeyExpiry> expiries(KeyRange range, int maxBytes) {
-    return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
+    return leaseRecords().owned(range, limit);
   }
 
   /** Returns the limit that the locks of all regions of the store share. */
   public LockMemory lockMemory() {
     return store.lockMemory();
-  }
-
-  /** Returns the limit that the leases of all regions of the store share. */
-  public LeaseMemory leaseMemory() {
-    return store.leaseMemory();
-  }
-
-  LeaseCount leaseCount() {
-    return leaseCount;
   }
 
   /** Returns the locks and transaction records of the region. */
@@ -463,11 +409,6 @@ public final class RegionStore {
     return versions.head(key).orAbsent();
   }
 
-  /** Returns the idempotency keys of the newest writes. Apply thread only. */
-  DedupeCache dedupeCache() {
-    return dedupeCache;
-  }
-
   /** Returns the part that applies entries which change the region itself. */
   public RegionChanges changes() {
     return changes;
@@ -477,16 +418,9 @@ public final class RegionStore {
     return guard;
   }
 
-  /** Numbers of live keys, to be told of what is applied. */
-  KeyCounts counts() {
-    return counts;
-  }
-
   void moveTo(State next) {
     if (!next.descriptor().range().equals(state.descriptor().range())) {
-      counts.reset(next.position().lastRevision());
-      recentWrites.reset(next.position().index());
-      leaseCount.recount(next.descriptor().range());
+      summary.onRangeChanged(next);
     }
     state = next;
   }

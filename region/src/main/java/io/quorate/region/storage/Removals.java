@@ -12,14 +12,14 @@ final class Removals {
 
   private final SharedStore store;
   private final RegionStore region;
-  private final RegionStore.Mark mark;
+  private final DataMark mark;
   private final List<byte[]> versions = new ArrayList<>();
   private final List<byte[]> tombstones = new ArrayList<>();
   private long written;
   private long measuredBytes;
   private long blobBytes;
 
-  Removals(SharedStore store, RegionStore region, RegionStore.Mark mark) {
+  Removals(SharedStore store, RegionStore region, DataMark mark) {
     this.store = store;
     this.region = region;
     this.mark = mark;
@@ -71,7 +71,7 @@ final class Removals {
           ? store.database().blobs().remove(records, mark.region().range(), versions)
           : 0;
       store.database().writeReplayable(records);
-      region.size().blobsChanged(freed);
+      region.summary().size().blobsChanged(freed);
       blobBytes += freed;
       written += versions.size();
     }

@@ -87,7 +87,7 @@ final class ReplicaIndex {
   }
 
   /** Records a higher stage. Returns false if the replica has changed since the mark. */
-  boolean reach(RegionStore.Mark since, Stage reached) {
+  boolean reach(DataMark since, Stage reached) {
     return whileUnchanged(since, () -> {
       try (WriteBatch batch = new WriteBatch()) {
         record(store, batch, region.descriptor().id(), reached);
@@ -103,7 +103,7 @@ final class ReplicaIndex {
    * @param tombstones storage keys in {@code data}
    * @return false if the replica has changed since the mark
    */
-  boolean removeDeleted(RegionStore.Mark since, List<byte[]> tombstones) {
+  boolean removeDeleted(DataMark since, List<byte[]> tombstones) {
     HeadIndex index = store.database().heads();
     if (index == null) {
       return true;
@@ -123,7 +123,7 @@ final class ReplicaIndex {
 
   /** Makes one write that depends on the stored heads of the keys. Returns false if the replica has changed since the mark. */
   boolean update(
-      RegionStore.Mark since,
+      DataMark since,
       HeadIndex index,
       List<Bytes> keys,
       BiConsumer<List<@Nullable Head>, WriteBatchEncoder> decide) {
@@ -138,11 +138,11 @@ final class ReplicaIndex {
   }
 
   /** Runs a write while apply makes none, if the replica still has the same range and data as at the mark. */
-  boolean whileUnchanged(RegionStore.Mark since, Runnable write) {
+  boolean whileUnchanged(DataMark since, Runnable write) {
     boolean[] written = {false};
     region.whileAlive(() -> {
       synchronized (region.guard().gcLock()) {
-        if (region.isUnchanged(since)) {
+        if (since.isCurrent(region)) {
           write.run();
           written[0] = true;
         }

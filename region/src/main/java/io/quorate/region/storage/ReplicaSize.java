@@ -14,7 +14,7 @@ final class ReplicaSize {
   private final AtomicLong changedBytes = new AtomicLong();
 
   @GuardedBy("this")
-  private RegionStore.@Nullable Mark measuredAt;
+  private @Nullable DataMark measuredAt;
 
   @GuardedBy("this")
   private long blobBytes;
@@ -28,7 +28,7 @@ final class ReplicaSize {
     changedBytes.addAndGet(bytes);
   }
 
-  synchronized long bytes(RegionStore.Mark now) {
+  synchronized long bytes(DataMark now) {
     long files = database.hasVersionsInPlace() ? database.blobs().fileBytes() : 0;
     if (files > 0 && (!now.equals(measuredAt) || changedBytes.get() > blobBytes / PRECISION)) {
       changedBytes.set(0);

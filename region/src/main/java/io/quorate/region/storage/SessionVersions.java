@@ -115,7 +115,7 @@ final class SessionVersions {
    * @param evict whether to remove the keys from the cache instead of updating them
    */
   void written(boolean evict) {
-    region.size().blobsChanged(layout.blobBytes());
+    region.summary().size().blobsChanged(layout.blobBytes());
     for (Mutation mutation : mutations) {
       if (evict) {
         store.cache().remove(mutation.key());

@@ -157,7 +157,7 @@ public final class SharedStore implements AutoCloseable {
   boolean hasCapacityForCounts() {
     int blocks = 0;
     for (RegionStore region : opened.values()) {
-      blocks += region.counts().size();
+      blocks += region.summary().counts().size();
     }
     return blocks < MAX_COUNTED_BLOCKS;
   }

@@ -315,7 +315,8 @@ final class SimRegions {
   /** Returns the leases of all regions on the store's disk. */
   List<LeaseRecord> leasesOnDisk(int store) {
     return onDisk(store).stream()
-        .flatMap(region -> open(store, region.id()).ownedLeases(region.range(), 10_000).stream())
+        .flatMap(region ->
+            open(store, region.id()).leaseRecords().owned(region.range(), 10_000).stream())
         .toList();
   }
 

@@ -110,19 +110,21 @@ final class KeyOperationsTest {
   void onlyTheNamedVersionExpires() {
     apply(5, put("1", 700));
     apply(6, add(1));
-    assertThat(region.expiries(KeyRange.ALL, 100)).containsExactly(new KeyExpiry(KEY, 6, 700, 0));
+    assertThat(region.leaseRecords().expiries(KeyRange.ALL, 100))
+        .containsExactly(new KeyExpiry(KEY, 6, 700, 0));
     apply(7, expire(5));
     assertThat(region.newest(KEY)).isEqualTo(new Version(6, 0, 5, 2, 0, Bytes.utf8("2"), 700));
     apply(8, expire(6));
     assertThat(region.newest(KEY).isLive()).isFalse();
-    assertThat(region.expiries(KeyRange.ALL, 100)).isEmpty();
+    assertThat(region.leaseRecords().expiries(KeyRange.ALL, 100)).isEmpty();
   }
 
   @Test
   void aKeptDeadlineEndsLaterVersionsUntilTheTimeStartsAgain() {
     apply(5, new Update(KEY, add(1).change(), true, 700));
     apply(6, new Put(KEY, Bytes.utf8("3"), 0, false, false, false, 900, true));
-    assertThat(region.expiries(KeyRange.ALL, 100)).containsExactly(new KeyExpiry(KEY, 5, 700, 0));
+    assertThat(region.leaseRecords().expiries(KeyRange.ALL, 100))
+        .containsExactly(new KeyExpiry(KEY, 5, 700, 0));
     apply(7, expire(5));
     assertThat(region.newest(KEY).isLive()).isFalse();
 
@@ -145,7 +147,7 @@ final class KeyOperationsTest {
   void aPlainPutRemovesTheTimeToLive() {
     apply(5, put("1", 700));
     apply(6, put("1", 0));
-    assertThat(region.expiries(KeyRange.ALL, 100)).isEmpty();
+    assertThat(region.leaseRecords().expiries(KeyRange.ALL, 100)).isEmpty();
   }
 
   @Test
@@ -155,7 +157,8 @@ final class KeyOperationsTest {
     assertThat(((Outcome.Done) apply(6, expire(5))).result())
         .isEqualTo(new Result.Leased(0, 0, 0, List.of(), 0, true));
     apply(0, new PrimaryTxnCommand.Commit(TXN, KEY, 7, List.of()));
-    assertThat(region.expiries(KeyRange.ALL, 100)).containsExactly(new KeyExpiry(KEY, 7, 700, 0));
+    assertThat(region.leaseRecords().expiries(KeyRange.ALL, 100))
+        .containsExactly(new KeyExpiry(KEY, 7, 700, 0));
   }
 
   @Test

@@ -98,8 +98,8 @@ class LeaseRulesTest {
   @Test
   void aRevocationFreesTheMemoryForAnotherGrant() {
     long second = Duration.ofSeconds(1).toNanos();
-    LeaseMemory memory =
-        new LeaseMemory((region.leaseCount().get() + 1) * LeaseMemory.LEASE_BYTES, List.of(region));
+    LeaseMemory memory = new LeaseMemory(
+        (region.leaseRecords().count() + 1) * LeaseMemory.LEASE_BYTES, List.of(region));
     assertThat(memory.admits(NamespaceKeys.DEFAULT, 0)).isTrue();
 
     isDone(new Grant(4, 10));
@@ -107,6 +107,21 @@ class LeaseRulesTest {
 
     isDone(new Revoke(4, 0, 0));
     assertThat(memory.admits(NamespaceKeys.DEFAULT, 2 * second)).isTrue();
+  }
+
+  @Test
+  void tenantsThatTakeAllLeasesTheyCanLeaveSomeForTheOthers() {
+    long free = 1_024;
+    for (int tenant = 1; tenant <= 3; tenant++) {
+      long own = 0;
+      while (LeaseMemory.admits(tenant, own, free)) {
+        own++;
+        free--;
+      }
+      assertThat(own).isEqualTo(1_024 >> tenant);
+    }
+    assertThat(LeaseMemory.admits(4, 0, free)).isTrue();
+    assertThat(LeaseMemory.admits(NamespaceKeys.DEFAULT, 1_000, 1)).isTrue();
   }
 
   /** Otherwise the retries of many revocations take longer than their timeout, and never end. */

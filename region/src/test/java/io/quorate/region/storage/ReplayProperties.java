@@ -126,8 +126,9 @@ final class ReplayProperties {
     for (Replica replica : replicas) {
       replica.catchUp();
       collectGarbage(replica.region);
-      assertThat(replica.region.leaseCount().get())
-          .isEqualTo(reference.ownedLeases(KeyRange.ALL, Integer.MAX_VALUE).size());
+      assertThat(replica.region.leaseRecords().count())
+          .isEqualTo(
+              reference.leaseRecords().owned(KeyRange.ALL, Integer.MAX_VALUE).size());
       Map<String, List<?>> actual = records(replica.disk);
       records(referenceDisk)
           .forEach((kind, all) -> assertThat(List.<Object>copyOf(actual.get(kind)))

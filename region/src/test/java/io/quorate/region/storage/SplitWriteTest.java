@@ -233,7 +233,7 @@ final class SplitWriteTest {
         store.store(),
         parent.guard().sequence(),
         key -> parent.descriptor().range().contains(key),
-        parent.counts(),
+        parent.summary().counts(),
         parent::gcSafePoint,
         new NewestReader(store.store().database(), () -> false));
     cut();

@@ -90,7 +90,11 @@ public final class KeyExpirer {
     stop();
     Work started = new Work();
     work = started;
-    if (!context.store().expiries(context.descriptor().range(), 1).isEmpty()) {
+    if (!context
+        .store()
+        .leaseRecords()
+        .expiries(context.descriptor().range(), 1)
+        .isEmpty()) {
       started.queue.omit(now());
     }
     advance(started);
@@ -264,7 +268,8 @@ public final class KeyExpirer {
 
   private void readPage(Work current, CompletableFuture<?> ready, KeyRange rest) {
     var unused = ready
-        .thenApplyAsync(done -> context.store().expiries(rest, PAGE_BYTES), scanThreads)
+        .thenApplyAsync(
+            done -> context.store().leaseRecords().expiries(rest, PAGE_BYTES), scanThreads)
         .whenComplete((page, failure) -> context.post(() -> onPage(current, rest, page, failure)));
   }
 

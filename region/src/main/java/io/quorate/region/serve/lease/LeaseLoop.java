@@ -132,7 +132,7 @@ public final class LeaseLoop {
       }
       return moved;
     });
-    for (LeaseRecord lease : store.ownedLeases(range, Integer.MAX_VALUE)) {
+    for (LeaseRecord lease : store.leaseRecords().owned(range, Integer.MAX_VALUE)) {
       led.inherit(lease, context.now());
       recordState(lease);
     }
@@ -475,7 +475,7 @@ public final class LeaseLoop {
   private LeaseListResponse list(LeaseExpiryTracker led, Request message) {
     int limit = limit(message.getLeaseList().getLimit());
     KeyRange range = Wire.range(message.getLeaseList().getRange());
-    List<LeaseRecord> found = store.ownedLeases(range, limit + 1);
+    List<LeaseRecord> found = store.leaseRecords().owned(range, limit + 1);
     LeaseListResponse.Builder response =
         LeaseListResponse.newBuilder().setMore(found.size() > limit);
     long now = context.now();
