@@ -54,7 +54,7 @@ record SoakResults(Path file) {
           .forEach(field -> totals.merge(
               field.getKey(),
               field.getValue().asLong(),
-              field.getKey().matches("latest_.*|.*_longest.*|regions") ? Math::max : Long::sum));
+              field.getKey().matches("latest_.*|.*longest.*|regions") ? Math::max : Long::sum));
       for (JsonNode fault : round.path("faults")) {
         String name = fault.path("fault").asText();
         totals.merge(name, 1L, Long::sum);
