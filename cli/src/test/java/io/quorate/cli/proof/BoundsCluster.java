@@ -171,16 +171,25 @@ final class BoundsCluster implements AutoCloseable {
   }
 
   void assertAccountsEmpty() {
+    awaitZero(USED, Duration.ofSeconds(30));
+  }
+
+  /** Waits until the stores have written the data of earlier loads. Those writes can stall the syncs of the next load on the shared disk. */
+  void awaitIdleDisks() {
+    awaitZero("quorate_rocksdb_(flushes|compactions)_running", TIMEOUT);
+  }
+
+  private void awaitZero(String metricPattern, Duration timeout) {
     for (int store = 1; store <= STORES; store++) {
       HttpRequest metrics = HttpRequest.newBuilder(
               URI.create("http://" + address(5 * store + 2) + "/metrics"))
           .build();
       await()
-          .atMost(Duration.ofSeconds(30))
+          .atMost(timeout)
           .ignoreException(IOException.class)
           .untilAsserted(() -> assertThat(http.send(metrics, HttpResponse.BodyHandlers.ofLines())
                   .body()
-                  .filter(line -> line.startsWith(USED))
+                  .filter(line -> line.matches(metricPattern + ".*"))
                   .toList())
               .isNotEmpty()
               .allMatch(line -> line.endsWith(" 0.0")));

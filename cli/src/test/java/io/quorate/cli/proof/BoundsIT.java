@@ -47,6 +47,7 @@ class BoundsIT {
     BoundsLoads loads = new BoundsLoads(cluster);
     try {
       loads.fill();
+      cluster.awaitIdleDisks();
       row.load.accept(loads);
     } finally {
       cluster.disconnect();
