@@ -218,11 +218,16 @@ final class ReplicaStateMachine implements BatchingStateMachine<EntryResult>, Ra
     return RangeSnapshot.of(shared.store(), region, shared.background());
   }
 
+  /** After a split the receiver may already have the new region, and then refuses the old range for ever. */
   @Override
   public boolean suffices(byte[] description) {
     RegionStateMachine machine = inner;
-    Set<Long> then = replicas(SnapshotInstaller.descriptor(description));
-    return machine != null && then.containsAll(replicas(machine.descriptor()));
+    if (machine == null) {
+      return false;
+    }
+    RegionDescriptor then = SnapshotInstaller.descriptor(description);
+    RegionDescriptor now = machine.descriptor();
+    return replicas(then).containsAll(replicas(now)) && now.range().contains(then.range());
   }
 
   /*

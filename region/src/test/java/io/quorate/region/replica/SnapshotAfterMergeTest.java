@@ -7,6 +7,9 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
+import io.quorate.model.StoreId;
+import io.quorate.raft.GroupId;
+import io.quorate.raft.GroupSeed;
 import io.quorate.raft.Membership;
 import io.quorate.raft.ReplicaId;
 import io.quorate.region.command.IdempotencyKey;
@@ -15,6 +18,7 @@ import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.MergeState;
 import io.quorate.region.command.MergeStep;
 import io.quorate.region.command.Put;
+import io.quorate.region.command.Split;
 import io.quorate.region.merge.MergeListener;
 import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.NoSplitListener;
@@ -24,6 +28,7 @@ import io.quorate.region.storage.RangeSnapshot;
 import io.quorate.region.storage.RegionStore;
 import io.quorate.region.storage.SharedStoreConfig;
 import io.quorate.region.storage.SnapshotInstaller;
+import io.quorate.region.storage.SplitGroupSeeder;
 import io.quorate.region.storage.TestStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.WriteBatch;
 
 /** A store misses a merge and then receives a snapshot of the merged region. */
 @SuppressWarnings("deprecation") // The constructors take hooks.
@@ -72,6 +78,21 @@ class SnapshotAfterMergeTest {
 
     @Override
     public void damaged(ReplicaStateMachine machine, String reason) {}
+  }
+
+  private static final class NoGroups implements SplitGroupSeeder {
+    @Override
+    public StoreId self() {
+      return new StoreId(1);
+    }
+
+    @Override
+    public boolean isHere(GroupId group) {
+      return false;
+    }
+
+    @Override
+    public void seed(WriteBatch batch, GroupSeed seed) {}
   }
 
   private TestStore open(String name) {
@@ -210,6 +231,26 @@ class SnapshotAfterMergeTest {
           assertThat(sender.suffices(after.description())).isTrue();
           assertThat(receiver.refusal(after.description())).isEmpty();
         }
+      }
+    }
+  }
+
+  /** The new region may have reached the receiver first. It would then refuse the old range at every retry. */
+  @Test
+  void snapshotFromBeforeASplitIsNotOfferedAgain() {
+    try (TestStore disk = open("sender")) {
+      RegionStore region = disk.create(LEFT.value(), KeyRange.ALL);
+      ReplicaStateMachine sender = machine(disk, region);
+      try (RangeSnapshot before = RangeSnapshot.of(disk.store(), LEFT)) {
+        assertThat(sender.suffices(before.description())).isTrue();
+
+        Split.NewRegion created = new Split.NewRegion(Bytes.utf8("m"), RIGHT, List.of(81L));
+        region
+            .changes()
+            .split(2, 1, new Split(region.descriptor().epoch(), List.of(created)), new NoGroups());
+
+        assertThat(region.descriptor().range()).isNotEqualTo(KeyRange.ALL);
+        assertThat(sender.suffices(before.description())).isFalse();
       }
     }
   }
