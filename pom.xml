@@ -83,7 +83,9 @@
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
          Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn. -->
     <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</quick.jvm.options>
-    <test.jvm.options>-Xmx1g ${quick.jvm.options} -XX:+UseParallelGC</test.jvm.options>
+    <test.jvm.options>-Xms384m -Xmx1g -XX:MetaspaceSize=160m ${quick.jvm.options} -XX:+UseSerialGC ${huge.pages.option}</test.jvm.options>
+    <!-- Set by the profile huge-pages. -->
+    <huge.pages.option/>
     <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute. -->
     <cluster.test.forks>2</cluster.test.forks>
     <!-- Set by the profile coverage. -->
@@ -513,6 +515,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- In a virtual machine, faults of small pages take a notable part of the tests' time. -->
+      <id>huge-pages</id>
+      <activation><file><exists>/sys/kernel/mm/transparent_hugepage/enabled</exists></file></activation>
+      <properties><huge.pages.option>-XX:+UseTransparentHugePages</huge.pages.option></properties>
     </profile>
     <profile>
       <id>jdk21-and-later</id>

@@ -61,6 +61,24 @@
         <executions><execution><goals><goal>generate</goal></goals></execution></executions>
       </plugin>
       <plugin>
+        <!-- Error Prone also spends a minute on sources that it is told to ignore, so the generated ones are compiled first, without it. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>generated</id><phase>process-resources</phase><goals><goal>compile</goal></goals>
+            <configuration>
+              <compileSourceRoots><root>${project.build.directory}/generated-sources/protobuf</root></compileSourceRoots>
+              <compilerArgs combine.self="override"><arg>-Xlint:-options</arg></compilerArgs>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-compile</id>
+            <configuration><compileSourceRoots><root>${project.build.sourceDirectory}</root></compileSourceRoots></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
