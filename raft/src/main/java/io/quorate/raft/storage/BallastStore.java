@@ -1,12 +1,12 @@
 package io.quorate.raft.storage;
 
 import io.quorate.file.FileStatus;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Random;
+import java.util.SplittableRandom;
 
 /**
  * A placeholder file on disk. When it is deleted, a full disk has the space that a restart and deletes need. Owned by
@@ -30,12 +30,17 @@ final class BallastStore {
 
   /** Extends the file by at most one chunk. */
   void grow(long missing) throws IOException {
-    byte[] chunk = new byte[(int) Math.min(CHUNK, missing)];
+    int length = (int) Math.min(CHUNK, missing);
+    ByteBuffer chunk = ByteBuffer.allocate(length + Long.BYTES);
     // Random data: a file system with compression would not reserve space for zeros.
-    new Random(missing).nextBytes(chunk);
-    try (OutputStream out =
-        Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      out.write(chunk);
+    SplittableRandom random = new SplittableRandom(missing);
+    while (chunk.position() < length) {
+      chunk.putLong(random.nextLong());
+    }
+    try (FileOutputStream out = new FileOutputStream(file.toFile(), /* append= */ true)) {
+      out.write(chunk.array(), 0, length);
+      // Otherwise the kernel writes all chunks at once, half a minute after the start.
+      out.getFD().sync();
     }
   }
 
