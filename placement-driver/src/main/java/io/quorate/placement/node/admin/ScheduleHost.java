@@ -366,7 +366,9 @@ public final class ScheduleHost implements PlacementCommandSource {
   /** Retires drained stores that have no replicas left. */
   private void retire(ClusterView view) {
     for (StoreView store : view.stores()) {
-      if (Retirement.isDue(store, view) && retiring.compareAndSet(false, true)) {
+      if (Retirement.isDue(store, view)
+          && !hasReplica(store.id())
+          && retiring.compareAndSet(false, true)) {
         group.propose(
             new ChangeStoreState(
                 store.id(), StoreDescriptor.State.DRAINING, StoreDescriptor.State.RETIRED),
@@ -381,6 +383,12 @@ public final class ScheduleHost implements PlacementCommandSource {
             });
       }
     }
+  }
+
+  /** The view can be ahead of the replicated state, which would refuse the retirement. */
+  private boolean hasReplica(StoreId store) {
+    return group.image().regions().values().stream()
+        .anyMatch(region -> region.peerOn(store).isPresent());
   }
 
   synchronized List<Scheduler> rules() {
