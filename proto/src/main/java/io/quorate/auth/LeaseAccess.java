@@ -1,7 +1,6 @@
 package io.quorate.auth;
 
 import io.quorate.api.Internal;
-import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Checks the permissions of one caller for the keys of leases, for every API. It searches only the ranges that the
- * caller must not use, so the cost of an allowed request does not depend on the number of keys. Internal. Immutable.
+ * caller must not use, up to their first key, so the cost of a request does not depend on the number of keys. Internal. Immutable.
  *
  * @hidden
  */
@@ -23,8 +22,8 @@ public final class LeaseAccess {
   /** Finds the keys of leases. */
   @FunctionalInterface
   public interface KeyFinder {
-    /** Returns the keys of a lease within the ranges; none if the lease does not exist. */
-    CompletableFuture<List<Bytes>> find(long lease, List<KeyRange> ranges);
+    /** Returns whether a lease has a key within the ranges; false if the lease does not exist. */
+    CompletableFuture<Boolean> hasKeyWithin(long lease, List<KeyRange> ranges);
   }
 
   private final List<KeyRange> forbidden;
@@ -64,7 +63,7 @@ public final class LeaseAccess {
       List<Long> some = distinct.subList(from, Math.min(distinct.size(), from + PARALLEL_LEASES));
       checked = checked.thenCompose(before -> CompletableFuture.allOf(some.stream()
           .map(lease ->
-              finder.find(lease, forbidden).thenApply(keys -> !keys.isEmpty() && denied.add(lease)))
+              finder.hasKeyWithin(lease, forbidden).thenApply(found -> found && denied.add(lease)))
           .toArray(CompletableFuture<?>[]::new)));
     }
     return checked.thenApply(done -> denied);

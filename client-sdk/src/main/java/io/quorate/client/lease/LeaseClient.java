@@ -187,15 +187,34 @@ public final class LeaseClient {
         id, found.getTtl(), found.getGrantedTtl(), found.getGrantRevision(), keys);
   }
 
+  /** Reads at most one key of each range. */
+  CompletableFuture<Boolean> hasKeyWithin(long id, List<KeyRange> ranges) {
+    return publish(lookUp(id).thenCompose(found -> {
+      CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
+      for (KeyRange range : registered(found, ranges)) {
+        LeasePages<Bytes> pages =
+            new LeasePages<>(calls, List.of(range), part -> keyPage(id, part, 1));
+        any = any.thenCombine(pages.hasAny(), Boolean::logicalOr);
+      }
+      return any;
+    }));
+  }
+
   private CompletableFuture<List<Bytes>> keys(
       long id, LeaseTimeToLiveResponse found, List<KeyRange> ranges) {
     KeyPrefix view = new KeyPrefix(prefix);
-    List<KeyRange> parts = found.getRangesList().stream()
+    return keys(id, registered(found, ranges))
+        .thenApply(keys -> keys.stream().map(view::remove).toList());
+  }
+
+  /** Returns the parts of the ranges in which the lease may have keys, with this client's prefix. */
+  private List<KeyRange> registered(LeaseTimeToLiveResponse found, List<KeyRange> ranges) {
+    KeyPrefix view = new KeyPrefix(prefix);
+    return found.getRangesList().stream()
         .map(Wire::range)
         .flatMap(registered ->
             ranges.stream().map(view::add).filter(registered::overlaps).map(registered::intersect))
         .toList();
-    return keys(id, parts).thenApply(keys -> keys.stream().map(view::remove).toList());
   }
 
   /** Returns the keys of a lease in the given ranges. Completes on an I/O thread. */
@@ -208,10 +227,14 @@ public final class LeaseClient {
   }
 
   LeaseCalls.Ask<Page<Bytes>> keyPage(long id, KeyRange part) {
+    return keyPage(id, part, PAGE);
+  }
+
+  private LeaseCalls.Ask<Page<Bytes>> keyPage(long id, KeyRange part, int limit) {
     LeaseKeysRequest body = LeaseKeysRequest.newBuilder()
         .setId(id)
         .setRange(Wire.range(part))
-        .setLimit(PAGE)
+        .setLimit(limit)
         .build();
     return new LeaseCalls.Ask<>(
         part.start(),

@@ -1,6 +1,7 @@
 package io.quorate.client.lease;
 
 import io.quorate.api.Internal;
+import io.quorate.auth.LeaseAccess;
 import io.quorate.client.lease.LeaseClient.Page;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -59,6 +60,11 @@ public final class LeasePages<T> {
                 part -> client.keyPage(id, part))));
   }
 
+  /** Returns the search for the checks of permissions. Its futures complete on the client's callback threads. */
+  public static LeaseAccess.KeyFinder keyFinder(LeaseClient client) {
+    return client::hasKeyWithin;
+  }
+
   public boolean hasNext() {
     return !unread.isEmpty();
   }
@@ -66,6 +72,15 @@ public final class LeasePages<T> {
   /** Reads the next page, which may be empty. Each page has the timeout of one request. */
   public CompletableFuture<List<T>> next() {
     return read(unread.remove(), System.nanoTime() + calls.timeout().toNanos());
+  }
+
+  /** Reads until a page is not empty, and returns whether there was one. */
+  CompletableFuture<Boolean> hasAny() {
+    return hasNext()
+        ? next()
+            .thenCompose(
+                page -> page.isEmpty() ? hasAny() : CompletableFuture.completedFuture(true))
+        : CompletableFuture.completedFuture(false);
   }
 
   /** Reads the remaining pages into one list. */

@@ -9,6 +9,8 @@ import io.quorate.auth.Principal;
 import io.quorate.auth.StreamRights;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.LeaseClient;
+import io.quorate.client.lease.LeasePages;
+import io.quorate.client.lease.ListedLease;
 import io.quorate.client.placement.AuthView;
 import io.quorate.client.placement.OracleState;
 import io.quorate.model.KeyRange;
@@ -121,6 +123,7 @@ public final class Access {
   private CompletableFuture<Optional<AuthError>> refusalByState(
       PermissionChecker permissions, Principal principal, Message request) {
     LeaseClient leases = client.leases();
+    LeaseAccess.KeyFinder keys = LeasePages.keyFinder(leases);
     if (request instanceof CompactionRequest) {
       return client
           .placement()
@@ -130,16 +133,28 @@ public final class Access {
               ? Optional.empty()
               : Optional.of(AuthError.PERMISSION_DENIED));
     } else if (request instanceof LeaseLeasesRequest) {
-      return leases
-          .list()
-          .thenCompose(LeaseAccess.toRead(permissions, principal, leases::keysWithin)::refusal);
+      return refusalToList(
+          LeasePages.ofAll(leases), LeaseAccess.toRead(permissions, principal, keys));
     } else if (request instanceof LeaseTimeToLiveRequest requested && requested.getKeys()) {
-      return LeaseAccess.toRead(permissions, principal, leases::keysWithin)
-          .refusal(List.of(requested.getID()));
+      return LeaseAccess.toRead(permissions, principal, keys).refusal(List.of(requested.getID()));
     }
     List<Long> changed = EtcdRules.changedLeases(request);
     return changed.isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : LeaseAccess.toWrite(permissions, principal, leases::keysWithin).refusal(changed);
+        : LeaseAccess.toWrite(permissions, principal, keys).refusal(changed);
+  }
+
+  /** Checks the leases page by page, up to the first that the caller may not see. */
+  private static CompletableFuture<Optional<AuthError>> refusalToList(
+      LeasePages<ListedLease> pages, LeaseAccess access) {
+    if (!pages.hasNext()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return pages
+        .next()
+        .thenCompose(page -> access.refusal(page.stream().map(ListedLease::id).toList()))
+        .thenCompose(refusal -> refusal.isPresent()
+            ? CompletableFuture.completedFuture(refusal)
+            : refusalToList(pages, access));
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.auth.Principal;
 import io.quorate.auth.StreamRights;
 import io.quorate.client.InlineClient;
 import io.quorate.client.QuorateClient;
+import io.quorate.client.lease.LeasePages;
 import io.quorate.client.placement.AuthView;
 import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
@@ -94,7 +95,7 @@ public final class AccessGuard {
 
   /** Receives the store's own client, which finds the keys of leases, resolves locks and coordinates transactions for users. */
   public void start(int namespace, QuorateClient client, StoreEngine engine, RequestMemory memory) {
-    leaseKeys = client.leases()::keysWithin;
+    leaseKeys = LeasePages.keyFinder(client.leases());
     foreignLocks = new ForeignLocks(
         engine::region,
         new KeyMapping(namespace),
