@@ -6,8 +6,10 @@ import io.quorate.bench.load.ClosedLoop;
 import io.quorate.bench.load.DataSet;
 import io.quorate.bench.load.KeyRequests;
 import io.quorate.bench.ycsb.AsyncStore;
+import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 /** One of the two clusters with its clients. Owned by one thread at a time. */
 final class LoadedCluster implements AutoCloseable {
   private static final int CREATES_IN_FLIGHT = 512;
+
+  /** Six servers that have just started saturate a small machine for seconds. A duet does not judge latency. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(20);
 
   /** The loads that a duet can compare. */
   enum Load {
@@ -51,7 +58,8 @@ final class LoadedCluster implements AutoCloseable {
     this.endpoints = endpoints;
     this.pids = pids;
     this.times = ThreadTimes.read(pids);
-    this.store = new AsyncStore.Sdk(QuorateClient.connect(String.join(",", endpoints)));
+    this.store = new AsyncStore.Sdk(QuorateClient.open(
+        ClientConfig.of(String.join(",", endpoints)).withTimeouts(TIMEOUT, ATTEMPT_TIMEOUT)));
     this.keys = new KeyRequests(store, data, /* zipfian= */ false);
   }
 
