@@ -19,6 +19,7 @@ import io.quorate.client.placement.Located;
 import io.quorate.client.recipe.FairLock;
 import io.quorate.client.recipe.Held;
 import io.quorate.client.typed.Tuple;
+import io.quorate.client.watch.Watch;
 import io.quorate.embedded.EmbeddedCluster;
 import io.quorate.model.Bytes;
 import io.quorate.model.HostPort;
@@ -130,11 +131,12 @@ class ConsolePageIT {
 
   @Test
   @Order(1)
-  void storePageShowsPercentilesAndErrors() {
+  void storePageShowsPercentilesErrorsAndMemory() {
     Bytes key = Bytes.utf8("leased");
     CompletableFuture<?> refused = client().put(key, key, PutOptions.DEFAULT.withLease(1));
     assertThat(refused).failsWithin(Duration.ofMillis(TIMEOUT_MILLIS));
-    try (Page page = open("overview")) {
+    try (Page page = open("overview");
+        Watch watch = client().watch(key, update -> {})) {
       assertThat(page.locator(".requests")).containsText("1 LEASE_NOT_FOUND");
       Located region =
           client().placement().lookup(KeyRange.single(key), 1).join().regions().get(0);
@@ -143,6 +145,9 @@ class ConsolePageIT {
       assertThat(page.locator("main h1")).hasText("Store " + store);
       assertThat(page.locator(".requests")).containsText("Median");
       assertThat(page.locator(".why")).containsText("leaderships");
+      assertThat(page.locator(".memory"))
+          .containsText(Pattern.compile("default\\s*region watches"));
+      assertThat(watch.done()).isNotDone();
     }
   }
 

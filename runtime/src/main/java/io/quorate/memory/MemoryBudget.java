@@ -26,9 +26,13 @@ public record MemoryBudget(
   private static final long JOB_BYTES = 256 * MB;
   private static final long NEWEST_VERSIONS_MAX = 256 * MB;
   private static final long APPLY_MAX = 8 * MB;
+  private static final long INDEX_CACHE_MAX = 32 * MB;
+
+  /** Size of the locks of the SDK's largest transaction. */
+  public static final long LARGEST_TRANSACTION = 16 * MB;
 
   /** Part of the heap that a store uses without load. */
-  static final long HEAP_BASE = 28 * MB;
+  public static final long HEAP_BASE = 28 * MB;
 
   /** The type of process. All values are in MiB. */
   public enum Role {
@@ -167,27 +171,32 @@ public record MemoryBudget(
   }
 
   /**
-   * Returns the part of a heap that requests may use: arguments, responses under construction and events for watchers. Together with the
-   * two following parts and what a store always needs, it fits into the old generation. Otherwise the JVM would collect the whole heap
-   * again and again while all parts are full.
+   * Returns the part of a heap that requests may use: arguments, responses under construction and events for watchers. Together with Raft,
+   * the cache of newest versions and what a store always needs, it fits into the old generation. Otherwise the JVM would collect the whole
+   * heap again and again under load. All parts together fit into the heap.
    */
   public static long requestBytes(long heap) {
     return shared(heap) / 3;
   }
 
-  /** Returns the part of a heap for the cache of newest versions. */
+  /** Returns the part of a heap for the cache of newest versions. It is the idle part of {@link #stateBytes}. */
   public static long newestVersionBytes(long heap) {
     return Math.min(shared(heap) / 8, NEWEST_VERSIONS_MAX);
   }
 
-  /** Returns the part of a heap for the locks of transactions. It holds the largest transaction of the SDK. */
-  public static long lockBytes(long heap) {
-    return Math.max(16 * MB, shared(heap) / 8);
+  /** Returns the part of a heap that watches, leases and locks share. */
+  public static long stateBytes(long heap) {
+    return shared(heap) / 8 * 3;
   }
 
-  /** Returns the part of a heap for leases. A store uses all of it only while it leads all its regions. */
-  public static long leaseBytes(long heap) {
-    return shared(heap) / 3;
+  /** Returns the size of all locks from which only the oldest transaction and small ones get more. */
+  public static long lockBytes(long heap) {
+    return Math.max(LARGEST_TRANSACTION, shared(heap) / 8);
+  }
+
+  /** Returns the part of a heap for the keys that expire next. The counts of keys have as much. Both can be read again. */
+  public static long indexCacheBytes(long heap) {
+    return Math.min(shared(heap) / 32, INDEX_CACHE_MAX);
   }
 
   /** Returns the size at which an apply thread writes what it has evaluated. With its records and results it holds a few times as much. */

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes that one kind of request memory uses, up to a limit. Waiting reservations are served in order.
- * Thread-safe; never blocks.
+ * An account of memory with a limit. Accounts form a tree: what one grants is also taken from those above it. Waiting
+ * reservations are served in order. Thread-safe; never blocks.
  */
 public final class MemoryPool {
   /** Maximum number of waiting reservations. Further ones fail immediately. */
@@ -28,8 +28,11 @@ public final class MemoryPool {
   private final long largest;
   private final Duration timeout;
 
-  /** The pool of which this one is a {@link #share}. It is never called under this one's lock. */
+  /** The pool above this one. It is never called under this one's lock. */
   private final @Nullable MemoryPool whole;
+
+  /** Whether this is a {@link #shrinkingShare}. */
+  private final boolean shrinks;
 
   /** Common to a pool and its shares. */
   private final LongAdder refusals;
@@ -54,7 +57,7 @@ public final class MemoryPool {
    * @param timeout how long a reservation may wait
    */
   public MemoryPool(String name, long limit, Duration timeout) {
-    this(name, limit, limit, timeout, null);
+    this(name, limit, limit, timeout, null, /* shrinks= */ false, new LongAdder());
   }
 
   /**
@@ -62,11 +65,18 @@ public final class MemoryPool {
    * and nothing else is granted until it ends.
    */
   static MemoryPool overdrawing(String name, long limit, long largest, Duration timeout) {
-    return new MemoryPool(name, limit, largest, timeout, null);
+    return new MemoryPool(
+        name, limit, largest, timeout, null, /* shrinks= */ false, new LongAdder());
   }
 
   private MemoryPool(
-      String name, long limit, long largest, Duration timeout, @Nullable MemoryPool whole) {
+      String name,
+      long limit,
+      long largest,
+      Duration timeout,
+      @Nullable MemoryPool whole,
+      boolean shrinks,
+      LongAdder refusals) {
     if (limit < 1) {
       throw new IllegalArgumentException("the memory pool " + name + " needs a limit above 0");
     }
@@ -75,7 +85,15 @@ public final class MemoryPool {
     this.largest = largest;
     this.timeout = timeout;
     this.whole = whole;
-    this.refusals = whole == null ? new LongAdder() : whole.refusals;
+    this.shrinks = shrinks;
+    this.refusals = refusals;
+  }
+
+  /** Returns a pool that takes its bytes from this one, up to a limit of its own. */
+  public MemoryPool child(String childName, long childLimit) {
+    long most = Math.min(childLimit, limit);
+    return new MemoryPool(
+        childName, most, most, timeout, this, /* shrinks= */ false, new LongAdder());
   }
 
   /**
@@ -83,7 +101,17 @@ public final class MemoryPool {
    * reservations wait in a queue of their own, so they do not delay those of others.
    */
   MemoryPool share() {
-    return new MemoryPool(name, (limit + 1) / 2, largest, timeout, this);
+    return new MemoryPool(
+        name, (limit + 1) / 2, largest, timeout, this, /* shrinks= */ false, refusals);
+  }
+
+  /**
+   * Returns a share for memory that is held indefinitely. It must leave as much free as it holds, so any number of such shares
+   * leave some for the next one.
+   */
+  MemoryPool shrinkingShare() {
+    long half = (limit + 1) / 2;
+    return new MemoryPool(name, half, half, timeout, this, /* shrinks= */ true, refusals);
   }
 
   /** A large reservation does not need an empty pool, which small ones would never leave. */
@@ -112,6 +140,16 @@ public final class MemoryPool {
 
   public synchronized long used() {
     return used;
+  }
+
+  /** Returns the bytes that the limits of this pool and of those above it still allow; negative if one is exceeded. */
+  public long free() {
+    long own = used();
+    if (whole == null) {
+      return limit - own;
+    }
+    long above = whole.free();
+    return Math.min(limit - own, shrinks ? Math.floorDiv(above - own, 2) : above);
   }
 
   /** Returns the number of failed reservations since the start. */
@@ -172,8 +210,9 @@ public final class MemoryPool {
    * @param passes whether to take precedence over waiting reservations
    */
   public boolean tryTake(long bytes, boolean passes) {
+    boolean leavesTooLittle = shrinks && bytes > free();
     synchronized (this) {
-      if (!fits(bytes) || (!passes && !waiting.isEmpty())) {
+      if (leavesTooLittle || !fits(bytes) || (!passes && !waiting.isEmpty())) {
         recordContention();
         return false;
       }

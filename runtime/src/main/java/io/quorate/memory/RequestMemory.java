@@ -1,6 +1,8 @@
 package io.quorate.memory;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +12,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Limits the bytes that requests use in one process, with one pool for each kind. The shares are fixed, so no kind of
- * request can block another. A request that needs memory of two kinds cannot deadlock with itself. Thread-safe.
+ * The accounts of one process, by kind, namespace and client. Each {@link Part} has a fixed share, so no kind of request can
+ * block another, and a request that needs two kinds cannot deadlock with itself. The kinds of {@link State} share one limit.
+ * Thread-safe.
  */
 public final class RequestMemory {
   /** No setting admits a larger request. */
@@ -55,21 +58,23 @@ public final class RequestMemory {
     }
   }
 
-  /** What outlives a request. Its limits are given in percent of the memory for requests, and come in addition to it. */
+  /** What outlives a request. It comes in addition to the memory for requests. */
   public enum State {
     /** Watches of etcd's API, and callers that wait for its locks and elections. */
-    ETCD_WATCHES("etcd watches", 100),
+    ETCD_WATCHES("etcd watches"),
     /** Watches of the store's regions. */
-    REGION_WATCHES("region watches", 75),
-    /** Events that connections of the SDK have not written yet. They are in direct buffers. */
-    WATCH_MESSAGES("watch messages", 50);
+    REGION_WATCHES("region watches"),
+    /** Leases of all replicas, since any may become a leader. */
+    LEASES("leases"),
+    /** Locks of transactions on all replicas. */
+    LOCKS("locks"),
+    /** Events that connections of the SDK have not written yet. They are in direct buffers, so they have a limit of their own. */
+    WATCH_MESSAGES("watch messages");
 
     private final String label;
-    private final int percent;
 
-    State(String label, int percent) {
+    State(String label) {
       this.label = label;
-      this.percent = percent;
     }
 
     /** Returns the name in metrics and error messages. */
@@ -78,9 +83,17 @@ public final class RequestMemory {
     }
   }
 
+  /**
+   * What one namespace holds of one account.
+   *
+   * @param limit of the account, for all namespaces
+   */
+  public record Holding(int namespace, String account, long bytes, long limit) {}
+
   private final long bytes;
   private final Duration timeout;
   private final Spool spool;
+  private final MemoryPool state;
   private final Map<Part, MemoryPool> pools = new EnumMap<>(Part.class);
   private final Map<State, MemoryPool> states = new EnumMap<>(State.class);
   private final Map<Integer, RequestMemory> shares = new ConcurrentHashMap<>();
@@ -105,6 +118,11 @@ public final class RequestMemory {
    * @param spool takes the responses that are too large for memory
    */
   public RequestMemory(long bytes, Duration timeout, Spool spool) {
+    this(bytes, timeout, spool, Runtime.getRuntime().maxMemory());
+  }
+
+  /** @param heap determines the memory for state */
+  RequestMemory(long bytes, Duration timeout, Spool spool, long heap) {
     if (bytes < LEAST_BYTES) {
       throw new IllegalArgumentException(
           "the memory for requests must be at least " + LEAST_BYTES + " bytes, not " + bytes);
@@ -112,9 +130,9 @@ public final class RequestMemory {
     this.bytes = bytes;
     this.timeout = timeout;
     this.spool = spool;
-    for (State state : State.values()) {
-      states.put(state, new MemoryPool(state.label(), bytes / 100 * state.percent, timeout));
-    }
+    this.state =
+        new MemoryPool("state", Math.max(LEAST_BYTES, MemoryBudget.stateBytes(heap)), timeout);
+    divideState(heap);
     for (Part part : Part.values()) {
       long limit = bytes / 100 * part.percent;
       pools.put(
@@ -124,15 +142,35 @@ public final class RequestMemory {
     }
   }
 
+  /** Neither watches nor leases can exclude the others, and both together leave an eighth to the locks. */
+  private void divideState(long heap) {
+    long eighth = state.limit() / 8;
+    MemoryPool lasting = state.child("watches and leases", 7 * eighth);
+    MemoryPool watches = lasting.child("watches", 6 * eighth);
+    for (State kind : State.values()) {
+      states.put(
+          kind,
+          switch (kind) {
+            case ETCD_WATCHES -> watches.child(kind.label(), bytes);
+            case REGION_WATCHES -> watches.child(kind.label(), bytes / 4 * 3);
+            case LEASES -> lasting.child(kind.label(), 6 * eighth);
+            case LOCKS -> state.child(kind.label(), 2 * MemoryBudget.lockBytes(heap));
+            case WATCH_MESSAGES -> new MemoryPool(kind.label(), bytes / 2, timeout);
+          });
+    }
+  }
+
   private RequestMemory(RequestMemory whole) {
     this.bytes = whole.bytes;
     this.timeout = whole.timeout;
     this.spool = whole.spool.share();
+    this.state = whole.state;
     whole.pools.forEach((part, pool) -> pools.put(part, pool.share()));
-    whole.states.forEach((state, pool) -> states.put(state, pool.share()));
+    whole.states.forEach((kind, pool) ->
+        states.put(kind, kind == State.WATCH_MESSAGES ? pool.share() : pool.shrinkingShare()));
   }
 
-  /** Returns the memory that a namespace may use: half of each part and of the spool, and all of them for {@code default}. */
+  /** Returns the memory that a namespace may use: at most half of each account and of the spool, and all for {@code default}. */
   public RequestMemory of(int namespace) {
     return namespace == 0 ? this : shares.computeIfAbsent(namespace, id -> new RequestMemory(this));
   }
@@ -201,8 +239,39 @@ public final class RequestMemory {
     return spool;
   }
 
-  public MemoryPool pool(State state) {
-    return Objects.requireNonNull(states.get(state));
+  public MemoryPool pool(State kind) {
+    return Objects.requireNonNull(states.get(kind));
+  }
+
+  /** Returns the account that watches, leases and locks share. */
+  public MemoryPool state() {
+    return state;
+  }
+
+  /** Returns what the namespaces hold now, the largest first. */
+  public List<Holding> holdings() {
+    List<MemoryPool> accounts = pools();
+    long[] ofDefault = accounts.stream().mapToLong(MemoryPool::used).toArray();
+    List<Holding> all = new ArrayList<>();
+    shares.forEach((namespace, share) -> {
+      List<MemoryPool> own = share.pools();
+      for (int i = 0; i < own.size(); i++) {
+        long used = own.get(i).used();
+        ofDefault[i] -= used;
+        addHolding(all, namespace, accounts.get(i), used);
+      }
+    });
+    for (int i = 0; i < accounts.size(); i++) {
+      addHolding(all, 0, accounts.get(i), ofDefault[i]);
+    }
+    all.sort(Comparator.comparingLong(Holding::bytes).reversed());
+    return all;
+  }
+
+  private static void addHolding(List<Holding> all, int namespace, MemoryPool account, long used) {
+    if (used > 0) {
+      all.add(new Holding(namespace, account.name(), used, account.limit()));
+    }
   }
 
   /** Returns the pools of all parts and states. */

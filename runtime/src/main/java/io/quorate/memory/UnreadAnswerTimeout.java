@@ -22,7 +22,7 @@ public final class UnreadAnswerTimeout implements AutoCloseable {
 
   // Guarded by this.
   @GuardedBy("this")
-  private CompletableFuture<Void> timer = new CompletableFuture<>();
+  private CompletableFuture<Boolean> timer = new CompletableFuture<>();
 
   @GuardedBy("this")
   private boolean closed;
@@ -51,8 +51,12 @@ public final class UnreadAnswerTimeout implements AutoCloseable {
     if (!closed) {
       timer = new CompletableFuture<>();
       var unused = timer
-          .completeOnTimeout(null, Math.max(1, nanos), TimeUnit.NANOSECONDS)
-          .thenRun(() -> check(next));
+          .completeOnTimeout(true, Math.max(1, nanos), TimeUnit.NANOSECONDS)
+          .thenAccept(expired -> {
+            if (expired) {
+              check(next);
+            }
+          });
     }
   }
 
@@ -74,6 +78,7 @@ public final class UnreadAnswerTimeout implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    timer.cancel(false);
+    // A cancellation would create two stack traces.
+    timer.complete(false);
   }
 }

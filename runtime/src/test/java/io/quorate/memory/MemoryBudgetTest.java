@@ -65,7 +65,27 @@ class MemoryBudgetTest {
   }
 
   @Test
-  void allThatCanBeFullAtOnceFitsIntoTheOldGeneration() {
+  void allLimitsTogetherFitIntoTheHeap() {
+    int applyThreads = 4;
+    for (long total = 384; total < 100_000; total += 7) {
+      long heap = MemoryBudget.ofStore(total * MB).heap();
+      long requests = MemoryBudget.requestBytes(heap);
+      assertThat(MemoryBudget.HEAP_BASE
+              + requests
+              + MemoryBudget.raftBytes(requests)
+              + MemoryBudget.stateBytes(heap)
+              + 2 * MemoryBudget.indexCacheBytes(heap)
+              + applyThreads * MemoryBudget.applyBytes(heap))
+          .as("of a store with %s MiB", total)
+          .isLessThanOrEqualTo(heap);
+      assertThat(MemoryBudget.stateBytes(heap))
+          .isGreaterThan(MemoryBudget.LARGEST_TRANSACTION)
+          .isGreaterThanOrEqualTo(2 * MemoryBudget.newestVersionBytes(heap));
+    }
+  }
+
+  @Test
+  void requestsRaftAndTheCacheFitIntoTheOldGeneration() {
     for (long total = 384; total < 100_000; total += 7) {
       long heap = MemoryBudget.ofStore(total * MB).heap();
       long requests = MemoryBudget.requestBytes(heap);

@@ -108,6 +108,14 @@ final class StoreMetrics {
   }
 
   static void bind(MeterRegistry registry, RequestMemory memory) {
+    Gauge.builder("quorate.state.memory.used", memory.state(), MemoryPool::used)
+        .baseUnit("bytes")
+        .description("memory in use by watches, leases and locks")
+        .register(registry);
+    Gauge.builder("quorate.state.memory.limit", memory.state(), MemoryPool::limit)
+        .baseUnit("bytes")
+        .description("memory limit for watches, leases and locks together")
+        .register(registry);
     for (MemoryPool pool : memory.pools()) {
       Gauge.builder("quorate.request.memory.used", pool, MemoryPool::used)
           .baseUnit("bytes")

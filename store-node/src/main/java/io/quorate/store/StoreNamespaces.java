@@ -2,6 +2,7 @@ package io.quorate.store;
 
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.OracleClient;
@@ -22,6 +23,7 @@ import io.quorate.store.listen.ListenerHost;
 import io.quorate.store.listen.NamespacePorts;
 import io.quorate.store.serve.AccessGuard;
 import io.quorate.store.serve.EngineDispatch;
+import io.quorate.store.serve.MemoryReport;
 import io.quorate.store.serve.NamespaceGuards;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +38,7 @@ final class StoreNamespaces {
   private final NamespaceLoop loop;
   private final NamespaceGuards guards;
   private final NamespaceSelector selector;
+  private final MemoryReport memoryReport;
   private volatile @Nullable NamespacePorts ports;
 
   /** @param self returns the configuration of the store's own client, once the store serves */
@@ -44,15 +47,17 @@ final class StoreNamespaces {
       AccessGuard guard,
       PlacementClient placement,
       SpaceGate space,
-      RequestMemory memory,
+      MeterRegistry registry,
       Supplier<ClientConfig> self) {
     StoreEngine engine = dispatch.engine();
+    RequestMemory memory = dispatch.memory();
     OracleClient oracle = placement.oracle();
     leases = new LeaseReaperLoop(engine, () -> QuorateClient.open(self.get()));
     locks = new LockReaperLoop(engine, leases::clients);
     loop = new NamespaceLoop(engine, oracle, leases::clients);
     guards = new NamespaceGuards(guard, dispatch, oracle::namespaces, leases::clients, memory);
     selector = new NamespaceSelector(placement);
+    memoryReport = new MemoryReport(memory, oracle::namespaces, registry);
     space.setOverQuota(
         id -> oracle.namespaces().find(id).filter(NamespaceInfo::getNoSpace).isPresent());
   }
@@ -89,6 +94,7 @@ final class StoreNamespaces {
   void addTo(StoreStats.Builder stats) {
     loop.addTo(stats);
     guards.addTo(stats);
+    memoryReport.addTo(stats);
   }
 
   void onHeartbeat(HeartbeatResponse response) {

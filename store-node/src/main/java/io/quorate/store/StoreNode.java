@@ -170,7 +170,7 @@ public final class StoreNode implements AutoCloseable {
 
     dispatch = EngineDispatch.of(engine, config.requestLog(), memory, metrics);
     guard = accessGuard();
-    namespaces = new StoreNamespaces(dispatch, guard, placement, space.gate(), memory, this::self);
+    namespaces = new StoreNamespaces(dispatch, guard, placement, space.gate(), metrics, this::self);
     EnvelopeCheck envelopes = new EnvelopeCheck(identity);
     exchange = storeService(envelopes);
     watches = new WatchService(envelopes, namespaces.guards()::watches, memory);
@@ -245,7 +245,8 @@ public final class StoreNode implements AutoCloseable {
         highestRevision -> new PlacementOracle(placement, highestRevision, process.member()),
         listener,
         metrics,
-        space.gate());
+        space.gate(),
+        memory);
     return StoreEngine.open(
         PartConfigs.engine(config, limits, memory),
         identity.store(),

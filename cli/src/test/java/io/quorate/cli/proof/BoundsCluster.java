@@ -14,6 +14,7 @@ import io.quorate.memory.MemoryBudget;
 import io.quorate.memory.MemoryBudget.Role;
 import io.quorate.model.Bytes;
 import io.quorate.testing.FreeBase;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -170,8 +171,41 @@ final class BoundsCluster implements AutoCloseable {
     });
   }
 
+  /** Only the leases of a load outlive it. */
   void assertAccountsEmpty() {
-    awaitZero(USED, Duration.ofSeconds(30));
+    awaitZero(USED + "(?!.*\"leases\")", Duration.ofSeconds(30));
+  }
+
+  /** Finds memory that no account has: after a full collection, the heap holds only the charged state and the caches. */
+  void assertHeapIsCharged() throws IOException, InterruptedException {
+    long heap = MemoryBudget.ofStore(storeMemory).heap();
+    long uncharged = MemoryBudget.HEAP_BASE
+        + MemoryBudget.newestVersionBytes(heap)
+        + 2 * MemoryBudget.indexCacheBytes(heap);
+    for (int store = 1; store <= STORES; store++) {
+      String line = metrics(store, "quorate_state_memory_used_bytes").get(0);
+      long charged = (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
+      List<String> histogram = liveObjects(store);
+      String total = histogram.get(histogram.size() - 1);
+      assertThat(Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)))
+          .as("heap of store %d:%n%s", store, String.join("\n", histogram.subList(0, 16)))
+          .isLessThanOrEqualTo(charged + uncharged);
+    }
+  }
+
+  /** Returns the classes by the size of their instances, and the total in the last line. */
+  private List<String> liveObjects(int store) throws IOException, InterruptedException {
+    Process jcmd = new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+            Long.toString(Objects.requireNonNull(running.get("store-" + store)).pid()),
+            "GC.class_histogram")
+        .redirectErrorStream(true)
+        .start();
+    try (BufferedReader output = jcmd.inputReader()) {
+      List<String> lines = output.lines().filter(line -> !line.isBlank()).toList();
+      assertThat(jcmd.waitFor()).as("%s", lines).isZero();
+      return lines;
+    }
   }
 
   /** Waits until the stores have written the data of earlier loads. Those writes can stall the syncs of the next load on the shared disk. */
@@ -180,20 +214,24 @@ final class BoundsCluster implements AutoCloseable {
   }
 
   private void awaitZero(String metricPattern, Duration timeout) {
-    for (int store = 1; store <= STORES; store++) {
-      HttpRequest metrics = HttpRequest.newBuilder(
-              URI.create("http://" + address(5 * store + 2) + "/metrics"))
-          .build();
-      await()
-          .atMost(timeout)
-          .ignoreException(IOException.class)
-          .untilAsserted(() -> assertThat(http.send(metrics, HttpResponse.BodyHandlers.ofLines())
-                  .body()
-                  .filter(line -> line.matches(metricPattern + ".*"))
-                  .toList())
-              .isNotEmpty()
-              .allMatch(line -> line.endsWith(" 0.0")));
-    }
+    IntStream.rangeClosed(1, STORES)
+        .forEach(store -> await()
+            .atMost(timeout)
+            .ignoreException(IOException.class)
+            .untilAsserted(() -> assertThat(metrics(store, metricPattern))
+                .isNotEmpty()
+                .allMatch(line -> line.endsWith(" 0.0"))));
+  }
+
+  /** Returns the lines of a store's metrics that begin with the pattern. */
+  private List<String> metrics(int store, String pattern) throws IOException, InterruptedException {
+    HttpRequest request = HttpRequest.newBuilder(
+            URI.create("http://" + address(5 * store + 2) + "/metrics"))
+        .build();
+    return http.send(request, HttpResponse.BodyHandlers.ofLines())
+        .body()
+        .filter(line -> line.matches(pattern + ".*"))
+        .toList();
   }
 
   /** Kills all stores and starts them again, so that they replay their logs. */

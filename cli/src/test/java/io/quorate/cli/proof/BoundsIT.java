@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * No load ends a process at the least memory. After each load all processes run, a client is served, and the accounts are
- * empty again. {@code -Dbounds=REGEX} selects rows by name instead of those of every build; {@code -Dbounds.memory} sets a
+ * No load ends a process at the least memory. After each load all processes run, a client is served, the accounts are
+ * empty again, and no heap is held outside of them. {@code -Dbounds=REGEX} selects rows by name instead of those of every build; {@code -Dbounds.memory} sets a
  * store's memory in MiB.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -42,19 +42,20 @@ class BoundsIT {
   @Order(1)
   @ParameterizedTest
   @MethodSource("rows")
-  void loadIsServed(BoundsRow row) throws IOException {
+  void loadIsServed(BoundsRow row) throws IOException, InterruptedException {
     cluster.assertAllAlive();
     BoundsLoads loads = new BoundsLoads(cluster);
     try {
       loads.fill();
       cluster.awaitIdleDisks();
-      row.load.accept(loads);
+      row.load.run(loads);
     } finally {
       cluster.disconnect();
       cluster.assertAllAlive();
     }
     cluster.assertServing();
     cluster.assertAccountsEmpty();
+    cluster.assertHeapIsCharged();
   }
 
   @Order(2)

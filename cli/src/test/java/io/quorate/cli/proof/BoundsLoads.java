@@ -17,6 +17,7 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Lease;
 import io.quorate.client.watch.WatchOptions;
+import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -41,6 +42,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.proto.etcd.election.ElectionGrpc;
 import io.quorate.proto.etcd.election.LeaderRequest;
 import io.quorate.proto.etcd.election.LeaderResponse;
+import io.quorate.testing.ReceivedResponses;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
@@ -51,6 +53,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -72,6 +77,9 @@ final class BoundsLoads {
   private final BoundsCluster cluster;
   private final QuorateClient client;
 
+  /** Outcomes that the current load accepts besides the expected one. */
+  private volatile Set<String> accepted = Set.of();
+
   BoundsLoads(BoundsCluster cluster) {
     this.cluster = cluster;
     this.client = cluster.client();
@@ -89,18 +97,23 @@ final class BoundsLoads {
   }
 
   /** Makes all calls at once. Each returns the length of the value that it has received, which is dropped. */
-  private static void assertAllReceiveTheValue(
-      int calls, IntFunction<CompletableFuture<Integer>> call) {
+  private void assertAllReceiveTheValue(int calls, IntFunction<CompletableFuture<Integer>> call) {
     assertAllReturn(VALUE_BYTES, calls, call);
   }
 
-  private static void assertAllReturn(
+  private void assertAllReturn(
       int expected, int calls, IntFunction<CompletableFuture<Integer>> call) {
-    List<CompletableFuture<Integer>> all =
-        IntStream.range(0, calls).mapToObj(call).toList();
-    assertThat(all)
-        .allSatisfy(
-            one -> assertThat(one).succeedsWithin(BoundsCluster.TIMEOUT).isEqualTo(expected));
+    List<CompletableFuture<String>> all = IntStream.range(0, calls)
+        .mapToObj(call)
+        .map(one -> one.orTimeout(BoundsCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+            .handle((result, failure) -> String.valueOf(failure == null ? result : failure)))
+        .toList();
+    assertThat(all.stream()
+            .map(CompletableFuture::join)
+            .filter(outcome -> !accepted.contains(outcome))
+            .collect(Collectors.groupingBy(outcome -> outcome, Collectors.counting())))
+        .as("number of calls by outcome")
+        .containsOnlyKeys(String.valueOf(expected));
   }
 
   private static <A> CompletableFuture<Integer> length(
@@ -196,7 +209,10 @@ final class BoundsLoads {
   }
 
   void keptValues() {
-    long lease = client.leases().grant(3600).join().id();
+    keepValues(client.leases().grant(3600).join().id());
+  }
+
+  private void keepValues(long lease) {
     PutOptions move = PutOptions.DEFAULT.ignoringValue().withLease(lease);
     long revision = client
         .commit(new Txn(
@@ -341,8 +357,7 @@ final class BoundsLoads {
     assertThat(client.count(KeyRange.prefix(Bytes.utf8("event/"))).join()).isZero();
   }
 
-  /** Grants leases until the stores refuse more, and lists them in many calls at once. */
-  void manyLeases() {
+  private List<Long> grantUntilRefused() {
     List<Long> granted = new ArrayList<>();
     Set<String> refusals = new HashSet<>();
     while (refusals.isEmpty()) {
@@ -356,6 +371,12 @@ final class BoundsLoads {
       }
     }
     assertThat(refusals).allMatch(message -> message.contains("the memory for leases is in use"));
+    return granted;
+  }
+
+  /** Grants leases until the stores refuse more, and lists them in many calls at once. */
+  void manyLeases() {
+    List<Long> granted = grantUntilRefused();
     assertThat(granted.size()).isGreaterThan(50_000);
     LeaseGrpc.LeaseStub etcd = LeaseGrpc.newStub(cluster.connect());
     assertAllReturn(
@@ -371,6 +392,49 @@ final class BoundsLoads {
         .toList()
         .forEach(CompletableFuture::join);
     assertThat(client.leases().grant(3600)).succeedsWithin(BoundsCluster.TIMEOUT);
+  }
+
+  /**
+   * Watches and leases take all that they can get, and then several loads run at the same time. That is lasting overload, so some
+   * calls of etcd's API may be refused as too many requests.
+   */
+  void allKindsAtOnce() throws InterruptedException {
+    accepted = Set.of("429", EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException().toString());
+    watchUntilRefused();
+    long lease = client.leases().grant(3600).join().id();
+    var unused = grantUntilRefused();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      List<CompletableFuture<Void>> loads = Stream.<Runnable>of(
+              this::sdkReads, this::etcdReads, this::jsonReads, () -> keepValues(lease))
+          .map(load -> CompletableFuture.runAsync(load, threads))
+          .toList();
+      assertThat(loads)
+          .allSatisfy(
+              load -> assertThat(load).succeedsWithin(BoundsCluster.TIMEOUT.multipliedBy(2)));
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private void watchUntilRefused() throws InterruptedException {
+    ReceivedResponses<WatchResponse> responses = new ReceivedResponses<>();
+    StreamObserver<WatchRequest> stream = WatchGrpc.newStub(cluster.connect()).watch(responses);
+    Set<String> refusals = new HashSet<>();
+    for (int from = 0; refusals.isEmpty(); from += CALLERS) {
+      IntStream.range(from, from + CALLERS)
+          .forEach(i -> stream.onNext(WatchRequest.newBuilder()
+              .setCreateRequest(
+                  WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("idle/" + i)))
+              .build()));
+      for (int i = 0; i < CALLERS; i++) {
+        WatchResponse response = responses.next();
+        if (response.getCanceled()) {
+          refusals.add(response.getCancelReason());
+        }
+      }
+    }
+    assertThat(refusals).allMatch(reason -> reason.contains("too many watches"));
   }
 
   /** Each observer of a leader with a large value receives it, or is refused. */

@@ -1,7 +1,6 @@
 package io.quorate.cli.proof;
 
 import java.util.List;
-import java.util.function.Consumer;
 
 /** A load of {@link BoundsIT}, with the requests, methods of etcd's API and log commands that it exercises. */
 enum BoundsRow {
@@ -51,17 +50,22 @@ enum BoundsRow {
       "LEASE_GRANT",
       "Grant",
       "Lease/LeaseGrant",
-      "Lease/LeaseLeases");
+      "Lease/LeaseLeases"),
+  ALL_KINDS_AT_ONCE(BoundsLoads::allKindsAtOnce, /* inEveryBuild= */ false);
+
+  interface Load {
+    void run(BoundsLoads loads) throws InterruptedException;
+  }
 
   @SuppressWarnings("ImmutableEnumChecker") // A reference to a method.
-  final Consumer<BoundsLoads> load;
+  final Load load;
 
   final boolean inEveryBuild;
 
   @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list.
   final List<String> covers;
 
-  BoundsRow(Consumer<BoundsLoads> load, boolean inEveryBuild, String... covers) {
+  BoundsRow(Load load, boolean inEveryBuild, String... covers) {
     this.load = load;
     this.inEveryBuild = inEveryBuild;
     this.covers = List.of(covers);

@@ -1,5 +1,6 @@
 package io.quorate.console.json;
 
+import io.quorate.proto.MemoryUsage;
 import io.quorate.proto.OperationStats;
 import io.quorate.proto.RecentRequests;
 import io.quorate.proto.SlowRequest;
@@ -18,6 +19,16 @@ public final class RequestsJson {
         "operations", recent.getOperationsList().stream().map(RequestsJson::of).toList());
     json.put("slow", recent.getSlowList().stream().map(RequestsJson::of).toList());
     json.put("tenants", recent.getTenantsList().stream().map(RequestsJson::of).toList());
+    json.put("memory", recent.getMemoryList().stream().map(RequestsJson::of).toList());
+    return json;
+  }
+
+  private static Map<String, Object> of(MemoryUsage usage) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("namespace", usage.getNamespace());
+    json.put("account", usage.getAccount());
+    json.put("used_bytes", usage.getUsedBytes());
+    json.put("limit_bytes", usage.getLimitBytes());
     return json;
   }
 

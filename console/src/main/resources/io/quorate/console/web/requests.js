@@ -1,4 +1,4 @@
-// Tables of the stores' recent requests: percentiles and errors by operation, slow requests, and clients.
+// Tables of the stores' recent requests: percentiles and errors by operation, slow requests, clients, and memory.
 
 import { el } from './dom.js';
 import { amount, count, duration, size } from './format.js';
@@ -34,6 +34,13 @@ const TENANTS = [
   { title: 'Waiting', align: 'right', cell: row => count(row.waiting) },
 ];
 
+const MEMORY = [
+  { title: 'Namespace', cell: row => nameOf(row.namespace) },
+  { title: 'Account', cell: row => row.account },
+  { title: 'Holds', align: 'right', cell: row => size(row.used_bytes) },
+  { title: 'Limit of the account', align: 'right', cell: row => size(row.limit_bytes) },
+];
+
 /** The last report of a store that is not up would be outdated. */
 const live = stores => stores.filter(store => store.silence_ms < 10_000);
 
@@ -56,6 +63,8 @@ export function busiestClients(store) {
   const rows = live([store]).flatMap(({ requests }) => requests.tenants);
   return table(TENANTS, rows.sort((a, b) => b.bytes_per_second - a.bytes_per_second), 'None.');
 }
+
+export const memoryHolders = store => table(MEMORY, live([store]).flatMap(({ requests }) => requests.memory), 'None.');
 
 export function slowRequests(stores) {
   const rows = live(stores).flatMap(({ store, requests }) => requests.slow.map(slow => ({ store, ...slow })));

@@ -4,7 +4,7 @@ import { get, poll } from './api.js';
 import { el, fill } from './dom.js';
 import { count, duration, size } from './format.js';
 import { labels, storeState } from './overview.js';
-import { busiestClients, operations, slowRequests } from './requests.js';
+import { busiestClients, memoryHolders, operations, slowRequests } from './requests.js';
 
 function roundTrips(store) {
   return Object.entries(store.round_trip_micros ?? {}).map(([to, micros]) => `${(micros / 1000).toFixed(1)} ms to store ${to}`).join(', ');
@@ -28,11 +28,13 @@ export function open(main, { id }, { failed, recovered }) {
   const requests = el('div.wide.requests');
   const slow = el('div.wide');
   const clients = el('div.wide');
+  const memory = el('div.wide.memory');
   const why = el('div.why');
   main.append(el('h1', {}, `Store ${id}`), details,
     el('section', {}, el('h2', {}, 'Requests in the last minute'), requests),
     el('section', {}, el('h2', {}, 'Slow requests'), slow),
     el('section', {}, el('h2', {}, 'Busiest clients'), clients),
+    el('section', {}, el('h2', {}, 'Memory'), memory),
     el('section', {}, el('h2', {}, 'Scheduling'), why));
   return poll(async signal => {
     const store = await get(`/stores/${encodeURIComponent(id)}`, {}, signal);
@@ -40,6 +42,7 @@ export function open(main, { id }, { failed, recovered }) {
     fill(requests, operations([store]));
     fill(slow, slowRequests([store]));
     fill(clients, busiestClients(store));
+    fill(memory, memoryHolders(store));
     fill(why, store.why?.map(line => el('p', {}, line)) ?? el('p.dim', {}, 'Only users with the role root see it.'));
     recovered();
   }, 3000, failed);

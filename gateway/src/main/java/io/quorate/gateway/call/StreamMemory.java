@@ -5,6 +5,7 @@ import io.quorate.gateway.http.ClientConnection;
 import io.quorate.memory.MemoryPool;
 import io.quorate.memory.RequestMemory;
 import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.Reservation;
 import io.quorate.memory.UnreadAnswerTimeout;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,13 +20,9 @@ public final class StreamMemory {
   private static final long PAGE_BYTES = 2 << 20;
 
   private final MemoryPool pool;
+  private final Reservation page;
   private final Duration wait;
   private final Runnable disconnect;
-  private final long bytes;
-
-  // Guarded by this.
-  @GuardedBy("this")
-  private boolean reserved;
 
   @GuardedBy("this")
   private boolean over;
@@ -36,22 +33,14 @@ public final class StreamMemory {
   /** Creates the memory of the call that the current thread serves. */
   public StreamMemory(RequestMemory memory) {
     this.pool = memory.pool(Part.RANGES);
+    this.page = new Reservation(pool);
     this.wait = memory.maxWait();
     this.disconnect = ClientConnection.closer();
-    this.bytes = Math.min(PAGE_BYTES, pool.limit());
   }
 
   /** Waits for the memory before the first page is read. */
   public CompletableFuture<Void> reserve() {
-    return pool.reserve(bytes).thenRun(() -> {
-      synchronized (this) {
-        if (!over) {
-          reserved = true;
-          return;
-        }
-      }
-      pool.release(bytes);
-    });
+    return page.await(PAGE_BYTES, wait);
   }
 
   /**
@@ -63,7 +52,7 @@ public final class StreamMemory {
       unread.close();
     }
     if (!over) {
-      unread = UnreadAnswerTimeout.start(bytes, wait, pool::isContended, disconnect);
+      unread = UnreadAnswerTimeout.start(PAGE_BYTES, wait, pool::isContended, disconnect);
     }
   }
 
@@ -74,11 +63,7 @@ public final class StreamMemory {
       if (unread != null) {
         unread.close();
       }
-      if (!reserved) {
-        return;
-      }
-      reserved = false;
     }
-    pool.release(bytes);
+    page.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.region.engine;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.memory.RequestMemory;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.raft.storage.RaftDatabase;
 import io.quorate.region.oracle.Oracle;
@@ -22,6 +23,7 @@ import java.util.function.LongFunction;
  * @param applyHook receives applied writes
  * @param metrics registry for the engine's metrics
  * @param space determines which regions refuse writes because disk space ran out
+ * @param memory accounts of the process
  */
 @SuppressWarnings("deprecation") // Released hooks keep working.
 public record EngineParts(
@@ -31,15 +33,39 @@ public record EngineParts(
     RegionListener listener,
     ApplyHook applyHook,
     MeterRegistry metrics,
-    SpaceGate space) {
-  /** Creates the dependencies without hooks. */
+    SpaceGate space,
+    RequestMemory memory) {
+  /** Creates the dependencies of an engine with accounts of its own. */
+  public EngineParts(
+      Function<RaftDatabase, RaftHost> raft,
+      LongFunction<Oracle> oracle,
+      PermissionHook permissions,
+      RegionListener listener,
+      ApplyHook applyHook,
+      MeterRegistry metrics,
+      SpaceGate space) {
+    this(raft, oracle, permissions, listener, applyHook, metrics, space, RequestMemory.ofHeap());
+  }
+
+  /** Creates the dependencies without hooks, with accounts of their own. */
   public EngineParts(
       Function<RaftDatabase, RaftHost> raft,
       LongFunction<Oracle> oracle,
       RegionListener listener,
       MeterRegistry metrics,
       SpaceGate space) {
-    this(raft, oracle, PermissionHook.ALLOW_ALL, listener, ApplyHook.NONE, metrics, space);
+    this(raft, oracle, listener, metrics, space, RequestMemory.ofHeap());
+  }
+
+  /** Creates the dependencies without hooks. */
+  public EngineParts(
+      Function<RaftDatabase, RaftHost> raft,
+      LongFunction<Oracle> oracle,
+      RegionListener listener,
+      MeterRegistry metrics,
+      SpaceGate space,
+      RequestMemory memory) {
+    this(raft, oracle, PermissionHook.ALLOW_ALL, listener, ApplyHook.NONE, metrics, space, memory);
   }
 
   /** Creates the dependencies of a store without disk space monitoring. */

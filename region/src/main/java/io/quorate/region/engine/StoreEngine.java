@@ -171,7 +171,7 @@ public final class StoreEngine implements AutoCloseable {
         RaftDatabase.open(directory, StoreFamilies.all(), config.store().database());
     RaftHost raft = null;
     try {
-      SharedStore store = SharedStore.on(database, config.store());
+      SharedStore store = SharedStore.on(database, config.store(), parts.memory());
       Map<RegionId, RegionStore> found = new HashMap<>();
       raft = parts.raft().apply(database);
       ReplicaRecovery.recover(store, database, raft);

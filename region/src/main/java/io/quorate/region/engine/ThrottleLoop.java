@@ -8,7 +8,10 @@ import io.quorate.region.storage.CompactionBacklog;
 import io.quorate.region.storage.SharedStore;
 import java.time.Duration;
 
-/** Sets the store's {@link WriteThrottle} from the backlog of its compactions. Has its own thread. Thread-safe. */
+/**
+ * Measures what holds the store's writes back: the backlog of its compactions, for its {@link WriteThrottle}, and the memory of its
+ * leases and locks. Has its own thread. Thread-safe.
+ */
 final class ThrottleLoop implements AutoCloseable {
   private static final long PERIOD_MILLIS = 500;
 
@@ -30,11 +33,12 @@ final class ThrottleLoop implements AutoCloseable {
 
   void start() {
     thread
-        .task("measurement of the compaction backlog", this::update)
+        .task("measurement of the compaction backlog and of memory", this::update)
         .every(Duration.ofMillis(PERIOD_MILLIS));
   }
 
   private void update() {
+    store.memory().update(System.nanoTime());
     throttle.update(CompactionBacklog.of(store), PERIOD_MILLIS / 1e3, System.nanoTime());
   }
 

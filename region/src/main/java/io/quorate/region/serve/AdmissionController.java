@@ -300,7 +300,7 @@ final class AdmissionController {
   /** Returns whether the region or its store holds too many locks or transaction records to accept another prewrite. */
   private boolean isFull(Command command) {
     return command instanceof Prewrite prewrite
-        && (!store.lockMemory().admits(prewrite.lockHolder(), prewrite.weight(), context.now())
+        && (!store.memory().locks().admits(prewrite.lockHolder(), prewrite.weight(), context.now())
             || store.locks().size() >= TxnLimits.MAX_LOCKS
             || store.locks().recordCount() >= TxnLimits.MAX_RECORDS);
   }
@@ -327,9 +327,8 @@ final class AdmissionController {
   private boolean mayGrant(Call call, Command command) {
     if (command instanceof LeaseOwnerCommand.Grant grant
         && !store
-            .leaseRecords()
             .memory()
-            .admits(NamespaceKeys.of(context.descriptor().range()), context.now())
+            .admitsLease(NamespaceKeys.of(context.descriptor().range()), context.now())
         && store.leases().home(grant.id()) == null) {
       call.refuse(Refusal.TOO_MANY_LEASES);
     }

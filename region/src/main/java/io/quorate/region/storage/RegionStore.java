@@ -16,7 +16,6 @@ import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.column.NewestReader;
 import io.quorate.region.storage.column.StoredLeases;
 import io.quorate.region.storage.format.RegionMeta;
-import io.quorate.region.transaction.LockMemory;
 import io.quorate.region.transaction.LockTable;
 import io.quorate.region.transaction.TxnId;
 import java.io.IOException;
@@ -394,9 +393,9 @@ public final class RegionStore {
     return leaseRecords().owned(range, limit);
   }
 
-  /** Returns the limit that the locks of all regions of the store share. */
-  public LockMemory lockMemory() {
-    return store.lockMemory();
+  /** Returns the memory that the leases and locks of all regions of the store share. */
+  public ReplicaMemory memory() {
+    return store.memory();
   }
 
   /** Returns the locks and transaction records of the region. */

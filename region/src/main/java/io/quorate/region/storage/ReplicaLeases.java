@@ -27,11 +27,6 @@ public final class ReplicaLeases {
     return LeaseColumnFamily.expiries(store.database(), range, maxBytes);
   }
 
-  /** Returns the limit that the leases of all regions of the store share. */
-  public LeaseMemory memory() {
-    return store.leaseMemory();
-  }
-
   long count() {
     return count.get();
   }

@@ -2,6 +2,7 @@ package io.quorate.region.storage;
 
 import io.quorate.failure.CorruptDataException;
 import io.quorate.memory.MemoryBudget;
+import io.quorate.memory.RequestMemory;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
@@ -15,7 +16,6 @@ import io.quorate.region.storage.dedupe.IdempotencyKeySearch;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
 import io.quorate.region.storage.format.RegionMeta;
-import io.quorate.region.transaction.LockMemory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,8 +36,12 @@ import org.rocksdb.WriteBatch;
  * store's engine, which closes it after all regions and before the database. Thread-safe.
  */
 public final class SharedStore implements AutoCloseable {
-  /** Blocks whose key count all regions together remember: at most 25 MB of heap. Others are counted each time. */
-  private static final int MAX_COUNTED_BLOCKS = 100_000;
+  /** Heap of the remembered key count of one block. */
+  private static final int COUNTED_BLOCK_BYTES = 256;
+
+  /** Blocks whose key count all regions together remember. Others are counted each time. */
+  private static final long MAX_COUNTED_BLOCKS =
+      MemoryBudget.indexCacheBytes(Runtime.getRuntime().maxMemory()) / COUNTED_BLOCK_BYTES;
 
   private final StoreDatabase database;
   private final NewestCache cache;
@@ -47,11 +51,7 @@ public final class SharedStore implements AutoCloseable {
   private final long applyBytes;
   private final LayoutLimits layout;
   private final Map<RegionId, RegionStore> opened = new ConcurrentHashMap<>();
-  private final LockMemory lockMemory = new LockMemory(
-      MemoryBudget.lockBytes(Runtime.getRuntime().maxMemory()),
-      () -> opened.values().stream().map(RegionStore::locks));
-  private final LeaseMemory leaseMemory =
-      new LeaseMemory(MemoryBudget.leaseBytes(Runtime.getRuntime().maxMemory()), opened.values());
+  private final ReplicaMemory memory;
   private final Object creationLock = new Object();
   private volatile @Nullable Ingestion ingestion;
   private volatile boolean collectsAtSafePoint;
@@ -67,20 +67,31 @@ public final class SharedStore implements AutoCloseable {
       Function<String, ColumnFamilyHandle> family,
       Consumer<WriteBatch> writer,
       SharedStoreConfig config) {
-    this(new StoreDatabase(db, family, writer, writer, failure -> {}), config);
+    this(
+        new StoreDatabase(db, family, writer, writer, failure -> {}),
+        config,
+        RequestMemory.ofHeap());
   }
 
-  private SharedStore(StoreDatabase database, SharedStoreConfig config) {
+  private SharedStore(StoreDatabase database, SharedStoreConfig config, RequestMemory accounts) {
     this.database = database;
     this.idempotencyKeys = new IdempotencyKeySearch(database);
     this.cache = new NewestCache(config.cacheBytes());
+    this.memory = new ReplicaMemory(accounts, opened.values(), cache);
     this.countedBlockKeys = config.countedBlockKeys();
     this.ingestBytes = config.ingestBytes();
     this.applyBytes = config.applyBytes();
     this.layout = config.layout();
   }
 
+  /** Creates a store with accounts of its own. */
   public static SharedStore on(RaftDatabase database, SharedStoreConfig config) {
+    return on(database, config, RequestMemory.ofHeap());
+  }
+
+  /** Creates a store that charges the accounts of its process. */
+  public static SharedStore on(
+      RaftDatabase database, SharedStoreConfig config, RequestMemory accounts) {
     SharedStore store = new SharedStore(
         new StoreDatabase(
             database.db(),
@@ -88,7 +99,8 @@ public final class SharedStore implements AutoCloseable {
             database::write,
             database::writeReplayable,
             database::reportFailure),
-        config);
+        config,
+        accounts);
     store.ingestion = new Ingestion(store, database);
     if (database.hasFamily(StoreDatabase.HEADS)) {
       store.useHeadIndex(database);
@@ -127,12 +139,8 @@ public final class SharedStore implements AutoCloseable {
     return ingestBytes;
   }
 
-  LockMemory lockMemory() {
-    return lockMemory;
-  }
-
-  LeaseMemory leaseMemory() {
-    return leaseMemory;
+  public ReplicaMemory memory() {
+    return memory;
   }
 
   long applyBytes() {

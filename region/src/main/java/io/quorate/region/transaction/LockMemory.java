@@ -1,8 +1,10 @@
 package io.quorate.region.transaction;
 
 import io.quorate.api.Internal;
+import io.quorate.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +23,21 @@ public final class LockMemory {
   /** How long a sum over all regions is used. */
   private static final long MAX_AGE_NANOS = Duration.ofMillis(5).toNanos();
 
-  private record Usage(long at, long bytes, Optional<LockHolder> oldest) {}
+  /** @param precedence the oldest transaction, if later ones must wait with large prewrites */
+  private record Usage(long at, long bytes, long room, Optional<LockHolder> precedence) {}
 
   private final long limit;
+  private final LongSupplier room;
   private final Supplier<Stream<LockTable>> tables;
   private volatile @Nullable Usage usage;
 
-  /** @param limit of large prewrites. The oldest transaction and small ones may use as much again */
-  public LockMemory(long limit, Supplier<Stream<LockTable>> tables) {
+  /**
+   * @param limit of large prewrites. They also leave a part of the room to the oldest transaction and to small ones
+   * @param room returns what all locks together may use now
+   */
+  public LockMemory(long limit, LongSupplier room, Supplier<Stream<LockTable>> tables) {
     this.limit = limit;
+    this.room = room;
     this.tables = tables;
   }
 
@@ -44,19 +52,25 @@ public final class LockMemory {
   public boolean admits(LockHolder holder, int bytes, long now) {
     Usage known = usage;
     if (known == null || now - known.at() > MAX_AGE_NANOS) {
-      long used = used();
-      known = new Usage(
-          now,
-          used,
-          used < limit
-              ? Optional.empty()
-              : tables.get().flatMap(table -> table.oldest().stream()).min(LockHolder.BY_AGE));
+      known = measure(now);
       usage = known;
     }
-    return known.bytes() < limit
-        || (known.bytes() < 2 * limit
-            && (bytes <= SMALL_BYTES
-                || known.oldest().stream()
-                    .allMatch(oldest -> LockHolder.BY_AGE.compare(holder, oldest) <= 0)));
+    return known.bytes() < known.room()
+        && (bytes <= SMALL_BYTES
+            || known.precedence().stream()
+                .allMatch(oldest -> LockHolder.BY_AGE.compare(holder, oldest) <= 0));
+  }
+
+  private Usage measure(long now) {
+    long used = used();
+    long all = room.getAsLong();
+    long forAny = Math.min(limit, all - Math.min(limit, MemoryBudget.LARGEST_TRANSACTION));
+    return new Usage(
+        now,
+        used,
+        all,
+        used < forAny
+            ? Optional.empty()
+            : tables.get().flatMap(table -> table.oldest().stream()).min(LockHolder.BY_AGE));
   }
 }

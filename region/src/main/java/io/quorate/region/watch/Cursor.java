@@ -1,5 +1,6 @@
 package io.quorate.region.watch;
 
+import io.quorate.memory.MemoryPool;
 import io.quorate.proto.WatchResponse;
 import io.quorate.region.storage.ChangeRevision;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ final class Cursor {
   private final WatchSpec spec;
   private final WatchConnection connection;
   private final long maxBytes;
-  private final MemoryQuota memoryQuota;
+  private final MemoryPool memory;
   /** Whether the watcher waits to be served by its connection. Thread-safe. */
   final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -46,15 +47,11 @@ final class Cursor {
   private @Nullable WatchResponse last;
 
   Cursor(
-      WatchSpec spec,
-      int startSub,
-      WatchConnection connection,
-      long maxBytes,
-      MemoryQuota memoryQuota) {
+      WatchSpec spec, int startSub, WatchConnection connection, long maxBytes, MemoryPool memory) {
     this.spec = spec;
     this.connection = connection;
     this.maxBytes = maxBytes;
-    this.memoryQuota = memoryQuota;
+    this.memory = memory;
     this.sentUpTo = startSub == 0
         ? ChangeRevision.endOf(spec.start() - 1)
         : new ChangeRevision(spec.start(), startSub - 1);
@@ -111,14 +108,14 @@ final class Cursor {
   /** Adds an applied event to the queue. If a limit is reached, drops the queue and lags. */
   void offer(Event event) {
     int weight = event.weight();
-    if (queuedBytes + weight > maxBytes || !memoryQuota.tryReserve(weight)) {
+    if (queuedBytes + weight > maxBytes || !memory.tryTake(weight, /* passes= */ true)) {
       lag();
       return;
     }
     if (insert(event)) {
       queuedBytes += weight;
     } else {
-      memoryQuota.release(weight);
+      memory.release(weight);
     }
   }
 
@@ -158,7 +155,7 @@ final class Cursor {
 
   private void dropQueue() {
     queue.clear();
-    memoryQuota.release(queuedBytes);
+    memory.release(queuedBytes);
     queuedBytes = 0;
   }
 
@@ -175,7 +172,7 @@ final class Cursor {
       sentUpTo = event.position();
     }
     queuedBytes -= sum;
-    memoryQuota.release(sum);
+    memory.release(sum);
     return taken;
   }
 

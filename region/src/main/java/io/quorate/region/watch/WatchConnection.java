@@ -36,7 +36,7 @@ public final class WatchConnection {
   private final LongSupplier compacted;
   private final Consumer<WatchRegistration> router;
   private final MemoryPool watchMemory;
-  private final MemoryQuota memoryQuota;
+  private final MemoryPool eventMemory;
   private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
   private final ConcurrentLinkedQueue<Cursor> scheduled = new ConcurrentLinkedQueue<>();
   /** Final responses of watches that no region serves. */
@@ -47,7 +47,7 @@ public final class WatchConnection {
 
   WatchConnection(
       WatchLimits limits,
-      MemoryQuota events,
+      MemoryPool events,
       WatchSink sink,
       Executor threads,
       LongSupplier compacted,
@@ -57,7 +57,7 @@ public final class WatchConnection {
     this.threads = threads;
     this.compacted = compacted;
     this.router = router;
-    this.memoryQuota = new MemoryQuota(limits.connectionBytes(), events);
+    this.eventMemory = events.child(events.name(), limits.connectionBytes());
     this.watchMemory = sink.watchMemory();
   }
 
@@ -78,7 +78,7 @@ public final class WatchConnection {
    * @param startSub earlier events of the first revision are not read from disk
    */
   public void create(WatchSpec spec, int startSub, RegionId region, long epochVersion) {
-    Cursor cursor = new Cursor(spec, startSub, this, limits.watcherBytes(), memoryQuota);
+    Cursor cursor = new Cursor(spec, startSub, this, limits.watcherBytes(), eventMemory);
     if (spec.id() == 0 || spec.range().isEmpty() || spec.start() < 1) {
       sendFinal(refused(
           spec.id(),

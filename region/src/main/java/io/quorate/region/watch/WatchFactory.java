@@ -3,25 +3,27 @@ package io.quorate.region.watch;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.memory.MemoryPool;
 import io.quorate.memory.Spool;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.storage.RegionStore;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Creates watch hubs and connections with the limits, metrics and memory quota of one store. Owned by the store's
+ * Creates watch hubs and connections with the limits, metrics and memory of one store. Owned by the store's
  * engine. Thread-safe.
  */
 public final class WatchFactory {
   private final WatchLimits limits;
-  private final MemoryQuota memoryQuota;
+  private final MemoryPool events;
   private final WatchMeters meters;
   private final ScanCache scans;
 
   /** The events that the connections of a namespace may queue together, as long as it has a connection. */
-  private final LoadingCache<Integer, MemoryQuota> shares =
+  private final LoadingCache<Integer, MemoryPool> shares =
       Caffeine.newBuilder().weakValues().build(this::newShare);
 
   /** Creates a factory whose version scans use the JVM's temporary directory. */
@@ -37,8 +39,8 @@ public final class WatchFactory {
   public WatchFactory(WatchLimits limits, MeterRegistry metrics, Spool spool) {
     this.scans = new ScanCache(spool);
     this.limits = limits;
-    this.memoryQuota = new MemoryQuota(limits.storeBytes(), null);
-    this.meters = new WatchMeters(metrics, memoryQuota);
+    this.events = new MemoryPool("queued events", limits.storeBytes(), Duration.ZERO);
+    this.meters = new WatchMeters(metrics, events);
   }
 
   /**
@@ -66,9 +68,9 @@ public final class WatchFactory {
         limits, shares.get(sink.namespace()), sink, threads, compacted, router);
   }
 
-  private MemoryQuota newShare(int namespace) {
+  private MemoryPool newShare(int namespace) {
     return namespace == NamespaceKeys.DEFAULT
-        ? memoryQuota
-        : new MemoryQuota(limits.storeBytes() / 2, memoryQuota);
+        ? events
+        : events.child(events.name(), (limits.storeBytes() + 1) / 2);
   }
 }

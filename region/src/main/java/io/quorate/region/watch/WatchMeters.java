@@ -3,6 +3,7 @@ package io.quorate.region.watch;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.memory.MemoryPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
@@ -18,7 +19,7 @@ final class WatchMeters {
   /** The same counter under its deprecated name. */
   private final Counter sweeps;
 
-  WatchMeters(MeterRegistry metrics, MemoryQuota store) {
+  WatchMeters(MeterRegistry metrics, MemoryPool store) {
     gauge(metrics, "quorate.watch.watchers", "watches open", watchers, AtomicInteger::get);
     gauge(
         metrics,
@@ -26,8 +27,7 @@ final class WatchMeters {
         "watches that catch up from disk",
         behind,
         AtomicLong::get);
-    gauge(
-        metrics, "quorate.watch.queued", "bytes of queued watch events", store, MemoryQuota::used);
+    gauge(metrics, "quorate.watch.queued", "bytes of queued watch events", store, MemoryPool::used);
     this.delivered = Counter.builder("quorate.watch.events")
         .description("watch events sent to connections")
         .register(metrics);

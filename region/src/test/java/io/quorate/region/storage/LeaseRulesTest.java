@@ -2,6 +2,8 @@ package io.quorate.region.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.namespace.NamespaceKeys;
@@ -19,6 +21,8 @@ import io.quorate.region.command.lease.LeaseOwnerCommand.Checkpoint;
 import io.quorate.region.command.lease.LeaseOwnerCommand.Grant;
 import io.quorate.region.command.lease.LeaseOwnerCommand.Register;
 import io.quorate.region.command.lease.LeaseOwnerCommand.Revoke;
+import io.quorate.region.storage.cache.NewestCache;
+import io.quorate.region.storage.format.Head;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -98,30 +102,36 @@ class LeaseRulesTest {
   @Test
   void aRevocationFreesTheMemoryForAnotherGrant() {
     long second = Duration.ofSeconds(1).toNanos();
-    LeaseMemory memory = new LeaseMemory(
-        (region.leaseRecords().count() + 1) * LeaseMemory.LEASE_BYTES, List.of(region));
-    assertThat(memory.admits(NamespaceKeys.DEFAULT, 0)).isTrue();
+    RequestMemory accounts = RequestMemory.ofHeap();
+    MemoryPool leases = accounts.pool(RequestMemory.State.LEASES);
+    leases.add(leases.limit() - (region.leaseRecords().count() + 1) * ReplicaMemory.LEASE_BYTES);
+    ReplicaMemory memory = new ReplicaMemory(accounts, List.of(region), new NewestCache(0));
+    assertThat(memory.admitsLease(NamespaceKeys.DEFAULT, 0)).isTrue();
 
     isDone(new Grant(4, 10));
-    assertThat(memory.admits(NamespaceKeys.DEFAULT, second)).isFalse();
+    assertThat(memory.admitsLease(NamespaceKeys.DEFAULT, second)).isFalse();
 
     isDone(new Revoke(4, 0, 0));
-    assertThat(memory.admits(NamespaceKeys.DEFAULT, 2 * second)).isTrue();
+    assertThat(memory.admitsLease(NamespaceKeys.DEFAULT, 2 * second)).isTrue();
   }
 
   @Test
-  void tenantsThatTakeAllLeasesTheyCanLeaveSomeForTheOthers() {
-    long free = 1_024;
-    for (int tenant = 1; tenant <= 3; tenant++) {
-      long own = 0;
-      while (LeaseMemory.admits(tenant, own, free)) {
-        own++;
-        free--;
-      }
-      assertThat(own).isEqualTo(1_024 >> tenant);
-    }
-    assertThat(LeaseMemory.admits(4, 0, free)).isTrue();
-    assertThat(LeaseMemory.admits(NamespaceKeys.DEFAULT, 1_000, 1)).isTrue();
+  void theCacheMakesRoomForOtherStateAndTakesItBack() {
+    RequestMemory accounts = RequestMemory.ofHeap();
+    NewestCache cache = new NewestCache(1 << 20);
+    ReplicaMemory memory = new ReplicaMemory(accounts, List.of(), cache);
+    Bytes key = Bytes.utf8("cached");
+    Head head = Head.NONE;
+    cache.fill(key, head, () -> true);
+
+    accounts.state().add(accounts.state().limit());
+    memory.update(0);
+    assertThat(cache.get(key)).isNull();
+
+    accounts.state().release(accounts.state().limit());
+    memory.update(0);
+    cache.fill(key, head, () -> true);
+    assertThat(cache.get(key)).isNotNull();
   }
 
   /** Otherwise the retries of many revocations take longer than their timeout, and never end. */

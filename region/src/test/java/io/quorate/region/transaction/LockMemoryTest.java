@@ -12,7 +12,8 @@ class LockMemoryTest {
   private static final int MB = 1 << 20;
 
   private final LockTable table = new LockTable();
-  private final LockMemory memory = new LockMemory(2 * MB, () -> Stream.of(table));
+  private long room = 4 * MB;
+  private final LockMemory memory = new LockMemory(2 * MB, () -> room, () -> Stream.of(table));
   private long now;
 
   private void lock(String name, long start) {
@@ -43,6 +44,17 @@ class LockMemoryTest {
     lock("b", 5);
     assertThat(List.of(admits(new TxnId(1, 5), 5, MB), admits(new TxnId(2, 5), 5, MB)))
         .containsExactly(true, false);
+  }
+
+  @Test
+  void memoryThatOtherStateHasTakenIsMissingFirstForYoungerTransactions() {
+    lock("a", 5);
+    room = 3 * MB;
+    assertThat(List.of(admits(7, MB), admits(5, MB), admits(9, 100)))
+        .containsExactly(false, true, true);
+
+    room = MB;
+    assertThat(List.of(admits(5, MB), admits(9, 100))).containsOnly(false);
   }
 
   @Test

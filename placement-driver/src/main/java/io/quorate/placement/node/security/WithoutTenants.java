@@ -5,7 +5,7 @@ import io.grpc.ServerCall;
 import io.quorate.proto.ListStoresResponse;
 import io.quorate.proto.StoreStatus;
 
-/** Removes the names of the busiest users from a listing of stores, for a caller that may not list users. */
+/** Removes the busiest users and the memory of namespaces from a listing of stores, for a caller that may not list users. */
 final class WithoutTenants<Q, A> extends SimpleForwardingServerCall<Q, A> {
   WithoutTenants(ServerCall<Q, A> listing) {
     super(listing);
@@ -17,7 +17,7 @@ final class WithoutTenants<Q, A> extends SimpleForwardingServerCall<Q, A> {
     ListStoresResponse.Builder listing = ((ListStoresResponse) message).toBuilder();
     for (StoreStatus.Builder store : listing.getStoresBuilderList()) {
       if (store.getStats().hasRequests()) {
-        store.getStatsBuilder().getRequestsBuilder().clearTenants();
+        store.getStatsBuilder().getRequestsBuilder().clearTenants().clearMemory();
       }
     }
     super.sendMessage((A) listing.build());

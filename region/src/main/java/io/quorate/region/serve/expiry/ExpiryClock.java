@@ -1,6 +1,7 @@
 package io.quorate.region.serve.expiry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.quorate.memory.MemoryBudget;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.region.lease.KeyExpiry;
 import io.quorate.region.oracle.RevisionAges;
@@ -23,7 +24,8 @@ public final class ExpiryClock {
   static final long REFRESH_MILLIS = 5_000;
 
   /** Memory of all expiry queues of a store. */
-  private static final long QUEUE_BYTES = 32 << 20;
+  private static final long QUEUE_BYTES =
+      MemoryBudget.indexCacheBytes(Runtime.getRuntime().maxMemory());
 
   private static final long QUEUE_BYTES_MIN = 64 << 10;
   private static final long NANOS_PER_MILLI = 1_000_000;

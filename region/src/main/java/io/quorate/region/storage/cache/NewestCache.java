@@ -21,14 +21,21 @@ public final class NewestCache {
   /** Approximate size of an entry without its bytes: cache node, key, cell and array headers. */
   private static final int ENTRY_BYTES = 184;
 
+  private final long bytes;
   private final Cache<Bytes, Cell> cells;
 
   public NewestCache(long bytes) {
+    this.bytes = bytes;
     cells = Caffeine.newBuilder()
         .maximumWeight(bytes)
         .weigher((Bytes key, Cell cell) -> ENTRY_BYTES + key.length() + cell.valueLength())
         .executor(Runnable::run)
         .build();
+  }
+
+  /** Limits the cache to a fraction of its configured size, and evicts what exceeds it. */
+  public void limitTo(double fraction) {
+    cells.policy().eviction().orElseThrow().setMaximum((long) (bytes * fraction));
   }
 
   /** Returns the version with its value; null if it is not cached. */

@@ -1,0 +1,77 @@
+package io.quorate.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.memory.RequestMemory.Holding;
+import io.quorate.memory.RequestMemory.Part;
+import io.quorate.memory.RequestMemory.State;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RequestMemoryTest {
+  private static final long MB = 1 << 20;
+  private static final long HEAP = 228 * MB;
+  private static final long STATE = MemoryBudget.stateBytes(HEAP);
+
+  private final RequestMemory memory =
+      new RequestMemory(MemoryBudget.requestBytes(HEAP), Duration.ZERO, Spool.temporary(), HEAP);
+
+  /** Returns what the account has granted until its first refusal. */
+  private static long fill(MemoryPool account) {
+    long granted = 0;
+    while (account.tryReserve(1024)) {
+      granted += 1024;
+    }
+    return granted;
+  }
+
+  @Test
+  void allKindsOfStateTogetherStayWithinTheirLimitAndEachGetsSome() {
+    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(STATE / 8 * 6);
+    assertThat(fill(memory.pool(State.REGION_WATCHES))).isZero();
+    assertThat(fill(memory.pool(State.LEASES))).isEqualTo(STATE / 8);
+    assertThat(fill(memory.pool(State.LOCKS))).isEqualTo(STATE / 8);
+
+    assertThat(memory.state().free()).isZero();
+    assertThat(memory.pool(Part.CALLS).tryReserve(MB)).isTrue();
+  }
+
+  @Test
+  void tenantsThatTakeAllTheyCanLeaveSomeForTheOthers() {
+    long limit = memory.pool(State.ETCD_WATCHES).limit();
+    for (int tenant = 1; tenant <= 5; tenant++) {
+      assertThat(fill(memory.of(tenant).pool(State.ETCD_WATCHES))).isEqualTo(limit >> tenant);
+    }
+    assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(limit >> 5);
+  }
+
+  @Test
+  void measuredLeasesTakeMemoryFromWatchesUntilTheyEnd() {
+    MeasuredUse leases = new MeasuredUse(namespace -> memory.of(namespace).pool(State.LEASES));
+    MemoryPool watches = memory.pool(State.ETCD_WATCHES);
+
+    leases.set(Map.of(0, STATE, 7, MB));
+    assertThat(watches.tryReserve(1)).isFalse();
+
+    leases.set(Map.of(0, 2 * MB));
+    assertThat(memory.state().used()).isEqualTo(2 * MB);
+    assertThat(memory.of(7).pool(State.LEASES).used()).isZero();
+    assertThat(watches.tryReserve(1)).isTrue();
+  }
+
+  @Test
+  void holdingsNameTheNamespaceAndTheAccount() {
+    MemoryPool responses = memory.pool(Part.ANSWERS);
+    MemoryPool watches = memory.pool(State.REGION_WATCHES);
+    assertThat(responses.tryReserve(10)).isTrue();
+    assertThat(memory.of(3).pool(Part.ANSWERS).tryReserve(30)).isTrue();
+    assertThat(memory.of(4).pool(State.REGION_WATCHES).tryReserve(20)).isTrue();
+
+    assertThat(memory.holdings())
+        .containsExactly(
+            new Holding(3, "answers", 30, responses.limit()),
+            new Holding(4, "region watches", 20, watches.limit()),
+            new Holding(0, "answers", 10, responses.limit()));
+  }
+}
