@@ -13,7 +13,17 @@ public final class CallTime {
   /** Used when the deadline passes while the request is read. The SDK then responds immediately. */
   private static final Duration NEXT_TO_NOTHING = Duration.ofMillis(1);
 
+  private static final Duration PREVIOUS_VALUES_TIMEOUT = Duration.ofMinutes(1);
+
   private CallTime() {}
+
+  /**
+   * Like {@link #left}, for a write. Without a deadline, one that returns previous values gets longer than the SDK's timeout: large values
+   * wait for memory after the write, and a timeout would lose them.
+   */
+  public static Optional<Duration> ofWrite(boolean returnsPrevious) {
+    return returnsPrevious ? left().or(() -> Optional.of(PREVIOUS_VALUES_TIMEOUT)) : left();
+  }
 
   /** Returns an empty value if the caller set no deadline. The SDK's own timeout then applies. */
   public static Optional<Duration> left() {

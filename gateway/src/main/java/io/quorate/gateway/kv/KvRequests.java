@@ -119,6 +119,20 @@ final class KvRequests {
             Math.max(request.getSuccessCount(), request.getFailureCount()));
   }
 
+  /** Returns whether a write in any branch returns previous values. */
+  static boolean returnsPrevious(TxnRequest request) {
+    for (List<RequestOp> branch : List.of(request.getSuccessList(), request.getFailureList())) {
+      for (RequestOp op : branch) {
+        if (op.getRequestPut().getPrevKv()
+            || op.getRequestDeleteRange().getPrevKv()
+            || (op.hasRequestTxn() && returnsPrevious(op.getRequestTxn()))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   static Txn txn(TxnRequest request) {
     List<Compare> compares = new ArrayList<>(request.getCompareCount());
     for (io.quorate.proto.etcd.Compare compare : request.getCompareList()) {

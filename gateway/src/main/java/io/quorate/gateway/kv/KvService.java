@@ -266,7 +266,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> responseObserver) {
-    Optional<Duration> time = CallTime.left();
+    Optional<Duration> time = CallTime.ofWrite(request.getPrevKv());
     CallMemory memory = CallMemory.current();
     UnaryResponder.send(responseObserver, () -> {
       var options = KvRequests.options(request);
@@ -282,7 +282,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   private void serveDeleteRange(
       DeleteRangeRequest request, StreamObserver<Object> responseObserver) {
-    Optional<Duration> time = CallTime.left();
+    Optional<Duration> time = CallTime.ofWrite(request.getPrevKv());
     CallMemory memory = CallMemory.current();
     UnaryResponder.send(responseObserver, () -> {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
@@ -308,7 +308,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   private void serveTxn(TxnRequest request, StreamObserver<Object> responseObserver) {
-    Optional<Duration> time = CallTime.left();
+    Optional<Duration> time = CallTime.ofWrite(KvRequests.returnsPrevious(request));
     CallMemory memory = CallMemory.current();
     RequestLimits needed = RequestLimits.forOperations(KvRequests.operationCount(request));
     UnaryResponder.send(
