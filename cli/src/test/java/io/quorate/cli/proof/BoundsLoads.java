@@ -17,7 +17,6 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.lease.Lease;
 import io.quorate.client.watch.WatchOptions;
-import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -77,9 +76,6 @@ final class BoundsLoads {
   private final BoundsCluster cluster;
   private final QuorateClient client;
 
-  /** Outcomes that the current load accepts besides the expected one. */
-  private volatile Set<String> accepted = Set.of();
-
   BoundsLoads(BoundsCluster cluster) {
     this.cluster = cluster;
     this.client = cluster.client();
@@ -97,11 +93,12 @@ final class BoundsLoads {
   }
 
   /** Makes all calls at once. Each returns the length of the value that it has received, which is dropped. */
-  private void assertAllReceiveTheValue(int calls, IntFunction<CompletableFuture<Integer>> call) {
+  private static void assertAllReceiveTheValue(
+      int calls, IntFunction<CompletableFuture<Integer>> call) {
     assertAllReturn(VALUE_BYTES, calls, call);
   }
 
-  private void assertAllReturn(
+  private static void assertAllReturn(
       int expected, int calls, IntFunction<CompletableFuture<Integer>> call) {
     List<CompletableFuture<String>> all = IntStream.range(0, calls)
         .mapToObj(call)
@@ -110,7 +107,6 @@ final class BoundsLoads {
         .toList();
     assertThat(all.stream()
             .map(CompletableFuture::join)
-            .filter(outcome -> !accepted.contains(outcome))
             .collect(Collectors.groupingBy(outcome -> outcome, Collectors.counting())))
         .as("number of calls by outcome")
         .containsOnlyKeys(String.valueOf(expected));
@@ -394,12 +390,8 @@ final class BoundsLoads {
     assertThat(client.leases().grant(3600)).succeedsWithin(BoundsCluster.TIMEOUT);
   }
 
-  /**
-   * Watches and leases take all that they can get, and then several loads run at the same time. That is lasting overload, so some
-   * calls of etcd's API may be refused as too many requests.
-   */
+  /** Watches and leases take all that they can get, and then several loads run at the same time. */
   void allKindsAtOnce() throws InterruptedException {
-    accepted = Set.of("429", EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException().toString());
     watchUntilRefused();
     long lease = client.leases().grant(3600).join().id();
     var unused = grantUntilRefused();
