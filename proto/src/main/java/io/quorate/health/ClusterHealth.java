@@ -111,9 +111,11 @@ public final class ClusterHealth {
    * Returns the part of each store, by its id.
    *
    * @param before the previous evaluation. A region is unavailable only if it had no leader then, too: a transfer takes a moment
+   * @param term that of the evaluating leader
    */
-  public Map<Long, StoreHealthReport> reports(Optional<ClusterHealth> before) {
+  public Map<Long, StoreHealthReport> reports(Optional<ClusterHealth> before, long term) {
     StoreHealthReport.Builder common = StoreHealthReport.newBuilder()
+        .setTerm(term)
         .setUnavailable(unavailable(before))
         .setFailuresSurvived(majorities.failuresSurvived());
     if (cluster.hasNamespace()) {

@@ -7,9 +7,10 @@ import java.util.Map;
  * What keeps one process from being healthy, with the reasons. A {@link HealthQuestion} selects the conditions that count. Immutable.
  *
  * @param reasons one line for each condition that holds
+ * @param term that of the PD leader whose report they include; 0 if there is none
  */
-public record ProcessHealth(Map<Condition, String> reasons) {
-  public static final ProcessHealth GOOD = new ProcessHealth(Map.of());
+public record ProcessHealth(Map<Condition, String> reasons, long term) {
+  public static final ProcessHealth GOOD = new ProcessHealth(Map.of(), 0);
 
   /** In the order in which they are reported. */
   public enum Condition {
@@ -36,14 +37,21 @@ public record ProcessHealth(Map<Condition, String> reasons) {
 
   /** Adds a condition, unless the reason is empty or the condition already has one. */
   public ProcessHealth with(Condition condition, String reason) {
-    return reason.isEmpty() ? this : and(new ProcessHealth(Map.of(condition, reason)));
+    return reason.isEmpty() ? this : and(new ProcessHealth(Map.of(condition, reason), 0));
   }
 
   /** Adds the conditions of another part of the process. */
   public ProcessHealth and(ProcessHealth other) {
     Map<Condition, String> all = new HashMap<>(other.reasons);
     all.putAll(reasons);
-    return new ProcessHealth(all);
+    return new ProcessHealth(all, Math.max(term, other.term));
+  }
+
+  /** Returns the health under the PD leader of a term. An earlier leader's report lacks the failure that ended its term. */
+  public ProcessHealth inTerm(long current) {
+    return term == 0 || term >= current
+        ? this
+        : with(Condition.NEEDED, "the new PD leader has not evaluated this store yet");
   }
 
   /** Returns the reason of a condition; empty if it does not hold. */

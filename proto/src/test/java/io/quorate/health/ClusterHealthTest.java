@@ -31,6 +31,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClusterHealthTest {
+  private static final long TERM = 7;
+
   private final ListStoresResponse.Builder cluster =
       ListStoresResponse.newBuilder().setReplication(Replication.newBuilder().setMaxReplicas(3));
   private final List<RegionState> regions = new ArrayList<>();
@@ -90,7 +92,7 @@ class ClusterHealthTest {
   }
 
   private StoreHealthReport report(long store) {
-    return Objects.requireNonNull(health().reports(Optional.empty()).get(store));
+    return Objects.requireNonNull(health().reports(Optional.empty(), TERM).get(store));
   }
 
   private String removalRefusal(int id) {
@@ -109,7 +111,8 @@ class ClusterHealthTest {
     assertThat(health().state()).isEqualTo("ok");
     assertThat(health().summary()).isEqualTo("3 stores up, 1 region with a leader.");
     assertThat(report(1))
-        .isEqualTo(StoreHealthReport.newBuilder().setFailuresSurvived(1).build());
+        .isEqualTo(
+            StoreHealthReport.newBuilder().setFailuresSurvived(1).setTerm(TERM).build());
   }
 
   @Test
@@ -216,7 +219,7 @@ class ClusterHealthTest {
     leaderlessRegion(1, 2, 3);
 
     assertThat(report(1).getUnavailable()).isEmpty();
-    assertThat(health().reports(Optional.of(health())).values())
+    assertThat(health().reports(Optional.of(health()), TERM).values())
         .extracting(StoreHealthReport::getUnavailable)
         .containsOnly("1 of 1 regions have no leader");
   }

@@ -22,6 +22,7 @@ import io.quorate.proto.ServerDiscoveryGrpc;
 import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real processes of {@code quorate server run}, started from etcd's settings. Clients and peers have different authorities. */
 class ServersIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Pattern LEADS = Pattern.compile("quorate_pd_leading(\\{.*})? 1(\\.0)?");
 
   /** The flags of kubeadm's etcd pod. */
   private static final String KUBEADM = """
@@ -115,6 +118,7 @@ class ServersIT {
     awaitOutput("root", "Authentication Enabled", 2, "auth enable");
     awaitOutput("server", "permission denied|user name|invalid auth", 3, "get before");
     assertKeyIsOnlyForPeers();
+    killPlacementLeader(three);
 
     start(4, flags(4, "--join=https://" + address(2, Port.PEER)), Map.of());
     kill(1);
@@ -128,6 +132,38 @@ class ServersIT {
     kill(2);
     awaitOutput("root", "OK", 1, "put beyond 3");
     awaitOutput("root", "before\n1\nbetween\n2\nbeyond\n3", 4, "get be --prefix");
+  }
+
+  /** The dead leader has told the others that they can stop. That must not count under its successor. */
+  private void killPlacementLeader(String cluster) throws IOException {
+    for (int server : running.keySet()) {
+      eventually(() -> assertThat(page(server, "/can-stop")).contains("true"));
+    }
+    int leader = await().atMost(TIMEOUT).until(this::placementLeader, server -> server != 0);
+    int other = leader % 3 + 1;
+
+    kill(leader);
+    // Without pauses, so that a request waits during the election.
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> page(other, "/can-stop"), response -> {
+          assertThat(response).doesNotContain("true");
+          return response.contains("no majority");
+        });
+
+    start(leader, flags(leader, cluster), Map.of());
+    awaitReady(1, 2, 3);
+  }
+
+  /** Returns 0 if no running server leads PD. */
+  private int placementLeader() throws IOException {
+    for (int server : running.keySet()) {
+      if (page(server, "/metrics").lines().anyMatch(LEADS.asMatchPredicate())) {
+        return server;
+      }
+    }
+    return 0;
   }
 
   private TransportConfig tls(String authority, String name) {
@@ -236,8 +272,11 @@ class ServersIT {
   }
 
   private String page(int server, String path) throws IOException {
-    try (InputStream in =
-        URI.create("http://" + address(server, Port.METRICS) + path).toURL().openStream()) {
+    HttpURLConnection http = (HttpURLConnection)
+        URI.create("http://" + address(server, Port.METRICS) + path).toURL().openConnection();
+    try (InputStream in = http.getResponseCode() == HttpURLConnection.HTTP_OK
+        ? http.getInputStream()
+        : http.getErrorStream()) {
       return new String(in.readAllBytes(), UTF_8);
     }
   }

@@ -33,19 +33,20 @@ public final class HealthCheck implements HealthProbe {
 
   @Override
   public CompletableFuture<ProcessHealth> check(HealthQuestion question) {
-    ProcessHealth own = known.get();
     if (!question.needsCluster()) {
-      return CompletableFuture.completedFuture(own);
+      return CompletableFuture.completedFuture(known.get());
     }
+    // The request may wait for an election, so the health is read after it.
     return placement
         .oracle()
         .current()
-        .thenCompose(confirmed -> knowsAlarm || !question.failsOn().contains(Condition.NO_SPACE)
+        .thenApply(confirmed -> known.get().inTerm(confirmed.term()))
+        .thenCompose(own -> knowsAlarm || !question.failsOn().contains(Condition.NO_SPACE)
             ? CompletableFuture.completedFuture(own)
             : withAlarm(own))
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
-            failure -> own.with(Condition.NO_LEADER, "no placement driver is the leader"));
+            failure -> known.get().with(Condition.NO_LEADER, "no placement driver is the leader"));
   }
 
   /** A gateway without the cluster key may not be allowed to list the stores. */

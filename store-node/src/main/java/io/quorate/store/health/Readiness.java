@@ -9,6 +9,7 @@ import io.quorate.proto.StoreHealthReport;
 import io.quorate.proto.StoreStats;
 import io.quorate.raft.host.RaftHost;
 import io.quorate.store.placement.StoreSpace;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -66,7 +67,7 @@ public final class Readiness {
   /** Returns the conditions that are known without a request, except the {@link #alarm}. */
   public ProcessHealth health() {
     StoreHealthReport last = report;
-    return ProcessHealth.GOOD
+    return new ProcessHealth(Map.of(), last.getTerm())
         .with(Condition.FAULT, raft.diskStall())
         .with(Condition.STARTING, raft.pendingStartup())
         .with(Condition.STARTING, incomplete)

@@ -50,10 +50,12 @@ public final class HealthHost {
 
   /** Evaluates the health, and sends each store its report if that has changed. */
   Optional<ClusterHealth> publish() {
+    // Read first: a report must not name a later term than that of its evaluation.
+    long term = group.log().leadership().term();
     Optional<ClusterHealth> now = evaluate();
     bootstrapped = now.filter(health -> !health.isStarting()).isPresent();
     Map<Long, StoreHealthReport> before = reports;
-    reports = now.map(health -> health.reports(previous)).orElse(Map.of());
+    reports = now.map(health -> health.reports(previous, term)).orElse(Map.of());
     reports.forEach((store, report) -> {
       if (!withoutSize(report).equals(withoutSize(before.getOrDefault(store, NOT_EVALUATED)))) {
         group.registry().order(new StoreId(store), List.of());
