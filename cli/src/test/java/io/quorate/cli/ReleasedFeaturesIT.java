@@ -12,9 +12,6 @@ import io.quorate.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * a data directory, a backup and a snapshot.
  */
 class ReleasedFeaturesIT {
-  private static final Path RELEASES = Path.of("src/test/resources/released");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir
@@ -37,13 +33,9 @@ class ReleasedFeaturesIT {
   @ParameterizedTest
   @ValueSource(strings = {"741beee4", "9bba3394"})
   void theDirectoryOfAKilledClusterOpensAndItsKeysExpire(String commit) throws IOException {
-    Path release = RELEASES.resolve(commit);
-    try (FileSystem zip = FileSystems.newFileSystem(release.resolve("cluster.zip"));
-        Stream<Path> entries = Files.walk(zip.getPath("/"))) {
-      for (Path entry : entries.skip(1).toList()) {
-        Files.copy(entry, directory.resolve(entry.toString().substring(1)));
-      }
-    }
+    Path release = ReleasedFiles.ROOT.resolve(commit);
+    ReleasedFiles.unpack(release.resolve("cluster.zip"), directory);
+
     try (EmbeddedCluster cluster = builder().dataDir(directory).start()) {
       BlockingClient kv = cluster.client().blocking();
       await()
@@ -57,7 +49,7 @@ class ReleasedFeaturesIT {
   @ValueSource(
       strings = {"741beee4/backup", "741beee4/snapshot", "9bba3394/backup", "9bba3394/snapshot"})
   void aCopyIsRestoredWhole(String name) throws IOException {
-    Path copy = RELEASES.resolve(name);
+    Path copy = ReleasedFiles.ROOT.resolve(name);
     try (EmbeddedCluster cluster = builder().start()) {
       quorate(cluster, "restore", copy.toString());
       assertReleasedState(copy.resolveSibling("keys.json"), cluster);

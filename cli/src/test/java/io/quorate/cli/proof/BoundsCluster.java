@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.quorate.cli.ChildJvm;
 import io.quorate.cli.Quorate;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.KeyValue;
@@ -18,19 +17,14 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -40,19 +34,18 @@ final class BoundsCluster implements AutoCloseable {
   private static final int STORES = 3;
   private static final String USED = "quorate_request_memory_used_bytes";
 
-  private final Path directory;
+  private final BudgetedProcesses processes;
   private final long storeMemory =
       Long.getLong("bounds.memory", Role.STORE.leastBytes() >> 20) << 20;
   private final int basePort = FreeBase.port();
-  private final Map<String, Process> running = new TreeMap<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final QuorateClient client;
 
   BoundsCluster(Path directory) {
-    this.directory = directory;
-    start(
+    processes = new BudgetedProcesses(directory);
+    processes.start(
         "pd",
         MemoryBudget.ofPlacementDriver(Role.PLACEMENT_DRIVER.leastBytes()),
         "pd",
@@ -61,10 +54,7 @@ final class BoundsCluster implements AutoCloseable {
         "--split-keys=m",
         "--bootstrap-stores=" + STORES);
     IntStream.rangeClosed(1, STORES).forEach(this::startStore);
-    await()
-        .atMost(TIMEOUT)
-        .until(() ->
-            Files.readAllLines(log("store-1")).stream().anyMatch(line -> line.endsWith("ready")));
+    processes.awaitReady("store-1", TIMEOUT);
     client = newClient();
   }
 
@@ -73,7 +63,7 @@ final class BoundsCluster implements AutoCloseable {
   }
 
   private void startStore(int store) {
-    start(
+    processes.start(
         "store-" + store,
         MemoryBudget.ofStore(storeMemory),
         "store",
@@ -84,32 +74,6 @@ final class BoundsCluster implements AutoCloseable {
         "--metrics-listen=" + address(5 * store + 2),
         "--region-split-size=1GiB",
         "--split-load-bytes=100GiB");
-  }
-
-  /** Sizes the JVM as the launcher does. */
-  private void start(String name, MemoryBudget memory, String... arguments) {
-    List<String> options = List.of(
-        "-Xmx" + memory.heap(),
-        "-XX:MaxDirectMemorySize=" + memory.direct(),
-        "-XX:+UseSerialGC",
-        "-XX:NewRatio=3",
-        "-XX:+ExitOnOutOfMemoryError");
-    List<String> line = new ArrayList<>(List.of(arguments));
-    line.addAll(List.of("--data-dir=" + directory.resolve(name), "--memory=" + memory.total()));
-    try {
-      running.put(
-          name,
-          new ProcessBuilder(ChildJvm.command(options, line))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()))
-              .start());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private Path log(String name) {
-    return directory.resolve(name + ".log");
   }
 
   QuorateClient client() {
@@ -146,19 +110,7 @@ final class BoundsCluster implements AutoCloseable {
   }
 
   void assertAllAlive() throws IOException {
-    for (Map.Entry<String, Process> process : running.entrySet()) {
-      List<String> log = Files.readAllLines(log(process.getKey()));
-      assertThat(log.stream()
-              .filter(line -> line.matches(".*OutOf(Direct)?MemoryError.*"))
-              .limit(3))
-          .as("log of %s", process.getKey())
-          .isEmpty();
-      assertThat(process.getValue().isAlive())
-          .as(
-              "%s runs; its log ends with %s",
-              process.getKey(), log.subList(Math.max(0, log.size() - 5), log.size()))
-          .isTrue();
-    }
+    processes.assertAllAlive();
   }
 
   /** Waits until both regions serve a client. */
@@ -197,7 +149,7 @@ final class BoundsCluster implements AutoCloseable {
   private List<String> liveObjects(int store) throws IOException, InterruptedException {
     Process jcmd = new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-            Long.toString(Objects.requireNonNull(running.get("store-" + store)).pid()),
+            Long.toString(processes.pid("store-" + store)),
             "GC.class_histogram")
         .redirectErrorStream(true)
         .start();
@@ -237,10 +189,7 @@ final class BoundsCluster implements AutoCloseable {
   /** Kills all stores and starts them again, so that they replay their logs. */
   void restartStores() {
     for (int store = 1; store <= STORES; store++) {
-      Objects.requireNonNull(running.get("store-" + store))
-          .destroyForcibly()
-          .onExit()
-          .join();
+      processes.kill("store-" + store);
       startStore(store);
     }
   }
@@ -260,6 +209,6 @@ final class BoundsCluster implements AutoCloseable {
   public void close() {
     disconnect();
     client.close();
-    running.values().forEach(process -> process.destroyForcibly().onExit().join());
+    processes.close();
   }
 }
