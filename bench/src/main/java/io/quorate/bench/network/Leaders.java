@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 record Leaders(DistantServers servers, QuorateClient client) {
   /** Returns the server that leads PD. */
   int ofPlacement() {
-    MembersResponse group = client.placement().members().join();
+    MembersResponse group = client.placement().awaitMembers().join();
     return IntStream.range(0, DistantServers.COUNT)
         .filter(server -> group.getMembersList().stream()
             .anyMatch(member -> member.getMemberId() == group.getLeaderId()
@@ -28,7 +28,7 @@ record Leaders(DistantServers servers, QuorateClient client) {
 
   /** Returns the sum of the terms of PD and all regions. Each election raises it. */
   long terms() {
-    return client.placement().members().join().getTerm()
+    return client.placement().awaitMembers().join().getTerm()
         + client.placement().listRegions().join().stream()
             .mapToLong(Located::term)
             .sum();

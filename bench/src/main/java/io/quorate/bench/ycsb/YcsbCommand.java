@@ -14,9 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,11 +38,6 @@ public final class YcsbCommand implements Callable<Integer> {
 
   private static final Pattern FAILED = Pattern.compile("Return=(?!OK)");
   private static final String DEFAULT_PLACEMENT = "127.0.0.1:2381";
-
-  /** Timeout for an address given by the user. That cluster may still be starting. */
-  private static final long NAMED_SECONDS = 20;
-
-  private static final long DEFAULT_SECONDS = 2;
 
   /** Exit code: the cluster could not be reached and nothing was written. */
   private static final int NOT_REACHED = 3;
@@ -161,7 +153,7 @@ public final class YcsbCommand implements Callable<Integer> {
     Optional<String> named =
         Optional.ofNullable(placement).or(() -> Optional.ofNullable(System.getenv("QUORATE_PD")));
     String reachable = named.orElse(DEFAULT_PLACEMENT);
-    if (responds(reachable, named.isPresent() ? NAMED_SECONDS : DEFAULT_SECONDS)) {
+    if (responds(reachable)) {
       return run(chosen, reachable, tls.properties());
     }
     if (named.isPresent()) {
@@ -311,18 +303,13 @@ public final class YcsbCommand implements Callable<Integer> {
     }
   }
 
-  private boolean responds(String reachable, long seconds) {
-    QuorateClient client = open(reachable);
-    try {
-      client.placement().members().get(seconds, TimeUnit.SECONDS);
-      return true;
-    } catch (ExecutionException | TimeoutException unreachable) {
-      return false;
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      return false;
-    } finally {
-      client.close();
+  private boolean responds(String reachable) {
+    try (QuorateClient client = open(reachable)) {
+      return client
+          .placement()
+          .awaitMembers()
+          .handle((members, failure) -> failure == null)
+          .join();
     }
   }
 }

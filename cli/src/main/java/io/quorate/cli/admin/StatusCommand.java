@@ -188,7 +188,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static State request(PlacementClient placement) {
-    MembersResponse members = placement.members().join();
+    MembersResponse members = placement.awaitMembers().join();
     return new State(
         members,
         members.getBootstrapped() ? placement.oracle().current().join() : OracleState.NONE,

@@ -21,7 +21,7 @@ public final class HealthQuery {
 
   /** Reads all regions that the client may see. Blocks. */
   public static ClusterHealth request(PlacementClient placement) {
-    MembersResponse members = placement.members().join();
+    MembersResponse members = placement.awaitMembers().join();
     return request(
         placement,
         members,

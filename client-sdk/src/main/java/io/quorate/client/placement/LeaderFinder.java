@@ -167,6 +167,17 @@ final class LeaderFinder {
     return queryAll().thenApply(Round::best);
   }
 
+  /** Like {@link #members()}, but repeats the request until the deadline while members are silent. A refused connection fails it at once. */
+  CompletableFuture<MembersResponse> members(long deadlineNanos) {
+    long timeoutAt = System.nanoTime() + config.timeoutNanos(failedRounds);
+    return members().exceptionallyCompose(failure -> {
+      long now = System.nanoTime();
+      return now - timeoutAt >= 0 && now - deadlineNanos < 0 && !closed
+          ? members(deadlineNanos)
+          : CompletableFuture.failedFuture(failure);
+    });
+  }
+
   /**
    * Asks each member of the group itself.
    *

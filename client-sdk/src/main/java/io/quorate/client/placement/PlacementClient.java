@@ -181,6 +181,16 @@ public final class PlacementClient implements AutoCloseable {
   }
 
   /**
+   * Like {@link #members}, but waits for silent members until the request timeout. The first attempt of a new process can take longer than the attempt timeout.
+   *
+   * @hidden
+   */
+  public CompletableFuture<MembersResponse> awaitMembers() {
+    long deadline = System.nanoTime() + config.requestTimeout().toNanos();
+    return ofFinder(known -> known.members(deadline));
+  }
+
+  /**
    * Returns the members in the last response of any of them. Sends no request.
    *
    * @hidden

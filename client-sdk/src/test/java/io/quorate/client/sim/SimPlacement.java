@@ -46,6 +46,7 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
   private volatile boolean silentOracle;
   private volatile boolean silentHeartbeats;
   private volatile boolean pushes;
+  private final AtomicInteger ignoredMemberRequests = new AtomicInteger();
   private final AtomicInteger responsesBeforeFounding = new AtomicInteger();
   private volatile @Nullable PlacementError lookupRefusal;
   private final AtomicLong idBound = new AtomicLong();
@@ -112,6 +113,10 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
     responsesBeforeFounding.set(responses);
   }
 
+  public void ignoreMemberRequests(int requests) {
+    ignoredMemberRequests.set(requests);
+  }
+
   public void enablePush() {
     pushes = true;
   }
@@ -144,6 +149,9 @@ public final class SimPlacement extends PlacementServiceGrpc.PlacementServiceImp
 
   @Override
   public void members(MembersRequest request, StreamObserver<MembersResponse> observer) {
+    if (ignoredMemberRequests.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      return;
+    }
     MembersResponse.Builder response =
         MembersResponse.newBuilder().setEnvelope(envelope()).setTerm(term).setBootstrapped(true);
     if (responsesBeforeFounding.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {

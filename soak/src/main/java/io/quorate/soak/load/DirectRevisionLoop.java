@@ -57,7 +57,7 @@ public final class DirectRevisionLoop implements AutoCloseable {
     List<Endpoint> members = Endpoint.parseList(pdAddresses);
     try (PlacementClient placement =
         PlacementClient.connect(PlacementClientConfig.defaults(members, 0), channels)) {
-      placement.members().join();
+      placement.awaitMembers().join();
       envelope = Wire.clientEnvelope(placement.clusterId(), firstNumber, StoreId.NONE);
     }
     members.forEach(member -> lines.add(new Line(member, channels.open(member))));
