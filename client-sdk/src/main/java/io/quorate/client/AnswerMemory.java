@@ -25,6 +25,11 @@ public interface AnswerMemory {
    */
   void add(long bytes);
 
+  /** Returns the largest result that one region may return for a transaction or deletion; 0 for no limit. */
+  default long maxResultBytes() {
+    return 0;
+  }
+
   /** Adds the size of a part of a range, and returns the part. */
   default RangeResult count(RangeResult part) {
     if (this != UNLIMITED) {

@@ -14,6 +14,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.DeleteOptions;
+import io.quorate.client.DeleteResult;
 import io.quorate.client.PutResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -46,6 +47,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -292,13 +294,14 @@ class RequestLimitsIT {
     String prefix = "wide/" + "k".repeat(30_000);
     fill(prefix, 100, 1);
     KeyRange keys = KeyRange.prefix(Bytes.utf8(prefix));
-    assertThatThrownBy(() -> cluster
-            .client()
-            .blocking()
-            .txn()
-            .then(TxnOp.delete(keys, DeleteOptions.DEFAULT))
-            .commit())
-        .hasMessageContaining("divide the range");
+    TxnResult inTransaction = cluster
+        .client()
+        .blocking()
+        .txn()
+        .then(TxnOp.delete(keys, DeleteOptions.DEFAULT))
+        .commit();
+    assertThat(((DeleteResult) inTransaction.results().get(0)).deleted()).isEqualTo(100);
+    fill(prefix, 100, 1);
     assertThat(
             cluster.client().blocking().deleteRange(keys, DeleteOptions.DEFAULT).deleted())
         .isEqualTo(100);
@@ -432,14 +435,29 @@ class RequestLimitsIT {
   }
 
   @Test
+  void readBetweenWritesOfOneRegionIsServedOnlyIfItsMemoryIsReserved() {
+    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+    fill("between/", LONG_VALUES, 50_000);
+    TxnRequest.Builder txn = TxnRequest.newBuilder()
+        .addSuccess(putOp("between/a"))
+        .addSuccess(rangeOp("between/"))
+        .addSuccess(putOp("between/b"));
+    TxnRequest tooLarge =
+        txn.clone().addAllSuccess(Collections.nCopies(3, rangeOp("between/"))).build();
+
+    assertThatThrownBy(() -> kv.txn(tooLarge)).hasMessageContaining("RESOURCE_EXHAUSTED");
+    allMemoryIsGivenBack();
+    isWhole(kv.txn(txn.build()).getResponses(1).getResponseRange(), LONG_VALUES + 1);
+  }
+
+  @Test
   void aTransactionOfOneRegionThatReadsTooMuchWritesNothing() {
     Bytes key = Bytes.utf8("many/0written");
+    TxnOp half = TxnOp.range(KeyRange.prefix(Bytes.utf8("many/0")), RangeOptions.DEFAULT);
     assertThatThrownBy(() -> cluster
             .client()
             .txn()
-            .then(
-                TxnOp.put(key, Bytes.EMPTY),
-                TxnOp.range(KeyRange.prefix(Bytes.utf8("many/0")), RangeOptions.DEFAULT))
+            .then(TxnOp.put(key, Bytes.EMPTY), half, half, half)
             .commit()
             .join())
         .hasMessageContaining("divide the range");

@@ -1,5 +1,6 @@
 package io.quorate.model;
 
+import com.google.protobuf.CodedOutputStream;
 import io.quorate.api.Internal;
 import io.quorate.proto.Request;
 
@@ -120,7 +121,15 @@ public final class Protocol {
       case PUT -> request.getPut().getSerializedSize();
       case RESTORE -> request.getRestore().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
       case IMPORT_KEYS -> request.getImportKeys().getSerializedSize() - RESTORE_OVERHEAD_BYTES;
-      default -> request.getSerializedSize();
+      // A gateway's own limit must not make its client's request too large.
+      default -> request.getSerializedSize() - limitBytes(request);
     };
+  }
+
+  private static int limitBytes(Request request) {
+    return request.getMaxResultBytes() == 0
+        ? 0
+        : CodedOutputStream.computeUInt64Size(
+            Request.MAX_RESULT_BYTES_FIELD_NUMBER, request.getMaxResultBytes());
   }
 }

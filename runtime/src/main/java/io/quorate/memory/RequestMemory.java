@@ -58,7 +58,7 @@ public final class RequestMemory {
     }
   }
 
-  /** What outlives a request. It comes in addition to the memory for requests. */
+  /** What outlives a request, or belongs to its transport. It comes in addition to the memory for requests. */
   public enum State {
     /** Watches of etcd's API, and callers that wait for its locks and elections. */
     ETCD_WATCHES("etcd watches"),
@@ -68,8 +68,14 @@ public final class RequestMemory {
     LEASES("leases"),
     /** Locks of transactions on all replicas. */
     LOCKS("locks"),
+    /** The objects of open gRPC calls on the client ports, without their messages. */
+    OPEN_CALLS("open calls"),
     /** Events that connections of the SDK have not written yet. They are in direct buffers, so they have a limit of their own. */
-    WATCH_MESSAGES("watch messages");
+    WATCH_MESSAGES("watch messages"),
+    /** Large gRPC messages that go from their connection straight into direct buffers. A slow sender can hold this memory. */
+    ARRIVING_MESSAGES("arriving messages"),
+    /** Large gRPC messages that have arrived completely in the spool, and are read into direct buffers. */
+    SPOOLED_MESSAGES("spooled messages");
 
     private final String label;
 
@@ -118,11 +124,16 @@ public final class RequestMemory {
    * @param spool takes the responses that are too large for memory
    */
   public RequestMemory(long bytes, Duration timeout, Spool spool) {
-    this(bytes, timeout, spool, Runtime.getRuntime().maxMemory());
+    this(bytes, timeout, spool, Long.MAX_VALUE);
+  }
+
+  /** @param queuedBytes lowers the limit of {@link Part#REGION_REQUESTS}; a single request may exceed it */
+  public RequestMemory(long bytes, Duration timeout, Spool spool, long queuedBytes) {
+    this(bytes, timeout, spool, queuedBytes, Runtime.getRuntime().maxMemory());
   }
 
   /** @param heap determines the memory for state */
-  RequestMemory(long bytes, Duration timeout, Spool spool, long heap) {
+  RequestMemory(long bytes, Duration timeout, Spool spool, long queuedBytes, long heap) {
     if (bytes < LEAST_BYTES) {
       throw new IllegalArgumentException(
           "the memory for requests must be at least " + LEAST_BYTES + " bytes, not " + bytes);
@@ -134,18 +145,18 @@ public final class RequestMemory {
         new MemoryPool("state", Math.max(LEAST_BYTES, MemoryBudget.stateBytes(heap)), timeout);
     divideState(heap);
     for (Part part : Part.values()) {
-      long limit = bytes / 100 * part.percent;
-      pools.put(
-          part,
-          MemoryPool.overdrawing(
-              part.label(), limit, part == Part.REGION_ANSWERS ? bytes : limit, timeout));
+      long share = bytes / 100 * part.percent;
+      long limit = part == Part.REGION_REQUESTS ? Math.min(share, queuedBytes) : share;
+      long largest = part == Part.REGION_ANSWERS ? bytes : share;
+      pools.put(part, MemoryPool.overdrawing(part.label(), limit, largest, timeout));
     }
   }
 
-  /** Neither watches nor leases can exclude the others, and both together leave an eighth to the locks. */
+  /** No kind can exclude the others. Watches and leases leave an eighth, and open calls leave half of that to the locks. */
   private void divideState(long heap) {
     long eighth = state.limit() / 8;
-    MemoryPool lasting = state.child("watches and leases", 7 * eighth);
+    MemoryPool besideLocks = state.child("watches, leases and calls", state.limit() - eighth / 2);
+    MemoryPool lasting = besideLocks.child("watches and leases", 7 * eighth);
     MemoryPool watches = lasting.child("watches", 6 * eighth);
     for (State kind : State.values()) {
       states.put(
@@ -155,7 +166,10 @@ public final class RequestMemory {
             case REGION_WATCHES -> watches.child(kind.label(), bytes / 4 * 3);
             case LEASES -> lasting.child(kind.label(), 6 * eighth);
             case LOCKS -> state.child(kind.label(), 2 * MemoryBudget.lockBytes(heap));
+            case OPEN_CALLS -> besideLocks.child(kind.label(), 6 * eighth);
             case WATCH_MESSAGES -> new MemoryPool(kind.label(), bytes / 2, timeout);
+            case ARRIVING_MESSAGES, SPOOLED_MESSAGES ->
+              new MemoryPool(kind.label(), bytes / 4, timeout);
           });
     }
   }
@@ -166,8 +180,12 @@ public final class RequestMemory {
     this.spool = whole.spool.share();
     this.state = whole.state;
     whole.pools.forEach((part, pool) -> pools.put(part, pool.share()));
-    whole.states.forEach((kind, pool) ->
-        states.put(kind, kind == State.WATCH_MESSAGES ? pool.share() : pool.shrinkingShare()));
+    whole.states.forEach((kind, pool) -> states.put(
+        kind,
+        switch (kind) {
+          case WATCH_MESSAGES, ARRIVING_MESSAGES, SPOOLED_MESSAGES -> pool.share();
+          case ETCD_WATCHES, REGION_WATCHES, LEASES, LOCKS, OPEN_CALLS -> pool.shrinkingShare();
+        }));
   }
 
   /** Returns the memory that a namespace may use: at most half of each account and of the spool, and all for {@code default}. */

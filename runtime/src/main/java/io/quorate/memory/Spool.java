@@ -1,5 +1,6 @@
 package io.quorate.memory;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -20,6 +21,10 @@ public final class Spool {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
   private final @Nullable Spool whole;
+  private final SpoolWriter writer;
+
+  @GuardedBy("this")
+  private @Nullable SpoolBlocks blocks;
 
   /**
    * Creates a spool.
@@ -33,6 +38,7 @@ public final class Spool {
 
   private Spool(Path directory, long limit, @Nullable Spool whole) {
     this.whole = whole;
+    this.writer = whole == null ? new SpoolWriter() : whole.writer;
     this.directory = directory;
     this.limit = limit;
   }
@@ -60,6 +66,14 @@ public final class Spool {
   /** Returns a new, empty file. The caller must close it. */
   public SpoolFile create() {
     return new SpoolFile(this);
+  }
+
+  /** Returns a new, empty queue. All queues together take at most half of this spool. */
+  public synchronized SpoolQueue newQueue() {
+    if (blocks == null) {
+      blocks = new SpoolBlocks(share());
+    }
+    return new SpoolQueue(writer, blocks);
   }
 
   /** Returns the size of all files in bytes. */

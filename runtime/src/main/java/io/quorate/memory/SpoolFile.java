@@ -35,18 +35,37 @@ public final class SpoolFile implements AutoCloseable {
 
   /** Appends bytes and returns their offset. */
   public synchronized long append(byte[] bytes) {
+    long offset = extend(bytes.length);
+    write(offset, bytes);
+    return offset;
+  }
+
+  /** Reserves space at the end, and returns its offset. */
+  synchronized long extend(int bytes) {
+    try {
+      var unused = channel();
+      spool.reserve(bytes);
+    } catch (IOException e) {
+      throw notWritten(e);
+    }
+    size += bytes;
+    return size - bytes;
+  }
+
+  /** Writes into reserved space. */
+  synchronized void write(long offset, byte[] bytes) {
     try {
       FileChannel file = channel();
-      spool.reserve(bytes.length);
-      long offset = size;
-      size += bytes.length;
       for (int done = 0; done < bytes.length; ) {
         done += file.write(slice(bytes, done), offset + done);
       }
-      return offset;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write a temporary file: " + e.getMessage(), e);
+      throw notWritten(e);
     }
+  }
+
+  private static UncheckedIOException notWritten(IOException cause) {
+    return new UncheckedIOException("cannot write a temporary file: " + cause.getMessage(), cause);
   }
 
   /** Reads bytes that were appended before. */

@@ -14,8 +14,8 @@ class RequestMemoryTest {
   private static final long HEAP = 228 * MB;
   private static final long STATE = MemoryBudget.stateBytes(HEAP);
 
-  private final RequestMemory memory =
-      new RequestMemory(MemoryBudget.requestBytes(HEAP), Duration.ZERO, Spool.temporary(), HEAP);
+  private final RequestMemory memory = new RequestMemory(
+      MemoryBudget.requestBytes(HEAP), Duration.ZERO, Spool.temporary(), Long.MAX_VALUE, HEAP);
 
   /** Returns what the account has granted until its first refusal. */
   private static long fill(MemoryPool account) {

@@ -128,6 +128,9 @@ public record StoreLimits(
   /** Creates the memory pools for these limits. Called once per process. */
   public RequestMemory memory(Spool spool) {
     return new RequestMemory(
-        memoryBytes == 0 ? RequestMemory.defaultBytes() : memoryBytes, memoryWait, spool);
+        memoryBytes == 0 ? RequestMemory.defaultBytes() : memoryBytes,
+        memoryWait,
+        spool,
+        queuedBytes);
   }
 }

@@ -2,7 +2,9 @@ package io.quorate.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -38,16 +40,19 @@ import io.quorate.gateway.http.HttpConnection;
 import io.quorate.gateway.http.HttpPages;
 import io.quorate.gateway.http.LateHttp;
 import io.quorate.memory.RequestMemory;
+import io.quorate.memory.Spool;
 import io.quorate.model.HostPort;
 import io.quorate.model.KeepAlive;
 import io.quorate.proto.etcd.KVGrpc;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
+import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.store.listen.ListenerHost;
 import io.quorate.store.listen.NetworkBytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -61,6 +66,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the life of connections to a client port, with a clock that the test moves. */
 class ClientPortTest {
@@ -129,7 +135,7 @@ class ClientPortTest {
         http,
         new ListenerHost.Settings(
             "--listen",
-            1 << 20,
+            16 << 20,
             KeepAlive.defaults(),
             new NetworkBytes(new SimpleMeterRegistry(), "clients"),
             List.of()));
@@ -150,6 +156,57 @@ class ClientPortTest {
         : Optional.empty();
     RequestMemory memory = new RequestMemory(64 << 20, RequestMemory.DEFAULT_MAX_WAIT);
     http.serve(() -> new HttpConnection(inside, pages, memory));
+  }
+
+  /** Serves gRPC with the least memory. A put returns the length of its value as its revision. */
+  private ManagedChannel serveGrpc(Spool spool) {
+    RequestMemory memory = new RequestMemory(RequestMemory.LEAST_BYTES, TIMEOUT, spool);
+    port.serve(new KVGrpc.KVImplBase() {
+      @Override
+      public void put(PutRequest request, StreamObserver<PutResponse> response) {
+        response.onNext(PutResponse.newBuilder()
+            .setHeader(
+                ResponseHeader.newBuilder().setRevision(request.getValue().size()))
+            .build());
+        response.onCompleted();
+      }
+    });
+    http.serve(() -> new HttpConnection(inside, path -> Optional.empty(), memory));
+    return NettyChannelBuilder.forAddress("127.0.0.1", port.port())
+        .usePlaintext()
+        .build();
+  }
+
+  private static long put(ManagedChannel channel, int bytes) {
+    return KVGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(TIMEOUT)
+        .put(PutRequest.newBuilder()
+            .setValue(ByteString.copyFrom(new byte[bytes]))
+            .build())
+        .getHeader()
+        .getRevision();
+  }
+
+  @Test
+  void messageAboveTheMemoryAndTheWindowArrivesThroughTheSpool(@TempDir Path directory) {
+    ManagedChannel channel = serveGrpc(Spool.in(directory));
+    try {
+      assertThat(put(channel, 15 << 20)).isEqualTo(15 << 20);
+      assertThatThrownBy(() -> put(channel, 17 << 20)).hasMessageContaining("exceeds maximum size");
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void fullSpoolRefusesOnlyTheCallThatNeedsIt(@TempDir Path directory) {
+    ManagedChannel channel = serveGrpc(new Spool(directory, 1 << 20));
+    try {
+      assertThatThrownBy(() -> put(channel, 5 << 20)).hasMessageStartingWith("RESOURCE_EXHAUSTED");
+      assertThat(put(channel, 3 << 20)).isEqualTo(3 << 20);
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   /** Moves the clock, and waits until all timers that are due have run. */

@@ -280,7 +280,8 @@ public interface RegionOperation<T> {
   }
 
   /** Deletes keys of one region. */
-  record Delete(KeyRange span, DeleteRangeRequest body) implements OfSpan<DeleteResult> {
+  record Delete(KeyRange span, DeleteRangeRequest body, long maxResultBytes)
+      implements OfSpan<DeleteResult> {
     @Override
     public OpKind kind() {
       return OpKind.DELETE;
@@ -293,7 +294,7 @@ public interface RegionOperation<T> {
 
     @Override
     public void fill(Request.Builder request) {
-      request.setDeleteRange(body);
+      request.setDeleteRange(body).setMaxResultBytes(maxResultBytes);
     }
 
     @Override
@@ -393,10 +394,11 @@ public interface RegionOperation<T> {
   }
 
   /** Commits a transaction in one region. The span covers all its keys. */
-  record Commit(KeyRange span, boolean writes, int featureLevel, TxnRequest body)
+  record Commit(
+      KeyRange span, boolean writes, int featureLevel, TxnRequest body, long maxResultBytes)
       implements OfSpan<TxnResult> {
     /** Creates the operation with the smallest range that contains all keys of the transaction. */
-    public static Commit of(Txn txn) {
+    public static Commit of(Txn txn, long maxResultBytes) {
       Bytes[] bounds = new Bytes[2];
       TxnOp.txn(txn).ranges(range -> {
         if (bounds[0] == null) {
@@ -410,7 +412,7 @@ public interface RegionOperation<T> {
       KeyRange span =
           bounds[0] == null ? KeyRange.single(Bytes.EMPTY) : KeyRange.of(bounds[0], bounds[1]);
       TxnRequest body = Messages.txn(txn);
-      return new Commit(span, txn.writes(), Messages.featureLevel(body), body);
+      return new Commit(span, txn.writes(), Messages.featureLevel(body), body, maxResultBytes);
     }
 
     @Override
@@ -420,7 +422,7 @@ public interface RegionOperation<T> {
 
     @Override
     public void fill(Request.Builder request) {
-      request.setTxn(body);
+      request.setTxn(body).setMaxResultBytes(maxResultBytes);
     }
 
     @Override

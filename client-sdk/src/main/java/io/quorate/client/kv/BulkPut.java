@@ -116,7 +116,7 @@ final class BulkPut {
     List<TxnOp> puts = new ArrayList<>(chunk.size());
     chunk.forEach((key, value) -> puts.add(TxnOp.put(key, value, options)));
     return regions.execute(
-        RegionOperation.Commit.of(new Txn(List.of(), puts, List.of())),
+        RegionOperation.Commit.of(new Txn(List.of(), puts, List.of()), /* maxResultBytes= */ 0),
         deadlineNanos,
         /* direct= */ true);
   }

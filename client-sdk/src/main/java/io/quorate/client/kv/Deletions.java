@@ -60,7 +60,10 @@ public record Deletions(
         .setMaxKeys(maxKeys)
         .build();
     return OneRegionFirst.orElse(
-        regions.execute(new RegionOperation.Delete(delete.range(), request), deadline, direct),
+        regions.execute(
+            new RegionOperation.Delete(delete.range(), request, memory.maxResultBytes()),
+            deadline,
+            direct),
         overRegions);
   }
 

@@ -247,7 +247,7 @@ public final class OperationDispatcher {
       if (txn.operations().anyMatch(op -> op.kind() == OperationKind.APPEND)) {
         return overRegions.get();
       }
-      RegionOperation.Commit commit = RegionOperation.Commit.of(txn);
+      RegionOperation.Commit commit = RegionOperation.Commit.of(txn, memory.maxResultBytes());
       return OneRegionFirst.orElse(
           regions.execute(commit, deadlineNanos, direct),
           () -> OneRegionFirst.orElse(

@@ -195,7 +195,7 @@ public final class CallMemory implements AnswerMemory {
     return CompletableFuture.failedFuture(ENDED.asRuntimeException());
   }
 
-  synchronized boolean isOver() {
+  public synchronized boolean isOver() {
     return over;
   }
 
@@ -248,8 +248,28 @@ public final class CallMemory implements AnswerMemory {
     large += bytes;
   }
 
+  /** A result must fit into what the call has reserved. Without a reservation it is dropped if it finds no memory. */
+  @Override
+  public synchronized long maxResultBytes() {
+    long held = Math.max(reserved, large);
+    return held > 0 ? held : ranges.limit();
+  }
+
+  /**
+   * Reserves the free memory for large responses, instead of what the call holds.
+   *
+   * @throws MemoryExhaustedException if less than a page is free
+   */
+  public synchronized void holdAllFree() {
+    if (over) {
+      throw ENDED.asRuntimeException();
+    }
+    reset();
+    grow(Math.max(PAGE_BYTES, ranges.free()));
+  }
+
   /** Releases the memory of a response that will not be built. */
-  synchronized void reset() {
+  public synchronized void reset() {
     responseMemory.release(reserved);
     ranges.release(large);
     reserved = 0;

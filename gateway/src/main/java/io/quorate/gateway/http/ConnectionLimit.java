@@ -17,6 +17,9 @@ final class ConnectionLimit {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
   private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** Estimated heap of an idle gRPC connection. */
+  private static final int CONNECTION_BYTES = 10 << 10;
+
   /** All client ports share the descriptors, also those of namespaces. */
   static final ConnectionLimit OF_PROCESS = ofProcess();
 
@@ -49,13 +52,14 @@ final class ConnectionLimit {
     return new ConnectionLimit(total / 2, this);
   }
 
-  /** Allows a third of the file descriptors. Table files take up to half, and logs and peers need the rest. */
+  /** Allows a third of the file descriptors. Table files take up to half, and logs and peers need the rest. Allows half of the heap. */
   private static ConnectionLimit ofProcess() {
     long descriptors =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? unix.getMaxFileDescriptorCount()
             : -1;
-    return new ConnectionLimit(descriptors > 0 ? descriptors / 3 : Long.MAX_VALUE);
+    long byHeap = Runtime.getRuntime().maxMemory() / 2 / CONNECTION_BYTES;
+    return new ConnectionLimit(descriptors > 0 ? Math.min(byHeap, descriptors / 3) : byHeap);
   }
 
   /** Counts the connection until it is closed. Returns false if the caller must close it now. */
@@ -84,7 +88,7 @@ final class ConnectionLimit {
     if (now - loggedAt >= LOG_EVERY_NANOS) {
       loggedAt = now;
       LOG.warn(
-          "connection refused, close unused connections or raise ulimit -n: address={} open={}/{} all={}/{}",
+          "connection refused, close unused connections or raise ulimit -n and --memory: address={} open={}/{} all={}/{}",
           address,
           ofAddress,
           perAddress,

@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNames;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.quorate.client.transport.ListenerTls;
 import io.quorate.client.transport.PortTls;
+import io.quorate.memory.RequestMemory.State;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -96,9 +97,15 @@ public final class HttpPort {
           protocols,
           beforeGrpc.apply(InternalProtocolNegotiators.grpcNegotiationHandler(grpc)),
           http,
-          (connection, serveHttp) -> Attributes.newBuilder()
-              .set(Http2Router.KEY, Http2Router.install(grpc, connection, protocols, serveHttp))
-              .build());
+          (connection, serveHttp) -> {
+            if (http.get() instanceof HttpConnection served) {
+              InboundStreams.install(grpc, served.memory());
+              OpenCallLimit.install(grpc, served.memory().pool(State.OPEN_CALLS));
+            }
+            return Attributes.newBuilder()
+                .set(Http2Router.KEY, Http2Router.install(grpc, connection, protocols, serveHttp))
+                .build();
+          });
     }
 
     @Override

@@ -70,6 +70,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final WriteResponses writes;
   private final RequestMemory memory;
   private final Executor disk;
+  private final LargeValueRetries retries = new LargeValueRetries();
   private final ReturnedRevisions returned = new ReturnedRevisions(2048);
   private final SerializableReads serializable =
       new SerializableReads(returned, Duration.ofSeconds(1));
@@ -115,7 +116,9 @@ public final class KvService extends KVGrpc.KVImplBase {
       KeyRange keys = KvRequests.range(request.getKey(), request.getRangeEnd());
       RangeOptions options = timed(KvRequests.options(request), time);
       if (keys.isSingle() || keys.isEmpty() || options.countOnly()) {
-        return get(keys, options, memory);
+        return time.isPresent()
+            ? get(keys, options, memory)
+            : retries.read(() -> get(keys, options, memory), memory::isOver);
       }
       return memory
           .awaitPage()
@@ -137,6 +140,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private CompletableFuture<Object> get(KeyRange keys, RangeOptions options, CallMemory memory) {
     return small(keys, options, AnswerMemory.UNLIMITED).thenCompose(whole -> {
       int bytes = whole.getSerializedSize();
+      retries.onResponse(bytes);
       return memory.tryHold(bytes)
           ? CompletableFuture.<Object>completedFuture(whole)
           : memory
@@ -290,7 +294,6 @@ public final class KvService extends KVGrpc.KVImplBase {
       Txn same = new Txn(List.of(), List.of(TxnOp.delete(keys, options)), List.of());
       return writes.run(
           same,
-          time,
           memory,
           one -> delete(keys, ((TxnOp.Delete) one.success().get(0)).options(), time, memory),
           (response, whole) -> writes.delete(keys, response, whole, memory));
@@ -325,7 +328,6 @@ public final class KvService extends KVGrpc.KVImplBase {
   private CompletableFuture<Object> run(Txn txn, Optional<Duration> time, CallMemory memory) {
     return writes.run(
         txn,
-        time,
         memory,
         one -> commit(one, time, memory),
         (result, whole) -> writes.txn(txn, result, whole, memory));

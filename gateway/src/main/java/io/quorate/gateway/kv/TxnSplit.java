@@ -76,9 +76,16 @@ final class TxnSplit {
 
   /** Returns whether an operation of any branch is of this kind. */
   static boolean has(Txn txn, Predicate<TxnOp> kind) {
-    return Stream.concat(txn.success().stream(), txn.failure().stream())
-        .anyMatch(
-            op -> op instanceof TxnOp.Nested nested ? has(nested.txn(), kind) : kind.test(op));
+    return has(txn.success(), kind) || has(txn.failure(), kind);
+  }
+
+  private static boolean has(List<TxnOp> branch, Predicate<TxnOp> kind) {
+    for (TxnOp op : branch) {
+      if (op instanceof TxnOp.Nested nested ? has(nested.txn(), kind) : kind.test(op)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -100,7 +107,7 @@ final class TxnSplit {
   }
 
   /** Returns the operations with those of both branches in place of each nested transaction. */
-  static List<TxnOp> flatten(List<TxnOp> ops) {
+  private static List<TxnOp> flatten(List<TxnOp> ops) {
     return ops.stream()
         .flatMap(op -> op instanceof TxnOp.Nested nested
             ? Stream.concat(

@@ -1,5 +1,6 @@
 package io.quorate.gateway.kv;
 
+import io.grpc.Status;
 import io.quorate.client.InlineClient;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeOptions;
@@ -8,6 +9,7 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.concurrent.Futures;
 import io.quorate.gateway.call.CallMemory;
+import io.quorate.gateway.call.EtcdErrors;
 import io.quorate.gateway.call.ResponseHeaders;
 import io.quorate.gateway.large.LargeMessage;
 import io.quorate.memory.MemoryExhaustedException;
@@ -16,9 +18,7 @@ import io.quorate.model.KeyRange;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.TxnResponse;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -63,29 +63,53 @@ final class WriteResponses {
    */
   <R> CompletableFuture<Object> run(
       Txn txn,
-      Optional<Duration> time,
       CallMemory memory,
       Function<Txn, CompletableFuture<R>> execute,
       BiFunction<R, Boolean, CompletableFuture<Object>> respond) {
-    CompletableFuture<Void> measured = TxnSplit.has(txn, TxnSplit::returnsMany)
-        ? TxnRanges.measure(
-            txn, inline, time, TxnSplit.isPossible(txn) ? memory.ofSmallResponse() : memory)
-        : CompletableFuture.completedFuture(null);
-    return measured
-        .thenCompose(fits -> execute.apply(txn))
+    if (TxnSplit.has(txn, TxnSplit::returnsMany) && !TxnSplit.isPossible(txn)) {
+      return withReservedResult(memory, () -> execute.apply(txn))
+          .thenCompose(whole -> respond.apply(whole, true));
+    }
+    return execute
+        .apply(txn)
         .thenApply(whole -> new Attempt<>(whole, /* whole= */ true))
-        .exceptionallyCompose(failure -> isTooLarge(failure) && TxnSplit.isPossible(txn)
-            ? execute
-                .apply(TxnSplit.withoutLargeReads(txn))
-                .thenApply(small -> new Attempt<>(small, /* whole= */ false))
-            : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure -> {
+          if (!isTooLarge(failure) || !TxnSplit.isPossible(txn)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          memory.reset();
+          return execute
+              .apply(TxnSplit.withoutLargeReads(txn))
+              .thenApply(small -> new Attempt<>(small, /* whole= */ false));
+        })
         .thenCompose(done -> respond.apply(done.result(), done.whole()));
+  }
+
+  /** Runs a write whose result cannot be read again: with the memory of one page, and if that is too little, with all that is free. */
+  private static <R> CompletableFuture<R> withReservedResult(
+      CallMemory memory, Supplier<CompletableFuture<R>> execute) {
+    return memory
+        .awaitPage()
+        .thenCompose(reserved -> execute.get())
+        .exceptionallyCompose(failure -> {
+          if (!isTooLarge(failure)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          memory.holdAllFree();
+          return execute.get();
+        })
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+            isTooLarge(failure)
+                ? Status.RESOURCE_EXHAUSTED
+                    .withDescription(EtcdErrors.text(failure))
+                    .asRuntimeException()
+                : failure));
   }
 
   /** @param whole whether the result has its reads */
   CompletableFuture<Object> txn(Txn txn, TxnResult result, boolean whole, CallMemory memory) {
     TxnResponse response = KvResponses.txn(headers.at(result.revision()), result);
-    // Reads that cannot be separated were measured, and their memory reserved, before the write.
+    // The memory for reads that cannot be separated was reserved before the write.
     if (whole && (memory.tryHold(response.getSerializedSize()) || !TxnSplit.isPossible(txn))) {
       return CompletableFuture.completedFuture(response);
     }

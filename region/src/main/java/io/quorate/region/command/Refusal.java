@@ -142,7 +142,7 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
   /** Returns the refusal of a request whose response would need this much heap. */
   public static Refusal responseExceedsMemory(long bytes) {
     return tooLarge("quorate: the response needs " + bytes
-        + " bytes, more than this store's --request-memory; request fewer keys at a time");
+        + " bytes, more than --request-memory allows; divide the range, or request fewer keys");
   }
 
   /** Returns the refusal of a deletion whose records would fill a disk. */

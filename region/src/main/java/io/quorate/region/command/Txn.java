@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
 
 /**
  * An etcd transaction: if, then, else. All compares and checks, including nested ones, are evaluated on the state
@@ -41,12 +40,20 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
           + compare.range().end().length()
           + compare.value().length();
     }
-    return weight + operations().mapToInt(Operation::weight).sum();
+    for (Operation operation : operations()) {
+      weight += operation.weight();
+    }
+    return weight;
   }
 
   @Override
   public boolean addsData() {
-    return operations().anyMatch(Operation::addsData);
+    for (Operation operation : operations()) {
+      if (operation.addsData()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -59,8 +66,11 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     operations().forEach(operation -> operation.addLeased(to));
   }
 
-  private Stream<Operation> operations() {
-    return Stream.concat(success.stream(), failure.stream());
+  private List<Operation> operations() {
+    List<Operation> both = new ArrayList<>(success.size() + failure.size());
+    both.addAll(success);
+    both.addAll(failure);
+    return both;
   }
 
   @Override
@@ -85,29 +95,10 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
   @Override
   public int featureLevel() {
     int level = Protocol.FEATURE_LEVEL;
-    for (List<Operation> branch : List.of(success, failure)) {
-      for (Operation operation : branch) {
-        level = Math.max(level, operation.featureLevel());
-      }
+    for (Operation operation : operations()) {
+      level = Math.max(level, operation.featureLevel());
     }
     return level;
-  }
-
-  /** Returns the number of single keys whose values the branches return together. */
-  public int returnedValues() {
-    return operations().mapToInt(Txn::returnedValues).sum();
-  }
-
-  private static int returnedValues(Operation operation) {
-    if (operation instanceof Txn txn) {
-      return txn.returnedValues();
-    }
-    boolean returns = (operation instanceof Put put && put.previous())
-        || (operation instanceof DeleteRange delete
-            && delete.previous()
-            && delete.range().isSingle())
-        || (operation instanceof Read read && read.query().range().isSingle());
-    return returns ? 1 : 0;
   }
 
   /** Returns whether no branch can write. */

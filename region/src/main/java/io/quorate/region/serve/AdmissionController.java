@@ -63,6 +63,7 @@ final class AdmissionController {
   private final PermissionHook permissions;
   private final SpaceGate space;
   private final DeletionAdmission deletionSpace;
+  private final WriteSizeCheck sizes;
   private final WriteThrottle throttle;
   private final Alarm alarm;
   private final BackgroundBudget budget;
@@ -99,6 +100,7 @@ final class AdmissionController {
     this.permissions = services.permissions();
     this.space = services.space();
     this.deletionSpace = new DeletionAdmission(context, space.deletions());
+    this.sizes = new WriteSizeCheck(context, services.scanThreads(), limits.bytes());
     this.throttle = services.throttle();
     this.alarm = services.alarm();
     this.budget = services.background();
@@ -198,6 +200,7 @@ final class AdmissionController {
   private final List<Wait> waits = List.of(
       this::waitsForFeatureLevel,
       this::waitsForRevision,
+      this::waitsForSizeCheck,
       this::waitsForThrottle,
       this::waitsForDeletion,
       this::waitsForReservation);
@@ -213,7 +216,6 @@ final class AdmissionController {
     if (admitted(call, true)
         && hasDiskSpace(call, command)
         && deletionSpace.admit(call)
-        && fitsAsResponse(call, command)
         && mayGrant(call, command)
         && mayLock(call, command)) {
       route(call, command);
@@ -286,6 +288,10 @@ final class AdmissionController {
       alarm.after(delay, () -> context.post(resume));
     }
     return delay != 0;
+  }
+
+  private boolean waitsForSizeCheck(Call call, Command command, Runnable resume) {
+    return sizes.delay(call, command, resume);
   }
 
   private boolean waitsForDeletion(Call call, Command command, Runnable resume) {
@@ -381,22 +387,6 @@ final class AdmissionController {
             ? space.isTenantOverQuota(region)
             : space.refuses(region))) {
       call.refuse(Refusal.NO_SPACE);
-    }
-    return !call.hasResponded();
-  }
-
-  /**
-   * Refuses a transaction before it writes if its many single values are more than the store can ever return. The caller can
-   * then read them apart.
-   */
-  private boolean fitsAsResponse(Call call, Command command) {
-    if (command instanceof Txn txn
-        && !call.canHold((long) txn.returnedValues() * limits.bytes())
-        && !txn.isReadOnly()) {
-      long bytes = store.commands().resultBytes(txn);
-      if (!call.canHold(bytes)) {
-        call.refuse(Refusal.responseExceedsMemory(bytes));
-      }
     }
     return !call.hasResponded();
   }

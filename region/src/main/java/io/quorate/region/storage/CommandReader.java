@@ -1,11 +1,13 @@
 package io.quorate.region.storage;
 
 import io.quorate.api.Internal;
+import io.quorate.model.KeyRange;
 import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Result;
+import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.util.Optional;
@@ -57,6 +59,17 @@ public final class CommandReader {
     return replay(command, Long.MAX_VALUE - 1, 0) instanceof Outcome.Done done
         ? done.result().heapBytes()
         : 0;
+  }
+
+  /** Returns whether the range has more than this many live keys now. */
+  public boolean hasMoreKeys(KeyRange range, long keys) {
+    long live = 0;
+    try (KeyWalk walk = versions.walk(range, VersionSource.NEWEST, /* values= */ false)) {
+      while (live <= keys && walk.next()) {
+        live += walk.isLive() ? 1 : 0;
+      }
+    }
+    return live > keys;
   }
 
   private RevisionView view(long revision, long compacted, long resultBytes) {

@@ -50,9 +50,6 @@ public final class AccessGuard {
 
   private final DataAudit audit;
 
-  /** Like {@link #regions}, without the rate limit of a namespace. */
-  private final RegionDispatch unlimited;
-
   /** Whether the keys are those of another namespace than the users', so that only root has any permission. */
   private final boolean rootOnly;
 
@@ -75,7 +72,6 @@ public final class AccessGuard {
       @Nullable AuthView view,
       DataAudit audit,
       boolean rootOnly) {
-    this.unlimited = regions;
     this.regions = limit.apply((envelope, request, sink) -> {
       if (request.getDelegated()) {
         coordinate(request, sink);
@@ -125,11 +121,6 @@ public final class AccessGuard {
     } else {
       var unused = coordinator.commit(request).thenAccept(sink);
     }
-  }
-
-  /** Returns the unchecked dispatch for the store's own requests. */
-  RegionDispatch ofStore() {
-    return unlimited;
   }
 
   /** Returns whether a refusal means a failed authentication, not a missing permission. */

@@ -51,14 +51,15 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   private static final String TOO_LARGE = "etcdserver: request is too large";
   private static final int BUSY_RETRY_MILLIS = 20;
 
+  /** Estimated heap of a waiting request in addition to its message. */
+  private static final int REQUEST_OBJECT_BYTES = 384;
+
   private final ServerCallStreamObserver<ResponseBatch> call;
   private final EnvelopeCheck check;
   private final RegionDispatch regions;
-  private final RegionDispatch unguarded;
   private final StoreLimits limits;
-  private final QueuedBytes queuedBytes;
+  private final MemoryPool requests;
   private final RequestMemory namespaceMemory;
-  private final MemoryPool ranges;
   private final Duration wait;
   private final Runnable disconnect = ClientConnection.closer();
   private final ExchangeCounters counters;
@@ -105,9 +106,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       ServerCallStreamObserver<ResponseBatch> call,
       EnvelopeCheck check,
       RegionDispatch regions,
-      RegionDispatch unguarded,
       StoreLimits limits,
-      QueuedBytes queuedBytes,
       RequestMemory memory,
       ExchangeCounters counters,
       BooleanSupplier storeIsBusy,
@@ -117,12 +116,10 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     this.call = call;
     this.check = check;
     this.regions = regions;
-    this.unguarded = unguarded;
     this.limits = limits;
-    this.queuedBytes = queuedBytes;
+    this.requests = memory.pool(Part.REGION_REQUESTS);
     this.namespaceMemory = memory;
     this.memory = memory.pool(Part.REGION_ANSWERS);
-    this.ranges = memory.pool(Part.RANGES);
     this.wait = memory.maxWait();
     this.counters = counters;
     this.storeIsBusy = storeIsBusy;
@@ -184,7 +181,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   }
 
   private void take(Envelope from, Request request) {
-    int bytes = request.getSerializedSize();
+    int bytes = request.getSerializedSize() + REQUEST_OBJECT_BYTES;
     int waiting = inFlight.incrementAndGet();
     if (misdirected != null) {
       refuse(request, misdirected);
@@ -205,31 +202,32 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       refuse(
           request,
           busy("this stream already has " + limits.streamRequests() + " pending requests"));
-    } else if (exceedsShare(request) || !queuedBytes.tryReserve(bytes)) {
+    } else if (exceedsShare(request) || !requests.tryReserve(bytes)) {
       refuse(
           request,
-          busy("this store already has " + queuedBytes.limit() + " bytes of pending requests"));
+          busy("this store already has " + requests.limit() + " bytes of pending requests"));
     } else if (RequestKind.of(request).isForeground()) {
       beginInTurn(from, request, bytes);
     } else {
-      begin(from, request, response -> finish(response, bytes));
+      regions.handle(from, request, response -> finish(response, bytes));
     }
   }
 
+  /** The last quarter of the memory is kept for tenants without waiting requests. */
   private boolean exceedsShare(Request request) {
     return RequestKind.of(request).isForeground()
-        && queuedBytes.isNearlyFull()
+        && requests.used() > requests.limit() / 4 * 3
         && gate.hasWaiting(tenant);
   }
 
   private void beginInTurn(Envelope from, Request request, int bytes) {
-    Ticket ticket = new Ticket(tenant, bytes);
+    Ticket ticket = new Ticket(tenant, request.getSerializedSize());
     Consumer<Response> sink = response -> {
       finish(response, bytes);
       gate.leave(ticket, response.getSerializedSize());
     };
     if (admission.tryEnter(ticket)) {
-      begin(from, request, sink);
+      regions.handle(from, request, sink);
       return;
     }
     admission.defer(ticket, request, new StreamAdmission.Next() {
@@ -238,7 +236,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
         if (ended) {
           drop();
         } else {
-          begin(from, admitted, sink);
+          regions.handle(from, admitted, sink);
         }
       }
 
@@ -247,16 +245,6 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
         sink.accept(error(request, busy("the request's turn did not come before its deadline")));
       }
     });
-  }
-
-  /** Passes the request on, unless its ranges are too large for one request. */
-  private void begin(Envelope from, Request request, Consumer<Response> sink) {
-    if ((request.hasTxn() || request.hasDeleteRange()) && !request.getDelegated()) {
-      new TouchedRanges(unguarded, from, request, ranges)
-          .check(() -> regions.handle(from, request, sink), sink);
-    } else {
-      regions.handle(from, request, sink);
-    }
   }
 
   private static RegionError busy(String reason) {
@@ -331,7 +319,7 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
       sent += responseCount;
       inFlight.addAndGet(-responseCount);
       backlogBytes.addAndGet(-responseBytes);
-      queuedBytes.release(requestBytes);
+      requests.release(requestBytes);
       unwritten += responseBytes;
       if (!ended) {
         counters.sent().count(responseCount);

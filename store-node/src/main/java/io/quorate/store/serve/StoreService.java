@@ -68,17 +68,12 @@ public final class StoreService extends StoreServiceGrpc.StoreServiceImplBase {
     Principal caller = selection.caller();
     AccessGuard guard = guards.apply(selection);
     RegionDispatch regions = guard.of(caller, why -> created[0].endWhenIdle(why.status()));
-    RequestMemory own = memory.of(selection.namespace());
     created[0] = new ExchangeStream(
         call,
         check,
         regions,
-        guard.ofStore(),
         limits,
-        new QueuedBytes(
-            own == memory ? limits.queuedBytes() : limits.queuedBytes() / 2,
-            own.pool(Part.REGION_REQUESTS)),
-        own,
+        memory.of(selection.namespace()),
         counters,
         busy,
         gate,

@@ -203,9 +203,10 @@ public final class Call {
     return !(result instanceof Result.Deferred) && tryHold(result.heapBytes());
   }
 
-  /** Returns whether the store's memory is large enough for a response of this size. */
+  /** Returns whether the store and the sender have enough memory for a response of this size. */
   public boolean canHold(long bytes) {
-    return bytes <= request.memory().largest();
+    long ofSender = request.message().getMaxResultBytes();
+    return bytes <= request.memory().largest() && (ofSender <= 0 || bytes <= ofSender);
   }
 
   /**

@@ -1,0 +1,246 @@
+package io.quorate.gateway.http;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.quorate.memory.MemoryPool;
+import io.quorate.memory.RequestMemory;
+import io.quorate.memory.RequestMemory.State;
+import io.quorate.memory.Reservation;
+import io.quorate.memory.SpoolQueue;
+import io.quorate.memory.UnreadAnswerTimeout;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the bytes of one call to gRPC, which holds each message until it is complete. A large message passes when its memory is reserved, and
+ * waits in the spool until then (decision 53). Owned by an {@link InboundStreams}, and confined to the connection's event loop.
+ */
+final class InboundStream {
+  /** One byte for the compression, and four for the length. */
+  private static final int PREFIX_BYTES = 5;
+
+  /** Size up to which a message needs no reservation, so that large messages do not delay small ones. */
+  private static final int SMALL_BYTES = 4 << 10;
+
+  private static final Duration MAX_WAIT = Duration.ofMinutes(1);
+
+  /** The HTTP/2 stream of the call. */
+  interface Transport {
+    ByteBuf allocate(int bytes);
+
+    /** Passes bytes to gRPC. The caller still owns the buffer. */
+    void deliver(ByteBuf data, boolean last);
+
+    /** Lets the client send a message of this size before gRPC has read any of it. */
+    void widenWindow(long messageBytes);
+
+    /** Ends the call with RESOURCE_EXHAUSTED. */
+    void refuse();
+
+    /** Thread-safe. */
+    void disconnect();
+  }
+
+  private final Transport transport;
+  private final ScheduledExecutorService loop;
+  private final RequestMemory memory;
+  private final MemoryPool spooled;
+
+  private int prefixRead;
+
+  /** Bytes of the current message that gRPC has not received; while the prefix is read, its value so far. */
+  private long remaining;
+
+  /** Whether the body of the current message may pass. */
+  private boolean admitted;
+
+  private @Nullable Reservation held;
+  private @Nullable UnreadAnswerTimeout slowSender;
+  private @Nullable Future<?> expiry;
+
+  /** All received bytes that gRPC has not; null while there are none. */
+  private @Nullable SpoolQueue backlog;
+
+  /** Whether a reservation or a read of the backlog is in progress. */
+  private boolean busy;
+
+  private boolean ended;
+  private boolean closed;
+
+  /** @param spooled the connection's share of {@link State#SPOOLED_MESSAGES} */
+  InboundStream(
+      Transport transport,
+      ScheduledExecutorService loop,
+      RequestMemory memory,
+      MemoryPool spooled) {
+    this.transport = transport;
+    this.loop = loop;
+    this.memory = memory;
+    this.spooled = spooled;
+  }
+
+  /** Takes a DATA frame. The caller still owns the buffer. */
+  void receive(ByteBuf data, boolean last) {
+    ended = last;
+    if (backlog == null && !closed) {
+      pass(data, last);
+    }
+    if (data.isReadable() && !closed) {
+      SpoolQueue queue = backlog == null ? memory.spool().newQueue() : backlog;
+      backlog = queue;
+      if (!queue.offer(ByteBufUtil.getBytes(data))) {
+        refuse();
+      }
+    }
+    proceed();
+  }
+
+  /** Passes bytes on, up to the first message without memory. */
+  private void pass(ByteBuf data, boolean last) {
+    int start = data.readerIndex();
+    while (data.isReadable() && (prefixRead < PREFIX_BYTES || admitted)) {
+      if (prefixRead < PREFIX_BYTES) {
+        readPrefix(data);
+      } else {
+        int length = (int) Math.min(remaining, data.readableBytes());
+        data.skipBytes(length);
+        remaining -= length;
+      }
+      if (prefixRead == PREFIX_BYTES && remaining == 0) {
+        endMessage(last && !data.isReadable());
+      }
+    }
+    int length = data.readerIndex() - start;
+    // gRPC keeps the parts of an incomplete message, and a slice would keep the frames of other
+    // calls too.
+    ByteBuf passed = prefixRead == 0
+        ? data.retainedSlice(start, length)
+        : transport.allocate(length).writeBytes(data, start, length);
+    try {
+      transport.deliver(passed, last && !data.isReadable());
+    } finally {
+      passed.release();
+    }
+  }
+
+  private void readPrefix(ByteBuf data) {
+    int next = data.readUnsignedByte();
+    remaining = prefixRead == 0 ? 0 : remaining << Byte.SIZE | next;
+    if (++prefixRead == PREFIX_BYTES) {
+      admitted = remaining <= Math.max(SMALL_BYTES, data.readableBytes()) || tryAdmit();
+    }
+  }
+
+  private boolean tryAdmit() {
+    MemoryPool arriving = memory.pool(State.ARRIVING_MESSAGES);
+    slowSender = UnreadAnswerTimeout.start(
+        remaining, memory.maxWait(), arriving::isContended, transport::disconnect);
+    held = new Reservation(arriving);
+    if (held.tryHold(remaining)) {
+      return true;
+    }
+    transport.widenWindow(remaining);
+    return false;
+  }
+
+  /** A call's last message keeps its memory while it is served, so that further ones wait in the spool and not on the heap. */
+  private void endMessage(boolean last) {
+    prefixRead = 0;
+    stopTimeout();
+    if (last && held != null) {
+      expiry = loop.schedule(this::release, memory.maxWait().toNanos(), TimeUnit.NANOSECONDS);
+    } else {
+      release();
+    }
+  }
+
+  /** Only a complete message waits for memory, so a slow sender delays no other. */
+  private void proceed() {
+    SpoolQueue queue = backlog;
+    if (queue == null || busy || closed) {
+      return;
+    }
+    if (prefixRead < PREFIX_BYTES || admitted) {
+      busy = true;
+      var unused = queue.peek().whenCompleteAsync((bytes, failure) -> onRead(queue, bytes), loop);
+    } else if (queue.size() >= remaining || ended) {
+      busy = true;
+      stopTimeout();
+      Reservation next = new Reservation(spooled);
+      var unused = next.await(Math.min(remaining, spooled.limit()), MAX_WAIT)
+          .whenCompleteAsync((granted, failure) -> onReserved(next, failure == null), loop);
+    }
+  }
+
+  private void onReserved(Reservation reservation, boolean granted) {
+    busy = false;
+    held = reservation;
+    admitted = granted;
+    if (closed) {
+      release();
+    } else if (granted) {
+      proceed();
+    } else {
+      refuse();
+    }
+  }
+
+  /** @param bytes null if the spool has failed */
+  private void onRead(SpoolQueue queue, byte @Nullable [] bytes) {
+    busy = false;
+    if (closed) {
+      return;
+    }
+    if (bytes == null) {
+      refuse();
+      return;
+    }
+    ByteBuf data = Unpooled.wrappedBuffer(bytes);
+    pass(data, ended && bytes.length == queue.size());
+    if (closed) {
+      return;
+    }
+    queue.remove(data.readerIndex());
+    if (queue.size() == 0) {
+      queue.close();
+      backlog = null;
+    }
+    proceed();
+  }
+
+  private void refuse() {
+    close();
+    transport.refuse();
+  }
+
+  private void stopTimeout() {
+    if (slowSender != null) {
+      slowSender.close();
+      slowSender = null;
+    }
+  }
+
+  private void release() {
+    if (held != null) {
+      held.close();
+      held = null;
+    }
+  }
+
+  /** Called at the end of the stream. Idempotent. */
+  void close() {
+    closed = true;
+    stopTimeout();
+    release();
+    if (expiry != null) {
+      expiry.cancel(/* mayInterruptIfRunning= */ false);
+    }
+    if (backlog != null) {
+      backlog.close();
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.gateway.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.UnavailableException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class LargeValueRetriesTest {
+  private final LargeValueRetries retries = new LargeValueRetries();
+
+  /** Returns the attempts of a get that always fails, while other gets receive responses of this size. */
+  private int attempts(int otherBytes, RuntimeException failure, boolean cancelled) {
+    AtomicInteger attempts = new AtomicInteger();
+    CompletableFuture<String> result = retries.read(
+        () -> {
+          attempts.incrementAndGet();
+          retries.onResponse(otherBytes);
+          return CompletableFuture.failedFuture(failure);
+        },
+        () -> cancelled);
+    assertThat(result).isCompletedExceptionally();
+    return attempts.get();
+  }
+
+  @Test
+  void onlyATimeoutBehindLargeValuesIsRepeated() {
+    UnavailableException timeout = new UnavailableException("timed out");
+    assertThat(attempts(1 << 20, timeout, /* cancelled= */ false)).isEqualTo(12);
+    assertThat(attempts(1 << 20, timeout, /* cancelled= */ true)).isOne();
+    assertThat(attempts(100, timeout, /* cancelled= */ false)).isOne();
+    assertThat(attempts(1 << 20, new IllegalStateException(), /* cancelled= */ false))
+        .isOne();
+  }
+}
