@@ -62,7 +62,11 @@ final class BoundsCluster implements AutoCloseable {
     return "127.0.0.1:" + (basePort + offset);
   }
 
-  private void startStore(int store) {
+  void killStore(int store) {
+    processes.kill("store-" + store);
+  }
+
+  void startStore(int store) {
     processes.start(
         "store-" + store,
         MemoryBudget.ofStore(storeMemory),
@@ -189,7 +193,7 @@ final class BoundsCluster implements AutoCloseable {
   /** Kills all stores and starts them again, so that they replay their logs. */
   void restartStores() {
     for (int store = 1; store <= STORES; store++) {
-      processes.kill("store-" + store);
+      killStore(store);
       startStore(store);
     }
   }

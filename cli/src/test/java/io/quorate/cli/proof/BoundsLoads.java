@@ -42,6 +42,7 @@ import io.quorate.proto.etcd.election.ElectionGrpc;
 import io.quorate.proto.etcd.election.LeaderRequest;
 import io.quorate.proto.etcd.election.LeaderResponse;
 import io.quorate.testing.ReceivedResponses;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
@@ -70,8 +71,8 @@ import org.awaitility.Awaitility;
 final class BoundsLoads {
   private static final int KEYS = 100;
   private static final int VALUE_BYTES = 1_000_000;
-  private static final int CALLERS = 4 * KEYS;
-  private static final Bytes VALUE = Bytes.utf8("0123456789".repeat(VALUE_BYTES / 10));
+  static final int CALLERS = 4 * KEYS;
+  static final Bytes VALUE = Bytes.utf8("0123456789".repeat(VALUE_BYTES / 10));
 
   private final BoundsCluster cluster;
   private final QuorateClient client;
@@ -98,18 +99,23 @@ final class BoundsLoads {
     assertAllReturn(VALUE_BYTES, calls, call);
   }
 
-  private static void assertAllReturn(
+  static void assertAllReturn(
       int expected, int calls, IntFunction<CompletableFuture<Integer>> call) {
+    assertThat(outcomes(calls, call))
+        .as("number of calls by outcome")
+        .containsOnlyKeys(String.valueOf(expected));
+  }
+
+  /** Makes all calls at once, and counts their results and failures. */
+  static Map<String, Long> outcomes(int calls, IntFunction<CompletableFuture<Integer>> call) {
     List<CompletableFuture<String>> all = IntStream.range(0, calls)
         .mapToObj(call)
         .map(one -> one.orTimeout(BoundsCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .handle((result, failure) -> String.valueOf(failure == null ? result : failure)))
         .toList();
-    assertThat(all.stream()
-            .map(CompletableFuture::join)
-            .collect(Collectors.groupingBy(outcome -> outcome, Collectors.counting())))
-        .as("number of calls by outcome")
-        .containsOnlyKeys(String.valueOf(expected));
+    return all.stream()
+        .map(CompletableFuture::join)
+        .collect(Collectors.groupingBy(outcome -> outcome, Collectors.counting()));
   }
 
   private static <A> CompletableFuture<Integer> length(
@@ -118,7 +124,7 @@ final class BoundsLoads {
   }
 
   /** Returns the first length that a response of the call has. */
-  private static <A> CompletableFuture<Integer> first(
+  static <A> CompletableFuture<Integer> first(
       Consumer<StreamObserver<A>> call, Function<A, Optional<Integer>> lengthOf) {
     CompletableFuture<Integer> length = new CompletableFuture<>();
     call.accept(new StreamObserver<>() {
@@ -288,6 +294,89 @@ final class BoundsLoads {
         .containsOnly(VALUE_BYTES);
   }
 
+  /** Transactions read and delete more short keys than a heap holds as objects. */
+  void transactionsOverManyKeys() {
+    int keys = 400_000;
+    for (int from = 0; from < keys; from += 20_000) {
+      client
+          .putAll(
+              IntStream.range(from, from + 20_000)
+                  .boxed()
+                  .collect(Collectors.toMap(
+                      i -> Bytes.utf8("few/" + (1_000_000 + i)), i -> Bytes.EMPTY)),
+              PutOptions.DEFAULT)
+          .join();
+    }
+    TxnOp read = TxnOp.range(
+        KeyRange.prefix(Bytes.utf8("few/")),
+        RangeOptions.DEFAULT.withLimit(80_000).withoutCount());
+    assertAllReturn(
+        80_000,
+        8,
+        i -> client
+            .txn()
+            .then(read, TxnOp.put(Bytes.utf8("a-mark"), Bytes.EMPTY))
+            .commit()
+            .thenApply(done -> done.range(0).kvs().size()));
+    TxnResponse response = KVGrpc.newBlockingStub(cluster.connect())
+        .txn(TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("few/"))
+                    .setRangeEnd(ByteString.copyFromUtf8("few0"))
+                    .setPrevKv(true)))
+            .build());
+    assertThat(response.getResponses(0).getResponseDeleteRange().getPrevKvsCount())
+        .isEqualTo(keys);
+  }
+
+  /** A store misses the writes of three times its heap, and receives them while it serves reads. */
+  void returningFollower() {
+    cluster.killStore(3);
+    IntStream.range(0, 2 * KEYS).forEach(i -> client.blocking().put(key(i), VALUE));
+    keptValues();
+    cluster.startStore(3);
+    sdkReads();
+    cluster.assertReplicasEqual();
+  }
+
+  /** The stores die while writes wait for their results, so the client repeats those that were applied. */
+  void retriedWrites() {
+    CompletableFuture<Void> writes = CompletableFuture.runAsync(this::sdkPreviousValues);
+    Awaitility.await()
+        .atMost(BoundsCluster.TIMEOUT)
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> client.count(KeyRange.single(key(0))).join() == 0);
+    cluster.restartStores();
+    assertThat(writes).succeedsWithin(BoundsCluster.TIMEOUT);
+  }
+
+  /** Each tenant has a region, and reads and watches a large value. */
+  void manyTenants() {
+    List<QuorateClient> tenants = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      client.namespaces().create("tenant-" + i).join();
+      tenants.add(client.namespace("tenant-" + i));
+    }
+    List<Long> revisions = tenants.stream()
+        .map(tenant -> tenant.blocking().put(key(0), VALUE).revision())
+        .toList();
+    assertAllReceiveTheValue(CALLERS, i -> {
+      int tenant = i / 2 % tenants.size();
+      return i % 2 == 0
+          ? tenants
+              .get(tenant)
+              .get(key(0))
+              .thenApply(kv -> kv.orElseThrow().value().length())
+          : firstEvent(tenants.get(tenant), key(0), revisions.get(tenant));
+    });
+    tenants.forEach(QuorateClient::close);
+  }
+
+  ArrivalLoads arrivals() {
+    return new ArrivalLoads(cluster);
+  }
+
   void etcdWatchers() {
     Bytes watched = Bytes.utf8("watched");
     long next = client.blocking().put(Bytes.utf8("a-mark"), Bytes.EMPTY).revision() + 1;
@@ -318,17 +407,19 @@ final class BoundsLoads {
     Bytes watched = Bytes.utf8("watched");
     long revision = client.blocking().put(watched, VALUE).revision();
     try (QuorateClient own = cluster.newClient()) {
-      assertAllReceiveTheValue(CALLERS, i -> {
-        CompletableFuture<Integer> length = new CompletableFuture<>();
-        own.watch(
-            KeyRange.single(watched),
-            WatchOptions.DEFAULT.from(revision),
-            update -> update
-                .events()
-                .forEach(event -> length.complete(event.kv().value().length())));
-        return length;
-      });
+      assertAllReceiveTheValue(CALLERS, i -> firstEvent(own, watched, revision));
     }
+  }
+
+  private static CompletableFuture<Integer> firstEvent(
+      QuorateClient watcher, Bytes key, long revision) {
+    CompletableFuture<Integer> length = new CompletableFuture<>();
+    watcher.watch(
+        KeyRange.single(key),
+        WatchOptions.DEFAULT.from(revision),
+        update ->
+            update.events().forEach(event -> length.complete(event.kv().value().length())));
+    return length;
   }
 
   /** Calls list, and one command deletes, more long keys than a heap can hold. */

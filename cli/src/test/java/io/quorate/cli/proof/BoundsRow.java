@@ -44,6 +44,18 @@ enum BoundsRow {
       BoundsLoads::sdkPreviousValues, /* inEveryBuild= */ false, "PUT", "DELETE_RANGE"),
   ONE_TRANSACTION_OF_MANY_VALUES(
       BoundsLoads::oneTransactionOfManyValues, /* inEveryBuild= */ false, "KV/Txn"),
+  TRANSACTIONS_OVER_MANY_KEYS(
+      BoundsLoads::transactionsOverManyKeys, /* inEveryBuild= */ false, "TXN", "KV/Txn"),
+  LARGE_ETCD_REQUESTS(
+      loads -> loads.arrivals().largeEtcdRequests(), /* inEveryBuild= */ true, "KV/Txn"),
+  LARGE_SDK_REQUESTS(
+      loads -> loads.arrivals().largeSdkRequests(), /* inEveryBuild= */ false, "TXN"),
+  MANY_SDK_REQUESTS(loads -> loads.arrivals().manySdkRequests(), /* inEveryBuild= */ false, "PUT"),
+  MANY_CALLS(loads -> loads.arrivals().manyCalls(), /* inEveryBuild= */ false),
+  MANY_CONNECTIONS(loads -> loads.arrivals().manyConnections(), /* inEveryBuild= */ false),
+  RETURNING_FOLLOWER(BoundsLoads::returningFollower, /* inEveryBuild= */ false),
+  RETRIED_WRITES(BoundsLoads::retriedWrites, /* inEveryBuild= */ false),
+  MANY_TENANTS(BoundsLoads::manyTenants, /* inEveryBuild= */ false),
   MANY_LEASES(
       BoundsLoads::manyLeases,
       /* inEveryBuild= */ false,
