@@ -94,7 +94,8 @@ final class IdempotencyKeySearchTest {
       assertThat(((Outcome.Done) outcome).revision()).isEqualTo(revision);
     }
 
-    assertThat(search().versionsRead()).isBetween(20L * BLOCK, WRITES + 52L * BLOCK);
+    // The filters of the cache know up to eight blocks of the newest writes.
+    assertThat(search().versionsRead()).isBetween(WRITES - 8L * BLOCK, WRITES + 2L * BLOCK);
   }
 
   @ParameterizedTest
@@ -123,6 +124,18 @@ final class IdempotencyKeySearchTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("writes")
+  void firstAttemptsThatWaitedBehindManyWritesReadTheHistoryOnlyOnce(Command command) {
+    write(command, WRITES);
+
+    for (long client = 100; client < 600; client++) {
+      apply(new IdempotencyKey(client << 20, 1, 0, false), command);
+    }
+
+    assertThat(search().versionsRead()).isLessThan(2L * WRITES);
   }
 
   @Test

@@ -113,6 +113,11 @@ public final class IdempotencyKeySearch {
     return findInBlocks(history, wanted, upTo);
   }
 
+  /** Returns the last revision of a revision's block. A search up to it is cheaper, since only whole blocks are cached. */
+  static long blockEnd(long revision) {
+    return blockStart(revision + BLOCK_REVISIONS - 1);
+  }
+
   private static long blockStart(long revision) {
     return revision - revision % BLOCK_REVISIONS;
   }

@@ -72,7 +72,10 @@ public final class PendingDedupeEntries implements DedupeView {
     }
     long upTo = recent.mayBeStored(idempotencyKey) ? recent.storedRevision() : recent.since();
     Optional<DedupeResult> changed = idempotencyKey.after() < upTo
-        ? findVersion(idempotencyKey, command, upTo)
+        ? findVersion(
+            idempotencyKey,
+            command,
+            Math.min(IdempotencyKeySearch.blockEnd(upTo), recent.storedRevision()))
         : Optional.empty();
     if (changed.isPresent() || !recent.mayHaveRecord(idempotencyKey)) {
       return changed;
