@@ -114,6 +114,13 @@ final class RegionWindows {
     send.accept(call);
   }
 
+  /** Called before {@link #ended} if the store was too busy for the request. */
+  void refused(StoreCall call) {
+    if (call.window != null) {
+      call.window.limit.onRefused();
+    }
+  }
+
   /** Called when an attempt that was passed on has ended. Passes on the requests for which there is room now. */
   void ended(StoreCall call, long now) {
     Window window = call.window;

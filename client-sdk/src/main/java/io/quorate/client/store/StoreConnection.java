@@ -328,6 +328,9 @@ public final class StoreConnection implements AutoCloseable {
       StoreCall call = end(responses.get(i).getRequestId());
       calls[i] = call;
       if (call != null) {
+        if (responses.get(i).getRegionError().hasServerBusy()) {
+          windows.refused(call);
+        }
         release(call, now);
       }
     }

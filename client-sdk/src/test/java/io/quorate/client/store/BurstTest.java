@@ -132,6 +132,19 @@ class BurstTest {
   }
 
   @Test
+  void theWindowOfABusyRegionShrinksAlthoughItRefusesAtOnce() {
+    for (int i = 0; i < 3 * RegionWindows.WINDOW_REQUESTS; i++) {
+      add(1, 1, false);
+    }
+    for (int i = 0; i < RegionWindows.WINDOW_REQUESTS; i++) {
+      windows.refused(sent.element());
+      windows.ended(sent.remove(), 0);
+    }
+
+    assertThat(sent).hasSize(ConcurrencyLimit.MIN + 1);
+  }
+
+  @Test
   void theWindowOfASlowRegionShrinks() {
     for (int i = 0; i < 3 * RegionWindows.WINDOW_REQUESTS; i++) {
       add(1, 1, false);
