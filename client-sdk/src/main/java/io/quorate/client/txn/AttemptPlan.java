@@ -32,8 +32,7 @@ record AttemptPlan(
     return choosePath(txn, reads, state).thenCompose(path -> of(path, reads, state));
   }
 
-  private static CompletableFuture<AttemptPlan> of(
-      TxnPath path, StartReads reads, StartState state) {
+  static CompletableFuture<AttemptPlan> of(TxnPath path, StartReads reads, StartState state) {
     TxnReads needed = TxnReads.ofPath(path);
     return ConflictException.accessing(reads.fetch(needed, state), needed::readSet)
         .thenApply(direct -> {
@@ -53,21 +52,7 @@ record AttemptPlan(
         });
   }
 
-  /**
-   * Evaluates the transaction at a revision that may be outdated. Only a prewrite can prove such reads current, so the result is empty
-   * unless the compares hold and the transaction writes. An error may be outdated too, and also gives an empty result.
-   */
-  static CompletableFuture<Optional<AttemptPlan>> speculate(Txn txn, StartReads reads) {
-    StartState state = new StartState();
-    return choosePath(txn, reads, state)
-        .thenCompose(path -> path.succeeded()
-            ? of(path, reads, state).thenApply(Optional::of)
-            : CompletableFuture.completedFuture(Optional.<AttemptPlan>empty()))
-        .thenApply(found -> found.filter(plan -> !plan.writes().isEmpty()))
-        .exceptionally(failure -> Optional.empty());
-  }
-
-  private static CompletableFuture<TxnPath> choosePath(Txn txn, StartReads reads, StartState into) {
+  static CompletableFuture<TxnPath> choosePath(Txn txn, StartReads reads, StartState into) {
     TxnReads compared = TxnReads.ofCompares(txn);
     return ConflictException.accessing(
             reads.fetch(compared, into), () -> List.copyOf(compared.whole().keySet()))

@@ -108,6 +108,15 @@ final class CommitSession {
     return outcome;
   }
 
+  /** Rolls back as soon as a step fails that the commit waits for, even if some parts are not locked yet. */
+  void abortOnFailure(CompletableFuture<Void> step) {
+    var unused = step.whenComplete((done, failure) -> {
+      if (failure != null) {
+        onEvent(new CommitEvent.TimeUp(message(Futures.cause(failure))));
+      }
+    });
+  }
+
   private void awaitHeartbeat() {
     long millis = Math.max(1, head.ttlMillis() / 3);
     nextHeartbeat = requests.pause(TimeUnit.MILLISECONDS.toNanos(millis));
@@ -271,14 +280,9 @@ final class CommitSession {
   private void requestRevision() {
     if (prepared == null) {
       prepared = whileLocked.apply(coordinator.parts());
+      abortOnFailure(prepared);
     }
-    var unused = prepared.whenComplete((done, failure) -> {
-      if (failure == null) {
-        requestRevisionNow();
-      } else {
-        onEvent(new CommitEvent.TimeUp(message(Futures.cause(failure))));
-      }
-    });
+    var unused = prepared.thenRun(this::requestRevisionNow);
   }
 
   private void requestRevisionNow() {

@@ -59,6 +59,7 @@ final class Committer {
   /**
    * Commits known writes.
    *
+   * @param condition must succeed before the commit; the keys are locked meanwhile
    * @return the commit revision; fails with {@link ConflictException} if the transaction can run again
    */
   CompletableFuture<Long> commit(
@@ -66,9 +67,10 @@ final class Committer {
       long start,
       List<KeyWrite> writes,
       List<KeyRange> readSet,
+      CompletableFuture<Void> condition,
       long deadlineNanos) {
     return ConflictException.accessing(
-            send(attempt, start, writes, readSet, deadlineNanos),
+            send(attempt, start, writes, readSet, condition, deadlineNanos),
             () -> Stream.concat(readSet.stream(), writes.stream().map(Committer::mayLock))
                 .toList())
         .thenApply(revision -> {
@@ -89,6 +91,7 @@ final class Committer {
       long start,
       List<KeyWrite> writes,
       List<KeyRange> readSet,
+      CompletableFuture<Void> condition,
       long deadlineNanos) {
     List<KeyRange> reads = unwritten(readSet, writes);
     retryBackoff.giveBack(attempt, attempt.unusedKeys(writes, reads));
@@ -105,11 +108,26 @@ final class Committer {
           TransactionId id = new TransactionId(attempt.id(), start, primary.key());
           Head head = new Head(id, limits.lockTtl().toMillis(), Part.spans(parts));
           return parts.size() == 1 && !primary.isAppend()
-              ? atOnce(attempt, head, parts.get(0), deadlineNanos)
-              : new CommitSession(context, head, deadlineNanos)
-                  .run(parts)
-                  .thenCompose(verdict -> Verdicts.revision(requests, id, verdict, writes));
+              ? condition.thenCompose(met -> atOnce(attempt, head, parts.get(0), deadlineNanos))
+              : inTwoPhases(head, parts, writes, condition, deadlineNanos);
         });
+  }
+
+  private CompletableFuture<Long> inTwoPhases(
+      Head head,
+      List<Part> parts,
+      List<KeyWrite> writes,
+      CompletableFuture<Void> condition,
+      long deadlineNanos) {
+    CommitSession session = new CommitSession(context, head, deadlineNanos, locked -> condition);
+    CompletableFuture<CommitStep.Verdict> outcome = session.run(parts);
+    session.abortOnFailure(condition);
+    return outcome.thenCompose(verdict -> {
+      if (condition.isCompletedExceptionally()) {
+        condition.join();
+      }
+      return Verdicts.revision(requests, head.id(), verdict, writes);
+    });
   }
 
   /** Refuses an append whose prewrite would fit into a request, but not its commit. That names the placeholder three more times. */
@@ -137,7 +155,13 @@ final class Committer {
       Attempt attempt, Head head, Part part, long deadlineNanos) {
     return requests.atOnce(head, part, deadlineNanos).thenCompose(event -> {
       if (event instanceof CommitEvent.Moved) {
-        return send(attempt, head.id().start(), part.writes(), part.reads(), deadlineNanos);
+        return send(
+            attempt,
+            head.id().start(),
+            part.writes(),
+            part.reads(),
+            CompletableFuture.allOf(),
+            deadlineNanos);
       }
       Verdict verdict;
       if (event instanceof CommitEvent.Committed committed) {

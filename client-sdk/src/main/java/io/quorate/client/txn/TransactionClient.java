@@ -46,6 +46,7 @@ public final class TransactionClient {
   private final TransactionLimits limits;
   private final LockResolver resolver;
   private final KeyLatches latches = new KeyLatches();
+  private final Speculation speculation = new Speculation();
   private final RetryBackoff retryBackoff;
   private final CommitSession.Context context;
   private final Committer committer;
@@ -210,7 +211,8 @@ public final class TransactionClient {
   private CompletableFuture<Long> commitDespiteBlindWrites(
       Attempt attempt, long start, LiveTransaction.Work work, long deadlineNanos) {
     return committer
-        .commit(attempt, start, work.writes(), work.readSet(), deadlineNanos)
+        .commit(
+            attempt, start, work.writes(), work.readSet(), CompletableFuture.allOf(), deadlineNanos)
         .exceptionallyCompose(failure -> {
           if (!(Futures.cause(failure) instanceof ConflictException conflict)
               || !concernsOnlyBlindWrites(conflict.conflict(), work)) {
@@ -261,35 +263,29 @@ public final class TransactionClient {
 
   /**
    * Starts a conditional write at the newest known revision, without waiting for PD (docs/protocols/round-trips.md). PD's revision is
-   * requested meanwhile, so compares that fail take no longer than without this.
+   * requested meanwhile, for the case that its compares fail.
    */
   private CompletableFuture<TxnResult> firstAttempt(
       Txn txn, Attempt attempt, long deadlineNanos, AnswerMemory memory) {
     long known = requests.newestKnown();
-    if (known == 0 || limits.attempts() == 1 || !isConditionalWrite(txn)) {
+    if (known == 0 || limits.attempts() == 1 || !Speculation.isConditionalWrite(txn)) {
       return attempt(txn, attempt, deadlineNanos, memory);
     }
     CompletableFuture<Long> current = requests.current(deadlineNanos);
-    return AttemptPlan.speculate(txn, reads(known, /* yields= */ true, deadlineNanos, memory))
-        .thenCompose(plan -> {
-          if (plan.isEmpty()) {
+    return speculation
+        .guess(txn, reads(known, /* yields= */ true, deadlineNanos, memory))
+        .thenCompose(guess -> {
+          if (guess.isEmpty()) {
             return attemptAt(current, txn, attempt, deadlineNanos, memory);
           }
           Attempt started = attempt.at(known);
-          return execute(plan.get(), started)
+          return execute(guess.get().plan(), started, guess.get().confirmed())
               .exceptionallyCompose(failure -> again(
                   started,
                   refusalAsConflict(failure),
                   deadlineNanos,
                   next -> attempt(txn, next, deadlineNanos, memory)));
         });
-  }
-
-  /** Compares of whole ranges do not count: they are too expensive to read twice. */
-  private static boolean isConditionalWrite(Txn txn) {
-    return !txn.compares().isEmpty()
-        && txn.compares().stream().allMatch(compare -> compare.range().isSingle())
-        && txn.success().stream().anyMatch(TxnOp::writes);
   }
 
   /** A refusal may concern a branch that the current state would not choose. */
@@ -314,7 +310,7 @@ public final class TransactionClient {
       Attempt started = attempt.at(start);
       boolean yields = txn.writes() && attempt.number() <= YIELDING_ATTEMPTS;
       return AttemptPlan.of(txn, reads(start, yields, deadlineNanos, memory))
-          .thenCompose(plan -> execute(plan, started))
+          .thenCompose(plan -> execute(plan, started, CompletableFuture.allOf()))
           .exceptionallyCompose(failure -> again(
               started, failure, deadlineNanos, next -> attempt(txn, next, deadlineNanos, memory)));
     });
@@ -346,7 +342,8 @@ public final class TransactionClient {
                 next -> deleteAll(range, next, deadlineNanos))));
   }
 
-  private CompletableFuture<TxnResult> execute(AttemptPlan plan, Attempt attempt) {
+  private CompletableFuture<TxnResult> execute(
+      AttemptPlan plan, Attempt attempt, CompletableFuture<Void> condition) {
     StartReads reads = plan.reads();
     if (plan.writes().isEmpty()) {
       retryBackoff.end(attempt);
@@ -357,7 +354,8 @@ public final class TransactionClient {
       return CompletableFuture.failedFuture(tooMuch.get());
     }
     return committer
-        .commit(attempt, reads.start(), plan.writes(), plan.readSet(), reads.deadlineNanos())
+        .commit(
+            attempt, reads.start(), plan.writes(), plan.readSet(), condition, reads.deadlineNanos())
         .thenCompose(revision -> readUpdated(attempt, reads, plan.writes(), revision)
             .thenApply(updated -> plan.result(revision, updated)));
   }

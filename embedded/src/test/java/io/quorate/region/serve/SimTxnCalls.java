@@ -64,6 +64,7 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
   private final LockResolver resolver;
   private long lastTxn;
   private long newestKnown;
+  private CompletableFuture<Void> readsDelivered = CompletableFuture.allOf();
 
   SimTxnCalls(SimWire wire, SimOracle.Port oracle, long clientId) {
     this.wire = wire;
@@ -103,6 +104,11 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
     return onMessage(oracle.next(1)).thenApply(RevisionBatch::first);
   }
 
+  /** Holds back range requests until the future completes. */
+  void delayReadsUntil(CompletableFuture<Void> delivered) {
+    readsDelivered = delivered;
+  }
+
   /** Delays the response while the process is paused. */
   private <T> CompletableFuture<T> onMessage(CompletableFuture<T> response) {
     CompletableFuture<T> received = new CompletableFuture<>();
@@ -124,7 +130,8 @@ final class SimTxnCalls implements CommitRequests, LockRequests {
       boolean yields,
       long deadlineNanos,
       AnswerMemory memory) {
-    return read(new Scan(range, options.revision(), yields), List.of(), 0)
+    return readsDelivered
+        .thenCompose(sent -> read(new Scan(range, options.revision(), yields), List.of(), 0))
         .thenApply(kvs -> Selecting.of(kvs, options, options.revision()));
   }
 

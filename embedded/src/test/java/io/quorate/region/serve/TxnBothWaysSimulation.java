@@ -17,6 +17,7 @@ import io.quorate.client.SortTarget;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnOp;
 import io.quorate.client.TxnResult;
+import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionClient;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.client.wire.Messages;
@@ -94,6 +95,20 @@ class TxnBothWaysSimulation {
             TxnResult.class, result -> assertThat(result.succeeded()).isFalse()));
   }
 
+  @Seeds(8)
+  void keysAreLockedWhileTheComparesAreReadAndCommittedOnlyIfTheyHold(long seed) {
+    Run run = new Run(seed);
+    run.splitInTwo();
+    run.await(run.overRegions(run.updateOfVersion(0)));
+    run.updateWithSlowReads(1, /* holds= */ true, /* prewrites= */ 0);
+    run.updateWithSlowReads(2, /* holds= */ true, /* prewrites= */ 0);
+    run.updateWithSlowReads(3, /* holds= */ true, /* prewrites= */ 2);
+    run.updateWithSlowReads(3, /* holds= */ false, /* prewrites= */ 2);
+    run.updateWithSlowReads(3, /* holds= */ false, /* prewrites= */ 0);
+
+    assertThat(run.range(run.two).kvs()).extracting(KeyValue::version).containsExactly(4L, 4L);
+  }
+
   /** One of the two sets of keys, with the revision of each transaction there. */
   private static final class Side {
     final List<Bytes> keys = new ArrayList<>();
@@ -122,6 +137,7 @@ class TxnBothWaysSimulation {
     private final SimWire wire;
     private final SimTxnCalls calls;
     private final TransactionClient transactions;
+    private final List<CommitStep> steps = new ArrayList<>();
     private final Side one;
     private final Side two;
 
@@ -138,7 +154,7 @@ class TxnBothWaysSimulation {
           calls.resolver(),
           TransactionLimits.defaults(),
           Duration.ofSeconds(10),
-          step -> true);
+          steps::add);
       one = new Side(cluster.prefix, "b", "c", "d");
       two = new Side(cluster.prefix, "l", "n", "o");
     }
@@ -167,6 +183,29 @@ class TxnBothWaysSimulation {
           Bytes.EMPTY);
       return await(overRegions(new Txn(
           List.of(unchanged), List.of(operation.apply(two.keys.get(KEYS - 1))), List.of())));
+    }
+
+    /** Writes a key of each region, if the first one has this version. */
+    Txn updateOfVersion(long version) {
+      Bytes first = two.keys.get(0);
+      return new Txn(
+          List.of(Compare.version(first, Compare.Relation.EQUAL, version)),
+          List.of(TxnOp.put(first, Bytes.EMPTY), TxnOp.put(two.keys.get(KEYS - 1), Bytes.EMPTY)),
+          List.of());
+    }
+
+    /** @param prewrites expected number of them before any read is served */
+    void updateWithSlowReads(long version, boolean holds, int prewrites) {
+      scheduler.runFor(SECOND);
+      calls.setNewestKnown(range(two).revision());
+      CompletableFuture<Void> reads = new CompletableFuture<>();
+      calls.delayReadsUntil(reads);
+      steps.clear();
+      CompletableFuture<Object> response = overRegions(updateOfVersion(version));
+      scheduler.runFor(SECOND / 2);
+      assertThat(steps).filteredOn(CommitStep.Prewrite.class::isInstance).hasSize(prewrites);
+      reads.complete(null);
+      assertThat(((TxnResult) await(response)).succeeded()).isEqualTo(holds);
     }
 
     private void splitInTwo() {
