@@ -98,10 +98,12 @@ public final class OverloadCommand implements Callable<Integer> {
         QuorateClient.open(config.withTimeouts(run.dividedBy(4), run.dividedBy(4)))) {
       Flood flood = new Flood(client, kind);
       var unusedWarmUp = flood.closedLoop(run.dividedBy(2));
+      long warm = System.nanoTime();
       Flood.Rates capacity = flood.closedLoop(run);
+      LightSamples.Summary light = probe.between(warm, System.nanoTime());
       flood.drain();
       double quiet = quietP99(probe);
-      new Row(kind.label(), 0, capacity, LightSamples.Summary.NONE, quiet, Double.NaN).print();
+      new Row(kind.label(), 0, capacity, light, quiet, Double.NaN).print();
       for (int factor : factors) {
         long began = System.nanoTime();
         Flood.Rates rates = flood.openLoop(run, factor * capacity.succeeded());
