@@ -32,8 +32,8 @@ import io.quorate.proto.RangeResponse;
 import io.quorate.proto.TxnRequest;
 import io.quorate.proto.TxnResponse;
 import io.quorate.proto.UpdateRequest;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Converts the values of the API to the messages of a region, and its responses to results. Pure. */
 public final class Messages {
@@ -162,21 +162,14 @@ public final class Messages {
   }
 
   public static int featureLevel(TxnRequest txn) {
-    return Math.max(featureLevel(txn.getSuccessList()), featureLevel(txn.getFailureList()));
-  }
-
-  private static int featureLevel(List<io.quorate.proto.Operation> branch) {
-    int level = Protocol.FEATURE_LEVEL;
-    for (io.quorate.proto.Operation operation : branch) {
-      int needed = switch (operation.getKindCase()) {
-        case PUT -> featureLevel(operation.getPut());
-        case UPDATE -> featureLevel(operation.getUpdate());
-        case TXN -> featureLevel(operation.getTxn());
-        case RANGE, DELETE_RANGE, KIND_NOT_SET -> Protocol.FEATURE_LEVEL;
-      };
-      level = Math.max(level, needed);
-    }
-    return level;
+    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+        .mapToInt(operation -> switch (operation.getKindCase()) {
+          case PUT -> featureLevel(operation.getPut());
+          case UPDATE -> featureLevel(operation.getUpdate());
+          case TXN -> featureLevel(operation.getTxn());
+          case RANGE, DELETE_RANGE, KIND_NOT_SET -> Protocol.FEATURE_LEVEL;
+        })
+        .reduce(Protocol.FEATURE_LEVEL, Math::max);
   }
 
   public static PutResult result(long revision, PutResponse message) {

@@ -76,16 +76,9 @@ final class TxnSplit {
 
   /** Returns whether an operation of any branch is of this kind. */
   static boolean has(Txn txn, Predicate<TxnOp> kind) {
-    return has(txn.success(), kind) || has(txn.failure(), kind);
-  }
-
-  private static boolean has(List<TxnOp> branch, Predicate<TxnOp> kind) {
-    for (TxnOp op : branch) {
-      if (op instanceof TxnOp.Nested nested ? has(nested.txn(), kind) : kind.test(op)) {
-        return true;
-      }
-    }
-    return false;
+    return Stream.concat(txn.success().stream(), txn.failure().stream())
+        .anyMatch(
+            op -> op instanceof TxnOp.Nested nested ? has(nested.txn(), kind) : kind.test(op));
   }
 
   /**

@@ -105,8 +105,15 @@ public final class CommandExecution {
 
   /** Counts a key of the result. Returns whether it may be kept in memory. */
   boolean retain(KeyVersion kv) {
-    resultBytes += kv.heapBytes();
+    addResultBytes(kv.heapBytes());
     return resultBytes <= before.resultBudget();
+  }
+
+  private void addResultBytes(long bytes) {
+    resultBytes += bytes;
+    if (resultBytes > before.resultLimit()) {
+      refusal = Refusal.responseExceedsMemory(resultBytes);
+    }
   }
 
   /** Writes a value as successor of the key's newest version. */
@@ -226,9 +233,10 @@ public final class CommandExecution {
     Optional<RangeResult> result = MvccReader.range(
         state, query.withPageBytes(0), revision, new MvccReader.Bounds(retainable, false));
     if (result.isEmpty()) {
-      RangeSize size = RangeSize.measure(state, query, revision, allowed);
+      RangeSize size = RangeSize.measure(
+          state, query, revision, Math.min(allowed, before.resultLimit() - resultBytes));
       count(size.peak() > allowed ? MAX_ANSWER_BYTES + 1 : size.weight());
-      resultBytes += size.peak() + size.keys() * KeyVersion.OBJECT_BYTES;
+      addResultBytes(size.peak() + size.keys() * KeyVersion.OBJECT_BYTES);
       return RangeResult.EMPTY;
     }
     boolean retained = true;

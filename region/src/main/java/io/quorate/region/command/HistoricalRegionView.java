@@ -64,6 +64,11 @@ record HistoricalRegionView(RegionView now, long revision) implements RegionView
   }
 
   @Override
+  public long resultLimit() {
+    return now.resultLimit();
+  }
+
+  @Override
   public LeaseView leases() {
     return ADMITTING;
   }

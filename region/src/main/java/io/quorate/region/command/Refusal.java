@@ -141,7 +141,7 @@ public record Refusal(RefusalCode code, String message, long compacted, TxnKeyEr
 
   /** Returns the refusal of a request whose response would need this much heap. */
   public static Refusal responseExceedsMemory(long bytes) {
-    return tooLarge("quorate: the response needs " + bytes
+    return tooLarge("quorate: the response needs at least " + bytes
         + " bytes, more than --request-memory allows; divide the range, or request fewer keys");
   }
 

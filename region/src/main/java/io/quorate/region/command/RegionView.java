@@ -54,6 +54,11 @@ public interface RegionView extends VersionSource {
     return Long.MAX_VALUE;
   }
 
+  /** Returns the {@link Result#heapBytes} above which a command is refused. Only a measurement has such a limit, never apply. */
+  default long resultLimit() {
+    return Long.MAX_VALUE;
+  }
+
   /** Returns the access to earlier attempts of writes. */
   default DedupeView past() {
     return DedupeView.NONE;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 /**
  * An etcd transaction: if, then, else. All compares and checks, including nested ones, are evaluated on the state
@@ -40,20 +41,12 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
           + compare.range().end().length()
           + compare.value().length();
     }
-    for (Operation operation : operations()) {
-      weight += operation.weight();
-    }
-    return weight;
+    return weight + operations().mapToInt(Operation::weight).sum();
   }
 
   @Override
   public boolean addsData() {
-    for (Operation operation : operations()) {
-      if (operation.addsData()) {
-        return true;
-      }
-    }
-    return false;
+    return operations().anyMatch(Operation::addsData);
   }
 
   @Override
@@ -66,11 +59,8 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     operations().forEach(operation -> operation.addLeased(to));
   }
 
-  private List<Operation> operations() {
-    List<Operation> both = new ArrayList<>(success.size() + failure.size());
-    both.addAll(success);
-    both.addAll(failure);
-    return both;
+  private Stream<Operation> operations() {
+    return Stream.concat(success.stream(), failure.stream());
   }
 
   @Override
@@ -95,8 +85,10 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
   @Override
   public int featureLevel() {
     int level = Protocol.FEATURE_LEVEL;
-    for (Operation operation : operations()) {
-      level = Math.max(level, operation.featureLevel());
+    for (List<Operation> branch : List.of(success, failure)) {
+      for (Operation operation : branch) {
+        level = Math.max(level, operation.featureLevel());
+      }
     }
     return level;
   }

@@ -80,10 +80,7 @@ final class WriteSizeCheck {
               Refusal.tooLarge("quorate: the range has more keys than the request's max_keys"))
           : Optional.empty();
     }
-    long bytes = commands.resultBytes(call.command());
-    return call.canHold(bytes)
-        ? Optional.empty()
-        : Optional.of(Refusal.responseExceedsMemory(bytes));
+    return commands.checkSize(call.command(), call.maxResultBytes());
   }
 
   /** Returns the sender's limit for a deletion; 0 for none. */

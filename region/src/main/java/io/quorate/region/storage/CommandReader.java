@@ -6,10 +6,12 @@ import io.quorate.region.command.ApplyPosition;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Outcome;
+import io.quorate.region.command.Refusal;
 import io.quorate.region.command.Result;
 import io.quorate.region.mvcc.KeyWalk;
 import io.quorate.region.mvcc.VersionSource;
 import io.quorate.region.storage.column.StoreDatabase;
+import io.quorate.region.transaction.TxnKeyError;
 import java.util.Optional;
 
 /**
@@ -54,11 +56,15 @@ public final class CommandReader {
     return new DeletionCost(region, versions, database, limit).of(command);
   }
 
-  /** Returns the {@link Result#heapBytes} that a command would have now. */
-  public long resultBytes(Command command) {
-    return replay(command, Long.MAX_VALUE - 1, 0) instanceof Outcome.Done done
-        ? done.result().heapBytes()
-        : 0;
+  /** Returns the refusal of a command that is too large now, with this limit for its {@link Result#heapBytes}. Stops reading at the limit. */
+  public Optional<Refusal> checkSize(Command command, long limit) {
+    ApplyPosition next = new ApplyPosition(region.appliedIndex(), Long.MAX_VALUE - 1);
+    RevisionView view =
+        new RevisionView(region.state(), versions, next.revision(), 0, region.leases(), 0, limit);
+    return LoggedCommand.replay(command, view, next).outcome() instanceof Outcome.Refused refused
+            && refused.refusal().txnKeyError() instanceof TxnKeyError.TooLarge
+        ? Optional.of(refused.refusal())
+        : Optional.empty();
   }
 
   /** Returns whether the range has more than this many live keys now. */
@@ -74,6 +80,12 @@ public final class CommandReader {
 
   private RevisionView view(long revision, long compacted, long resultBytes) {
     return new RevisionView(
-        region.state(), versions, revision, compacted, region.leases(), resultBytes);
+        region.state(),
+        versions,
+        revision,
+        compacted,
+        region.leases(),
+        resultBytes,
+        Long.MAX_VALUE);
   }
 }

@@ -17,7 +17,8 @@ record RevisionView(
     long revision,
     long compacted,
     LeaseView leases,
-    long resultBudget)
+    long resultBudget,
+    long resultLimit)
     implements RegionView {
   @Override
   public RegionDescriptor descriptor() {

@@ -80,7 +80,7 @@ final class LoneRegion implements AutoCloseable {
     handle(request("").setRange(range.setRange(Wire.range(KeyRange.ALL))));
   }
 
-  private Request.Builder request(String key) {
+  Request.Builder request(String key) {
     return Request.newBuilder()
         .setRequestId(key.length())
         .setRegionId(1)
@@ -88,7 +88,7 @@ final class LoneRegion implements AutoCloseable {
         .setTimeoutMs(60_000);
   }
 
-  private void handle(Request.Builder request) {
+  void handle(Request.Builder request) {
     host.handle(new RegionRequest(request.build(), "", 0, 1), responses::add);
   }
 

@@ -205,8 +205,12 @@ public final class Call {
 
   /** Returns whether the store and the sender have enough memory for a response of this size. */
   public boolean canHold(long bytes) {
+    return bytes <= maxResultBytes();
+  }
+
+  public long maxResultBytes() {
     long ofSender = request.message().getMaxResultBytes();
-    return bytes <= request.memory().largest() && (ofSender <= 0 || bytes <= ofSender);
+    return Math.min(request.memory().largest(), ofSender > 0 ? ofSender : Long.MAX_VALUE);
   }
 
   /**
