@@ -36,8 +36,6 @@ final class LightSamples {
 
   /** The requests that were due in some period. */
   record Summary(double succeededPercent, double p50Millis, double p99Millis) {
-    static final Summary NONE = new Summary(Double.NaN, Double.NaN, Double.NaN);
-
     static Summary of(List<Sample> all) {
       long[] good = all.stream()
           .filter(Sample::succeeded)
