@@ -152,11 +152,11 @@ public final class RequestMemory {
     }
   }
 
-  /** No kind can exclude the others. Watches and leases leave an eighth, and open calls leave half of that to the locks. */
+  /** No kind can exclude the others. Watches and leases leave an eighth to the open calls, and all three leave a sixteenth to the locks. */
   private void divideState(long heap) {
     long eighth = state.limit() / 8;
     MemoryPool besideLocks = state.child("watches, leases and calls", state.limit() - eighth / 2);
-    MemoryPool lasting = besideLocks.child("watches and leases", 7 * eighth);
+    MemoryPool lasting = besideLocks.child("watches and leases", besideLocks.limit() - eighth);
     MemoryPool watches = lasting.child("watches", 6 * eighth);
     for (State kind : State.values()) {
       states.put(

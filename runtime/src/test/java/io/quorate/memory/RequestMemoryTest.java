@@ -30,8 +30,9 @@ class RequestMemoryTest {
   void allKindsOfStateTogetherStayWithinTheirLimitAndEachGetsSome() {
     assertThat(fill(memory.pool(State.ETCD_WATCHES))).isEqualTo(STATE / 8 * 6);
     assertThat(fill(memory.pool(State.REGION_WATCHES))).isZero();
-    assertThat(fill(memory.pool(State.LEASES))).isEqualTo(STATE / 8);
-    assertThat(fill(memory.pool(State.LOCKS))).isEqualTo(STATE / 8);
+    assertThat(fill(memory.pool(State.LEASES))).isEqualTo(STATE / 16);
+    assertThat(fill(memory.pool(State.OPEN_CALLS))).isEqualTo(STATE / 8);
+    assertThat(fill(memory.pool(State.LOCKS))).isEqualTo(STATE / 16);
 
     assertThat(memory.state().free()).isZero();
     assertThat(memory.pool(Part.CALLS).tryReserve(MB)).isTrue();

@@ -483,8 +483,9 @@ final class BoundsLoads {
 
   /** Watches and leases take all that they can get, and then several loads run at the same time. */
   void allKindsAtOnce() throws InterruptedException {
-    watchUntilRefused();
+    // Before the watches: with the leases of earlier loads they leave no memory for another one.
     long lease = client.leases().grant(3600).join().id();
+    watchUntilRefused();
     var unused = grantUntilRefused();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
