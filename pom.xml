@@ -88,6 +88,8 @@
     <huge.pages.option/>
     <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute. -->
     <cluster.test.forks>2</cluster.test.forks>
+    <!-- The same for unit tests. Modules beside which no other can be built use two. -->
+    <unit.test.forks>1</unit.test.forks>
     <!-- Set by the profile coverage. -->
     <argLine/>
     <!-- Profile release: how the published POM is made (flatten-maven-plugin). -->
@@ -289,6 +291,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
           <configuration>
+            <forkCount>${unit.test.forks}</forkCount>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
             <includes>
               <include>**/*Test.java</include>

@@ -12,6 +12,7 @@
   <description>The contract: wire messages and the value records that every part shares.</description>
 
   <properties>
+    <unit.test.forks>2</unit.test.forks>
     <api.fedf471.phase>none</api.fedf471.phase>
     <!-- Generated classes would take minutes and thousands of pages. -->
   </properties>

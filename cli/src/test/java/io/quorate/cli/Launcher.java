@@ -18,6 +18,19 @@ public final class Launcher {
 
   private Launcher() {}
 
+  /** Returns variables that make processes start sooner: they use the build's Java and class data, and only its first compiler. */
+  public static Map<String, String> quickStart() {
+    String classes = System.getProperty("quorate.process.classes");
+    // The script splits the options at spaces.
+    boolean shared = classes != null && !classes.contains(" ");
+    return Map.of(
+        "QUORATE_JAVA_HOME",
+        System.getProperty("java.home"),
+        "QUORATE_JAVA_OPTS",
+        "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1"
+            + (shared ? " -Xlog:cds*=off -XX:SharedArchiveFile=" + classes : ""));
+  }
+
   /** Runs shell commands, which may call functions of the script. */
   static Ended shell(Map<String, String> environment, String commands) throws Exception {
     return run(environment, List.of("bash", "-c", ". '" + SCRIPT + "'\n" + commands));

@@ -8,6 +8,7 @@ import io.grpc.Channel;
 import io.grpc.Status;
 import io.quorate.auth.Callers;
 import io.quorate.auth.ClusterKey;
+import io.quorate.cli.Launcher;
 import io.quorate.cli.access.DrawnSettings.Start;
 import io.quorate.proto.AllocateIdsRequest;
 import io.quorate.proto.ListStoresRequest;
@@ -289,9 +290,7 @@ class EtcdAccessIT {
         .removeIf(variable -> variable.matches("(ETCD|QUORATE)_.*|JAVA_TOOL_OPTIONS"));
     builder.environment().putAll(settings.environment());
     builder.environment().put("QUORATE_MEMORY", "512MiB");
-    builder
-        .environment()
-        .put("QUORATE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1");
+    builder.environment().putAll(Launcher.quickStart());
     running.put(log, builder.start());
     return log;
   }

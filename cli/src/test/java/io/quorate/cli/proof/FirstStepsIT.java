@@ -3,6 +3,7 @@ package io.quorate.cli.proof;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.Launcher;
 import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ class FirstStepsIT {
         .redirectErrorStream(true)
         .redirectOutput(log.toFile());
     shell.environment().put("QUORATE_PD", "127.0.0.1:" + (port + 2));
-    shell.environment().put("QUORATE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    shell.environment().putAll(Launcher.quickStart());
     return shell.start();
   }
 }

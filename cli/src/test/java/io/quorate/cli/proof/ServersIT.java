@@ -236,7 +236,7 @@ class ServersIT {
       throws IOException {
     Map<String, String> environment = new HashMap<>(variables);
     environment.put("QUORATE_MEMORY", "512MiB");
-    environment.put("QUORATE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=1");
+    environment.putAll(Launcher.quickStart());
     running.put(
         server,
         Launcher.start(
