@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -56,6 +56,8 @@ final class MemberOperator {
 
   /** The name of the server that the current step works on. */
   private volatile String busy = "";
+
+  private final AtomicInteger kills = new AtomicInteger();
 
   private int added;
   private int removed;
@@ -105,8 +107,7 @@ final class MemberOperator {
 
   /** Waits until all members are ready, chooses a server, and takes it out of service. */
   private Server claim(Step step, Random random) {
-    // First without the lock, so that servers can be killed meanwhile.
-    awaitReady();
+    awaitReadyDuringKills();
     stopping.lock();
     try {
       awaitReady();
@@ -148,6 +149,7 @@ final class MemberOperator {
       if (!endpoints.passes(server.address(), "/can-stop")) {
         return false;
       }
+      kills.incrementAndGet();
       stop(server, /* kill= */ true);
     } finally {
       stopping.unlock();
@@ -211,13 +213,32 @@ final class MemberOperator {
   }
 
   void awaitReady() {
-    Supplier<List<String>> unready = () -> servers().stream()
+    if (!becomesReady()) {
+      throw notReady();
+    }
+  }
+
+  /** Waits without the lock. One kill after the other can keep some server down all the time; then only a wait with the lock can judge. */
+  private void awaitReadyDuringKills() {
+    int before = kills.get();
+    if (!becomesReady() && kills.get() == before) {
+      throw notReady();
+    }
+  }
+
+  private boolean becomesReady() {
+    return Waits.untilConfirmed(() -> unready().isEmpty(), timeout);
+  }
+
+  private IllegalStateException notReady() {
+    return new IllegalStateException(unready() + " did not become ready within " + timeout);
+  }
+
+  private List<String> unready() {
+    return servers().stream()
         .filter(server -> !endpoints.passes(server.address(), "/readyz"))
         .map(Server::name)
         .toList();
-    if (!Waits.untilConfirmed(() -> unready.get().isEmpty(), timeout)) {
-      throw new IllegalStateException(unready.get() + " did not become ready within " + timeout);
-    }
   }
 
   /** Returns the names in etcd's member list. */
