@@ -31,8 +31,8 @@ public final class ClusterHealth {
     this.cluster = cluster;
     this.regions = List.copyOf(regions);
     this.stores = new Stores(cluster);
-    this.majorities = new Majorities(stores, cluster.getPlacementMembersList(), regions);
     this.shares = new ReplicaShares(stores, cluster.getReplication(), regions);
+    this.majorities = new Majorities(stores, shares, cluster.getPlacementMembersList(), regions);
   }
 
   public ListStoresResponse cluster() {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Counts the voters that each Raft group can spare: every region, and the PD group. Immutable. */
 public final class Majorities {
@@ -22,14 +23,19 @@ public final class Majorities {
    * The voters of a Raft group, as ids of stores or of PD members.
    *
    * @param reliable those that run and have caught up
+   * @param joining others that run, and may be promoted before the next evaluation
    */
-  private record Group(long id, List<Long> voters, List<Long> reliable) {
+  private record Group(long id, List<Long> voters, List<Long> reliable, List<Long> joining) {
     /** Negative if the reliable voters are no majority. */
     int spare() {
       return reliable.size() - (voters.size() / 2 + 1);
     }
 
     boolean needs(long voter) {
+      if (joining.contains(voter)) {
+        // An odd number of voters needs a larger majority after a promotion.
+        return spare() == 0 && voters.size() % 2 == 1;
+      }
       return voters.contains(voter) && spare() < (reliable.contains(voter) ? 1 : 0);
     }
 
@@ -40,9 +46,11 @@ public final class Majorities {
     }
   }
 
-  Majorities(Stores stores, List<MemberStatus> members, List<RegionState> states) {
+  Majorities(
+      Stores stores, ReplicaShares shares, List<MemberStatus> members, List<RegionState> states) {
     this.stores = stores;
-    this.regions = states.stream().map(this::group).toList();
+    this.regions =
+        states.stream().map(region -> group(region, shares.awaited(region))).toList();
     List<MemberStatus> voters = members.stream().filter(ServerMembers::isVoter).toList();
     this.placement = new Group(
         0,
@@ -50,26 +58,37 @@ public final class Majorities {
         voters.stream()
             .filter(member -> member.getUp() && !stores.isEndingAt(member.getAddress()))
             .map(MemberStatus::getMemberId)
+            .toList(),
+        members.stream()
+            .filter(member -> member.getUp() && member.getRole() == MemberStatus.Role.LEARNER)
+            .map(MemberStatus::getMemberId)
             .toList());
     for (Group region : regions) {
-      for (long store : region.voters()) {
-        if (region.needs(store)) {
-          dependents.computeIfAbsent(store, any -> new ArrayList<>()).add(region.id());
-        }
-      }
+      Stream.concat(region.voters().stream(), region.joining().stream())
+          .filter(region::needs)
+          .forEach(store ->
+              dependents.computeIfAbsent(store, any -> new ArrayList<>()).add(region.id()));
     }
   }
 
   /** The last report of a region without a leader does not say which replicas have caught up. */
-  private Group group(RegionState region) {
+  private Group group(RegionState region, List<Long> awaited) {
     List<Peer> voters = region.voters();
+    List<Long> voting = voters.stream().map(peer -> peer.store().value()).toList();
+    Stream<Long> holding =
+        region.descriptor().peers().stream().map(peer -> peer.store().value());
     return new Group(
         region.descriptor().id().value(),
-        voters.stream().map(peer -> peer.store().value()).toList(),
+        voting,
         voters.stream()
             .filter(peer -> region.led() && region.isCaughtUp(peer))
             .map(peer -> peer.store().value())
             .filter(stores::isReliable)
+            .toList(),
+        Stream.concat(holding, awaited.stream())
+            .filter(store -> !voting.contains(store) && stores.isRunning(store))
+            .filter(store -> stores.role(store) != ServerMember.Role.LEARNER)
+            .distinct()
             .toList());
   }
 
@@ -81,7 +100,9 @@ public final class Majorities {
 
   /** Returns why the process of a member must not be stopped now; empty if all majorities remain. */
   public String stopRefusal(ServerMember member) {
-    if (placement.needs(member.getPlacementId())) {
+    boolean staysLearner = member.getRole() == ServerMember.Role.LEARNER
+        && placement.joining().contains(member.getPlacementId());
+    if (!staysLearner && placement.needs(member.getPlacementId())) {
       return "the placement drivers have no majority without it: "
           + placement.reliable().size() + " of " + placement.voters().size() + " vote";
     }

@@ -29,6 +29,15 @@ final class ReplicaShares {
   }
 
   private void count(RegionState region) {
+    List<Long> awaited = awaited(region);
+    awaited.forEach(store -> missing.merge(store, 1, Integer::sum));
+    if (!awaited.isEmpty()) {
+      incomplete.add(region);
+    }
+  }
+
+  /** Returns the stores that the region waits for. */
+  List<Long> awaited(RegionState region) {
     List<Long> voters =
         region.voters().stream().map(peer -> peer.store().value()).toList();
     List<Long> lasting = voters.stream().filter(store -> !stores.isLost(store)).toList();
@@ -38,14 +47,8 @@ final class ReplicaShares {
             .filter(store -> !voters.contains(store) && isFarEnough(store, lasting))
             .filter(store -> stores.role(store) != Role.LEARNER || !hasCopy(region, store))
             .toList();
-    if (awaited.isEmpty() && hasSurplusVoter(voters, lasting)) {
-      // The lost voter still counts for the majority, so the others cannot spare one.
-      awaited = lasting;
-    }
-    awaited.forEach(store -> missing.merge(store, 1, Integer::sum));
-    if (!awaited.isEmpty()) {
-      incomplete.add(region);
-    }
+    // A lost voter still counts for the majority, so the others cannot spare one.
+    return awaited.isEmpty() && hasSurplusVoter(voters, lasting) ? lasting : awaited;
   }
 
   private boolean hasSurplusVoter(List<Long> voters, List<Long> lasting) {

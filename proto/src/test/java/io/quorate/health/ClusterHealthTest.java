@@ -144,6 +144,35 @@ class ClusterHealthTest {
   }
 
   @Test
+  void serverThatIsAboutToVoteBesideALostOneMustNotStop() {
+    servers(4);
+    cluster.removePlacementMembers(2);
+    region(1, 2, 3, -4);
+    assertThat(report(4).getNeeded()).as("beside three running voters").isEmpty();
+
+    store(3).setUnresponsive(true);
+    assertThat(report(4).getNeeded()).isEqualTo("region 7 has no majority without it");
+
+    regions.clear();
+    region(1, 2, 3);
+    assertThat(report(4).getNeeded()).as("while PD waits for the return").isEmpty();
+    store(3).getStoreBuilder().setState(StoreState.DOWN);
+    assertThat(report(4).getNeeded()).as("before the learner is reported").isNotEmpty();
+
+    store(4).setUnresponsive(true);
+    assertThat(report(4).getNeeded()).as("when it has stopped").isEmpty();
+  }
+
+  @Test
+  void placementDriverThatIsAboutToVoteBesideALostOneMustNotStop() {
+    servers(4);
+    cluster.getPlacementMembersBuilder(3).setRole(MemberStatus.Role.LEARNER);
+    assertThat(report(4).getNeeded()).isEmpty();
+    kill(3);
+    assertThat(report(4).getNeeded()).contains("placement drivers");
+  }
+
+  @Test
   void grownClusterIsHealthyWhenAllHaveTheData() {
     servers(3);
     region(1, 2, -3);
