@@ -43,11 +43,11 @@ public final class AuthChange {
 
   private AuthChange() {}
 
-  /** Applies the call of a request. A retry of the last change, recognized by its nonce, changes nothing. */
+  /** Applies the call of a request. A retry of a recent change, recognized by its nonce, changes nothing. */
   @SuppressWarnings(
       "ReferenceEquality") // A call without effect returns the image that it was given.
   public static Result apply(AuthImage image, AdministerRequest request) {
-    if (request.getNonce() != 0 && request.getNonce() == image.nonce()) {
+    if (image.hasApplied(request.getNonce())) {
       return done(image);
     }
     Result result = decide(image, request);

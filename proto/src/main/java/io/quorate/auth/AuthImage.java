@@ -5,9 +5,11 @@ import io.quorate.proto.AuthRole;
 import io.quorate.proto.AuthRules;
 import io.quorate.proto.AuthUser;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * All users and roles at one auth revision. Immutable; {@link AuthChange} creates new versions.
@@ -17,6 +19,7 @@ import java.util.TreeSet;
  * @param users by name
  * @param roles by name
  * @param nonce nonce of the last change, which identifies its retries
+ * @param earlierNonces those of the changes before it, the newest first. Only PD has them
  *
  * @hidden
  */
@@ -26,11 +29,13 @@ public record AuthImage(
     boolean enabled,
     SortedMap<String, User> users,
     SortedMap<String, Role> roles,
-    long nonce) {
+    long nonce,
+    List<Long> earlierNonces) {
   /** No users, no roles, and authentication disabled. */
   public static final AuthImage EMPTY =
       new AuthImage(0, false, new TreeMap<>(), new TreeMap<>(), 0);
 
+  private static final int EARLIER_NONCES_MAX = 127;
   private static final int ENTRY_BYTES = 8;
   private static final int HASH_CHARS = 60;
   private static final int USER_BYTES = ENTRY_BYTES + HASH_CHARS;
@@ -38,6 +43,26 @@ public record AuthImage(
   public AuthImage {
     users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
     roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+    earlierNonces = List.copyOf(earlierNonces);
+  }
+
+  public AuthImage(
+      long revision,
+      boolean enabled,
+      SortedMap<String, User> users,
+      SortedMap<String, Role> roles,
+      long nonce) {
+    this(revision, enabled, users, roles, nonce, List.of());
+  }
+
+  /** Returns whether one of the latest changes had this nonce. */
+  public boolean hasApplied(long change) {
+    return change != 0 && (change == nonce || earlierNonces.contains(change));
+  }
+
+  /** Returns a copy that remembers only the last change. */
+  public AuthImage withoutEarlierNonces() {
+    return earlierNonces.isEmpty() ? this : new AuthImage(revision, enabled, users, roles, nonce);
   }
 
   /** Returns about the size of the users, roles and permissions. Neither a new password nor a revision changes it. */
@@ -62,19 +87,19 @@ public record AuthImage(
   AuthImage with(User user) {
     SortedMap<String, User> all = new TreeMap<>(users);
     all.put(user.name(), user);
-    return new AuthImage(revision + 1, enabled, all, roles, nonce);
+    return new AuthImage(revision + 1, enabled, all, roles, nonce, earlierNonces);
   }
 
   AuthImage withoutUser(String name) {
     SortedMap<String, User> all = new TreeMap<>(users);
     all.remove(name);
-    return new AuthImage(revision + 1, enabled, all, roles, nonce);
+    return new AuthImage(revision + 1, enabled, all, roles, nonce, earlierNonces);
   }
 
   AuthImage with(Role role) {
     SortedMap<String, Role> all = new TreeMap<>(roles);
     all.put(role.name(), role);
-    return new AuthImage(revision + 1, enabled, users, all, nonce);
+    return new AuthImage(revision + 1, enabled, users, all, nonce, earlierNonces);
   }
 
   AuthImage withoutRole(String name) {
@@ -82,19 +107,23 @@ public record AuthImage(
     left.remove(name);
     SortedMap<String, User> all = new TreeMap<>(users);
     all.replaceAll((known, user) -> user.withoutRole(name));
-    return new AuthImage(revision + 1, enabled, all, left, nonce);
+    return new AuthImage(revision + 1, enabled, all, left, nonce, earlierNonces);
   }
 
   AuthImage withEnabled(boolean on) {
-    return new AuthImage(revision + 1, on, users, roles, nonce);
+    return new AuthImage(revision + 1, on, users, roles, nonce, earlierNonces);
   }
 
   AuthImage changedBy(long caller) {
-    return new AuthImage(revision, enabled, users, roles, caller);
+    List<Long> earlier = Stream.concat(Stream.of(nonce), earlierNonces.stream())
+        .filter(each -> each != 0)
+        .limit(EARLIER_NONCES_MAX)
+        .toList();
+    return new AuthImage(revision, enabled, users, roles, caller, earlier);
   }
 
   /**
-   * Encodes the users and roles for storage and for other processes.
+   * Encodes the users and roles for backups and for other processes.
    *
    * @param hashes whether to include the users' password hashes
    */
@@ -116,6 +145,13 @@ public record AuthImage(
     return rules.build();
   }
 
+  /** Encodes everything, for PD's snapshot. */
+  public AuthRules snapshot() {
+    return message(/* hashes= */ true).toBuilder()
+        .addAllEarlierNonces(earlierNonces)
+        .build();
+  }
+
   public static AuthImage of(AuthRules rules) {
     SortedMap<String, User> users = new TreeMap<>();
     rules
@@ -133,6 +169,12 @@ public record AuthImage(
         .getRolesList()
         .forEach(
             role -> roles.put(role.getName(), new Role(role.getName(), role.getPermissionsList())));
-    return new AuthImage(rules.getRevision(), rules.getEnabled(), users, roles, rules.getNonce());
+    return new AuthImage(
+        rules.getRevision(),
+        rules.getEnabled(),
+        users,
+        roles,
+        rules.getNonce(),
+        rules.getEarlierNoncesList());
   }
 }

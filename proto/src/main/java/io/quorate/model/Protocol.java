@@ -85,6 +85,10 @@ public final class Protocol {
 
   /** Feature level from which PD records the servers, so that etcd's member API can change them. */
   public static final int SERVER_MEMBERS = 11;
+
+  /** Feature level from which PD recognizes the retry of a change of users or roles after further changes. */
+  public static final int EARLIER_AUTH_NONCES = 11;
+
   /** Feature level from which the read locks of a user without the write permission yield to writers. */
   public static final int YIELDING_LOCKS = 11;
 

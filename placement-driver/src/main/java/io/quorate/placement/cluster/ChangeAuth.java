@@ -1,6 +1,8 @@
 package io.quorate.placement.cluster;
 
 import io.quorate.auth.AuthChange;
+import io.quorate.auth.AuthImage;
+import io.quorate.model.Protocol;
 import io.quorate.proto.AdministerRequest;
 
 /**
@@ -18,8 +20,11 @@ public record ChangeAuth(AdministerRequest change) implements PlacementRecord {
           "quorate: this name selects a namespace: add the user there, with --namespace");
     }
     AuthChange.Result result = AuthChange.apply(image.auth(), change);
+    AuthImage next = image.featureLevel() >= Protocol.EARLIER_AUTH_NONCES
+        ? result.image()
+        : result.image().withoutEarlierNonces();
     return result.refusal().isEmpty()
-        ? ReplayResult.given(image.withAuth(result.image()), result.image().revision())
+        ? ReplayResult.given(image.withAuth(next), next.revision())
         : ReplayResult.refused(image, ProposalResult.Reason.INVALID, result.refusal());
   }
 

@@ -55,8 +55,7 @@ final class NamespaceCodec {
     for (var content : new TreeMap<>(namespaces.contents()).entrySet()) {
       out.writeInt(content.getKey());
       HistoryCodec.write(out, content.getValue().history());
-      PlacementCodec.writeBytes(
-          out, content.getValue().auth().message(/* hashes= */ true).toByteArray());
+      PlacementCodec.writeBytes(out, content.getValue().auth().snapshot().toByteArray());
     }
     out.writeInt(namespaces.nonces().size());
     for (long nonce : namespaces.nonces()) {

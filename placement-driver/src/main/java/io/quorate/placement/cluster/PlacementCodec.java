@@ -163,7 +163,7 @@ public final class PlacementCodec {
       boolean rebuilt = image.marks().termBase() != 0;
       if (!image.auth().equals(AuthImage.EMPTY) || rebuilt || namespaces) {
         // Omitted without users, so that earlier builds can read the snapshot.
-        writeBytes(out, image.auth().message(/* hashes= */ true).toByteArray());
+        writeBytes(out, image.auth().snapshot().toByteArray());
       }
       if (rebuilt || namespaces) {
         out.writeLong(image.marks().termBase());

@@ -155,7 +155,10 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
       AdministerRequest request,
       StreamObserver<AdministerResponse> out) {
     Optional<AuthError> refusal = refusal(image, principal, request);
-    if (refusal.isPresent()) {
+    if (AuthChange.isChange(request) && image.hasApplied(request.getNonce())) {
+      // The first attempt may have ended the caller's right, as 'auth enable' does.
+      acknowledgeLater(response(image, request), out);
+    } else if (refusal.isPresent()) {
       respond(out, refused(refusal.get().text()));
     } else if (!AuthChange.isChange(request)) {
       respond(out, response(image, request));
@@ -309,11 +312,15 @@ public final class AuthService extends AuthPlacementGrpc.AuthPlacementImplBase {
           .setAuthRevision(now.revision())
           .build();
       if (before.enabled() || now.enabled() || namespace != NamespaceKeys.DEFAULT) {
-        // Respond only after all processes have stopped using the previous users and roles.
-        var unused = passwords.timer().after(AuthLease.ACK_AFTER, () -> respond(out, done));
+        acknowledgeLater(done, out);
       } else {
         respond(out, done);
       }
     });
+  }
+
+  /** Responds after all processes have stopped using the previous users and roles. */
+  private void acknowledgeLater(AdministerResponse done, StreamObserver<AdministerResponse> out) {
+    var unused = passwords.timer().after(AuthLease.ACK_AFTER, () -> respond(out, done));
   }
 }
