@@ -38,7 +38,7 @@ final class MemberOperator {
   enum Step {
     RESTART,
     UPGRADE,
-    /** Starts it with its old command line and an empty disk. */
+    /** Starts it with an empty disk, and with its old command line while that names another member. */
     REPLACE,
     /** Starts it with its disk at another address. */
     MOVE,
@@ -94,7 +94,8 @@ final class MemberOperator {
   void take(Step step, Random random) {
     Server server = claim(step, random);
     switch (step) {
-      case RESTART, REPLACE -> start(server);
+      case RESTART -> start(server);
+      case REPLACE -> start(knowsAnotherMember(server) ? server : withCurrentMembers(server));
       case UPGRADE ->
         start(new Server(
             server.name(), server.address(), server.initialCluster(), server.existing(), false));
@@ -159,6 +160,23 @@ final class MemberOperator {
     return true;
   }
 
+  /** Without its disk, a server finds the cluster only through the addresses of its command line. */
+  private boolean knowsAnotherMember(Server server) {
+    return addresses().stream()
+        .filter(address -> address != server.address())
+        .map(machines::peerUrl)
+        .anyMatch(server.initialCluster()::contains);
+  }
+
+  private Server withCurrentMembers(Server server) {
+    return new Server(
+        server.name(),
+        server.address(),
+        initialCluster(server.name()),
+        /* existing= */ true,
+        /* old= */ false);
+  }
+
   private void move(Server server) {
     int address = freeAddress();
     long id = memberAt(server.address()).orElseThrow().getID();
@@ -183,12 +201,7 @@ final class MemberOperator {
             .build());
       }
     });
-    start(new Server(
-        server.name(),
-        server.address(),
-        initialCluster(server.name()),
-        /* existing= */ true,
-        /* old= */ false));
+    start(withCurrentMembers(server));
     change(cluster -> memberAt(server.address())
         .filter(Member::getIsLearner)
         .ifPresent(member -> cluster.memberPromote(
