@@ -26,6 +26,9 @@ import io.quorate.client.TxnOp;
 import io.quorate.client.watch.WatchOptions;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.AdministerRequest;
+import io.quorate.proto.AdministerResponse;
+import io.quorate.proto.AuthPlacementGrpc;
 import io.quorate.proto.RefusalCode;
 import io.quorate.proto.etcd.AuthDisableRequest;
 import io.quorate.proto.etcd.AuthEnableRequest;
@@ -136,6 +139,37 @@ class EtcdAuthIT {
           .isFalse();
       KVGrpc.newBlockingStub(channel)
           .put(PutRequest.newBuilder().setKey(utf8("k")).build());
+      channel.shutdownNow();
+    }
+  }
+
+  @Test
+  void retryOfEnableSucceedsWithoutALoginAndGrantsNothing() {
+    auth(as(first, "root", "r00t")).authDisable(AuthDisableRequest.getDefaultInstance());
+    ManagedChannel channel =
+        NettyChannelBuilder.forTarget(cluster.pdAddress(1)).usePlaintext().build();
+    try {
+      AuthPlacementGrpc.AuthPlacementBlockingStub pd = AuthPlacementGrpc.newBlockingStub(channel);
+      AdministerRequest.Builder call = AdministerRequest.newBuilder()
+          .setNonce(7)
+          .setEnable(AuthEnableRequest.getDefaultInstance());
+      call.getEnvelopeBuilder()
+          .setClusterId(auth(first)
+              .authStatus(AuthStatusRequest.getDefaultInstance())
+              .getHeader()
+              .getClusterId());
+      AdministerResponse enabled = pd.administer(call.build());
+
+      assertThat(enabled.getEnabled()).isTrue();
+      assertThat(pd.administer(call.build())).isEqualTo(enabled);
+      assertThat(pd.administer(
+              call.setDisable(AuthDisableRequest.getDefaultInstance()).build()))
+          .isEqualTo(enabled);
+      assertThat(pd.administer(
+                  call.setUserList(AuthUserListRequest.getDefaultInstance()).build())
+              .getRefusal())
+          .contains("user name is empty");
+    } finally {
       channel.shutdownNow();
     }
   }
