@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -120,14 +121,16 @@ final class Disturbances {
 
   private void move() {
     RegionDescriptor region = anyRegion();
-    StoreId to = new StoreId(anyStore());
     List<StoreId> stores = region.peers().stream().map(Peer::store).toList();
-    if (stores.contains(to)) {
-      operate(Coverage.Path.LEADER_TRANSFER, admin.transferLeader(region.id(), to));
+    StoreId holder = stores.get(random.nextInt(stores.size()));
+    Optional<StoreId> free = IntStream.rangeClosed(1, ModelCluster.STORES)
+        .mapToObj(StoreId::new)
+        .filter(store -> !stores.contains(store))
+        .findFirst();
+    if (random.nextBoolean() && free.isPresent()) {
+      operate(Coverage.Path.MOVE, admin.movePeer(region.id(), holder, free.get()));
     } else {
-      operate(
-          Coverage.Path.MOVE,
-          admin.movePeer(region.id(), stores.get(random.nextInt(stores.size())), to));
+      operate(Coverage.Path.LEADER_TRANSFER, admin.transferLeader(region.id(), holder));
     }
   }
 
