@@ -284,9 +284,15 @@ class ClusterHealthTest {
         assertThat(report(id).getNeeded().isEmpty())
             .as("seed %d, server %d", seed, id)
             .isEqualTo(groups.stream()
+                .map(group -> (failed & own) == 0 && canGrow(group, failed) ? group | own : group)
                 .allMatch(group -> (group & own) == 0 || hasMajority(group, failed | own)));
       }
     }
+  }
+
+  /** Returns whether PD may make any running server a voter of the group. */
+  private static boolean canGrow(int group, int failed) {
+    return Integer.bitCount(group) < 3 && hasMajority(group, failed);
   }
 
   private static int randomSet(Random random, int size, int percent) {
