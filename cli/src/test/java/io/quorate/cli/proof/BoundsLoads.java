@@ -56,6 +56,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -189,6 +190,7 @@ final class BoundsLoads {
     ManagedChannel channel = cluster.connect();
     List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
     CompletableFuture<Integer> first = new CompletableFuture<>();
+    AtomicInteger open = new AtomicInteger(CALLERS);
     for (int i = 0; i < CALLERS; i++) {
       ClientCall<RangeRequest, RangeResponse> call =
           channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
@@ -197,6 +199,13 @@ final class BoundsLoads {
             @Override
             public void onHeaders(Metadata headers) {
               first.complete(0);
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              if (open.decrementAndGet() == 0) {
+                first.completeExceptionally(status.asException());
+              }
             }
           },
           new Metadata());

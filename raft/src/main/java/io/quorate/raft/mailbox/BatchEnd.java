@@ -65,7 +65,7 @@ public final class BatchEnd {
   }
 
   /** Runs what was requested so far: the batch takes long, or is about to wait. */
-  static void runNow() {
+  public static void runNow() {
     BatchEnd here = HERE.get();
     if (here != null) {
       here.runAll();

@@ -193,6 +193,15 @@ public final class Call {
     return now - deadline >= 0;
   }
 
+  /** Fails a read whose deadline has passed, and returns whether it has. */
+  public boolean expireRead(long now) {
+    boolean late = isPast(now);
+    if (late && !hasResponded()) {
+      fail(new RegionError.DeadlineExceeded("the read did not finish before the deadline"));
+    }
+    return late;
+  }
+
   /** Reserves memory for a response of this size, if it is free now. Otherwise the caller must drop what it has read. */
   public boolean tryHold(long bytes) {
     return bytes <= SMALL_RESPONSE_BYTES || request.memory().tryHold(bytes);

@@ -401,19 +401,13 @@ public final class ReadLoop {
   public void tick(long now) {
     lanes.forEach(lane -> expire(lane.reads, now));
     rounds.forEach(round -> expire(round.reads(), now));
-    held.forEach(read -> expire(read.call(), now));
+    held.forEach(read -> read.call().expireRead(now));
     release();
   }
 
   private static void expire(List<Waiting> reads, long now) {
     for (Waiting read : reads) {
-      expire(read.call(), now);
-    }
-  }
-
-  private static void expire(Call call, long now) {
-    if (!call.hasResponded() && call.isPast(now)) {
-      call.fail(new RegionError.DeadlineExceeded("the read did not finish before the deadline"));
+      read.call().expireRead(now);
     }
   }
 }

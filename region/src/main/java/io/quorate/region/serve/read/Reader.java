@@ -7,6 +7,7 @@ import io.quorate.model.Wire;
 import io.quorate.proto.RangeRequest;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
+import io.quorate.raft.mailbox.BatchEnd;
 import io.quorate.region.command.Outcome;
 import io.quorate.region.command.Refusal;
 import io.quorate.region.mvcc.MvccReader;
@@ -111,6 +112,10 @@ public final class Reader {
     int done = 0;
     try {
       while (done < calls.size()) {
+        if (calls.get(done).expireRead(context.now())) {
+          done++;
+          continue;
+        }
         List<Call> batch = calls.subList(done, Math.min(calls.size(), done + BATCH_KEYS));
         long readMark = store.readMark();
         List<Optional<Refusal>> locked = batch.stream()
@@ -157,7 +162,11 @@ public final class Reader {
     }
     long bytes = (long) key(call).length() + version.value().length();
     if (!call.tryHold(bytes)) {
-      repeatWithMemory(call, bytes, () -> get(call));
+      repeatWithMemory(call, bytes, () -> {
+        if (!call.expireRead(context.now())) {
+          get(call);
+        }
+      });
       return;
     }
     responder.countRead(version.value().length());
@@ -166,6 +175,8 @@ public final class Reader {
 
   private void repeatWithMemory(Call call, long bytes, Runnable read) {
     if (call.canHold(bytes)) {
+      // Unsent responses hold that memory, and would time out behind the other reads of this batch.
+      BatchEnd.runNow();
       call.awaitMemory(
           context, bytes, read, reason -> call.fail(context.errors().busy(reason)));
     } else {
@@ -289,6 +300,9 @@ public final class Reader {
   }
 
   private void range(Call call, long revision) {
+    if (call.expireRead(context.now())) {
+      return;
+    }
     RangeQuery query = call.query();
     long readMark = store.readMark();
     RangeEvaluation read = store.begin(
@@ -344,6 +358,9 @@ public final class Reader {
   }
 
   private void evaluateOrSubmit(Call call, long revision, long resultBytes) {
+    if (call.expireRead(context.now())) {
+      return;
+    }
     long readMark = store.readMark();
     // The command may read at any revision that is readable now, so the safe point must not advance
     // until it ends.
