@@ -45,15 +45,24 @@ final class StoreViews {
               stats.getDiskStalled()),
           stats.getStopping(),
           stats.getRegionCount(),
-          // An operator waits for these replicas. Balancing stays limited by the stores that give
-          // them.
-          removing || stats.getFilling()
-              ? new StoreView.Quota(StoreView.Quota.FREE.add(), quota.remove(), quota.leaderShare())
-              : quota,
+          quota(quota, stats, removing),
           StoreView.Tally.NONE,
           roles.getOrDefault(id.value(), Role.VOTER)));
     }
     return views;
+  }
+
+  /**
+   * Adapts the limits of a store to its state. Replicas that an operator waits for are added without a limit; balancing stays limited by the stores
+   * that give them. A store that has not caught up receives no leader from balancing, since writes pause during the transfer.
+   *
+   * @param removing whether a server is being removed
+   */
+  static StoreView.Quota quota(StoreView.Quota limits, StoreStats stats, boolean removing) {
+    return new StoreView.Quota(
+        removing || stats.getFilling() ? StoreView.Quota.FREE.add() : limits.add(),
+        limits.remove(),
+        stats.getStarting() ? 0 : limits.leaderShare());
   }
 
   private static Duration uptime(ClusterInfo.StoreInfo store) {
