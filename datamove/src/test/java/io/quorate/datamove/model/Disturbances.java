@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.rocksdb.RocksDBException;
@@ -46,6 +47,9 @@ final class Disturbances {
   private final Workload workload;
   private final EmbeddedCluster processes;
   private final AdminClient admin;
+
+  /** The operators that have not succeeded yet, by their numbers, which a restarted PD gives out again. */
+  private final Map<Long, Coverage.Path> running = new ConcurrentHashMap<>();
 
   Disturbances(Run run, Random random, Workload workload) {
     this.run = run;
@@ -138,10 +142,23 @@ final class Disturbances {
   private void operate(Coverage.Path path, CompletableFuture<List<OperatorStatus>> started) {
     run.history().note(path.toString());
     List<Long> ids = started.join().stream().map(OperatorStatus::getNumber).toList();
-    if (awaitOrGiveUp(() -> admin.listOperators(20).join().stream()
-        .anyMatch(operator -> ids.contains(operator.getNumber())
-            && operator.getState() == OperatorStatus.State.SUCCESS))) {
-      run.coverage().reached(path);
+    ids.forEach(id -> running.put(id, path));
+    var unused = awaitOrGiveUp(() -> {
+      countFinishedOperators();
+      return !running.keySet().containsAll(ids);
+    });
+  }
+
+  /** Counts the paths of the operators that have succeeded since the last call. */
+  void countFinishedOperators() {
+    if (running.isEmpty()) {
+      return;
+    }
+    for (OperatorStatus operator : admin.listOperators(20).join()) {
+      if (operator.getState() == OperatorStatus.State.SUCCESS) {
+        Optional.ofNullable(running.remove(operator.getNumber()))
+            .ifPresent(run.coverage()::reached);
+      }
     }
   }
 
@@ -198,6 +215,7 @@ final class Disturbances {
 
   private void restartPd() {
     run.history().note("restart of PD");
+    running.clear();
     run.cluster().restartPd();
     run.coverage().reached(Coverage.Path.PD_RESTART);
   }

@@ -149,6 +149,7 @@ final class Scenario {
     try {
       for (int round = 0; round < ROUNDS; round++) {
         disturbances.awaitRequests();
+        attempt(disturbances::countFinishedOperators);
         if (run.has(Feature.COMPACTIONS)) {
           attempt(() -> compact(log.revision() - random.nextInt(2) * 100L));
         }
