@@ -93,6 +93,9 @@ public final class Reservation implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
+      if (held == 0) {
+        return;
+      }
     }
     release();
   }

@@ -1,16 +1,17 @@
 package io.quorate.region.serve;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.quorate.model.RegionError;
 import io.quorate.model.RequestKind;
 import io.quorate.proto.Request;
 import io.quorate.proto.Response;
 import io.quorate.raft.LogException;
 import io.quorate.region.wire.Responses;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the responses that callers of one replica still wait for. {@link #close} completes all of them, wherever the
@@ -19,14 +20,26 @@ import java.util.function.Consumer;
 final class PendingResponses {
   private static final String CLOSED = "the replica was closed";
 
-  /** A pending response. Ending a completed one has no effect. */
-  private interface Pending {
-    void end(String reason);
+  /** A pending response. It is a node of the list, which costs less for each request than an entry of a set. */
+  private abstract static class Pending {
+    // Guarded by the tracker.
+    @Nullable
+    Pending newer;
+
+    @Nullable
+    Pending older;
+
+    boolean removed;
+
+    /** Has no effect on a completed response. */
+    abstract void end(String reason);
   }
 
-  private final Set<Pending> pending = ConcurrentHashMap.newKeySet();
   private final Consumer<Runnable> mailbox;
   private volatile boolean closed;
+
+  @GuardedBy("this")
+  private @Nullable Pending newest;
 
   /**
    * Creates an empty tracker.
@@ -49,19 +62,58 @@ final class PendingResponses {
   <T> CompletableFuture<T> run(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> future = new CompletableFuture<>();
     mailbox.accept(() -> task.accept(future));
-    Pending open = add(reason ->
-        future.completeExceptionally(new LogException(LogException.Kind.INDETERMINATE, reason)));
-    var unused = future.whenComplete((value, failure) -> pending.remove(open));
+    Pending open = add(new Pending() {
+      @Override
+      void end(String reason) {
+        future.completeExceptionally(new LogException(LogException.Kind.INDETERMINATE, reason));
+      }
+    });
+    var unused = future.whenComplete((value, failure) -> remove(open));
     return future;
   }
 
   private <P extends Pending> P add(P open) {
-    pending.add(open);
+    link(open);
     if (closed) {
-      // The closing thread may already have copied the set.
+      // The closing thread may already have copied the list.
       open.end(CLOSED);
     }
     return open;
+  }
+
+  private synchronized void link(Pending open) {
+    open.older = newest;
+    if (newest != null) {
+      newest.newer = open;
+    }
+    newest = open;
+  }
+
+  /** Returns false if the response was removed before. */
+  private synchronized boolean remove(Pending open) {
+    if (open.removed) {
+      return false;
+    }
+    if (open.older != null) {
+      open.older.newer = open.newer;
+    }
+    if (open.newer == null) {
+      newest = open.older;
+    } else {
+      open.newer.older = open.older;
+    }
+    open.older = null;
+    open.newer = null;
+    open.removed = true;
+    return true;
+  }
+
+  private synchronized List<Pending> all() {
+    List<Pending> all = new ArrayList<>();
+    for (Pending open = newest; open != null; open = open.older) {
+      all.add(open);
+    }
+    return all;
   }
 
   /** Ends all pending responses, and every response that is added later. */
@@ -72,11 +124,11 @@ final class PendingResponses {
 
   /** Ends the responses that are pending now. Their requests may still take effect. */
   void endAll(String reason) {
-    List.copyOf(pending).forEach(open -> open.end(reason));
+    all().forEach(open -> open.end(reason));
   }
 
-  /** Response of one request. Removal from the tracker's set decides which of two responses is sent. */
-  private final class PendingResponse implements Pending, Consumer<Response> {
+  /** Response of one request. Removal from the list decides which of two responses is sent. */
+  private final class PendingResponse extends Pending implements Consumer<Response> {
     private final Request request;
     private final Consumer<Response> sink;
 
@@ -87,13 +139,13 @@ final class PendingResponses {
 
     @Override
     public void accept(Response response) {
-      if (pending.remove(this)) {
+      if (remove(this)) {
         sink.accept(response);
       }
     }
 
     @Override
-    public void end(String reason) {
+    void end(String reason) {
       // A read has changed nothing. Any other request may have reached the log.
       RegionError error = RequestKind.of(request).path() == RequestKind.Path.READ
           ? new RegionError.Unavailable(reason)

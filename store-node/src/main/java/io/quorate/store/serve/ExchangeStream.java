@@ -96,6 +96,9 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
   /** Set while the client does not read. Accessed only by {@link #drain}. */
   private @Nullable UnreadAnswerTimeout unread;
 
+  /** Whether the transport has had its turn to write the {@link #unwritten} responses. */
+  private volatile boolean flushed;
+
   private boolean identitySent;
   private @Nullable Envelope envelope;
   private @Nullable Misdirected misdirected;
@@ -274,13 +277,17 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
 
   private void scheduleDrain() {
     if (drains.getAndIncrement() == 0) {
-      try {
-        loop.execute(this::drain);
-      } catch (RejectedExecutionException e) {
-        // The event loop and the connection are closed, so only release the memory.
-        ended = true;
-        drain();
-      }
+      onLoop(this::drain);
+    }
+  }
+
+  private void onLoop(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException e) {
+      // The event loop and the connection are closed, so only release the memory.
+      ended = true;
+      task.run();
     }
   }
 
@@ -344,13 +351,26 @@ final class ExchangeStream implements StreamObserver<RequestBatch> {
     if (ended || call.isReady()) {
       memory.release(unwritten);
       unwritten = 0;
+      flushed = false;
       if (unread != null) {
         unread.close();
         unread = null;
       }
     } else if (unread == null && unwritten > 0) {
-      unread = UnreadAnswerTimeout.start(unwritten, wait, memory::isContended, disconnect);
+      if (flushed) {
+        unread = UnreadAnswerTimeout.start(unwritten, wait, memory::isContended, disconnect);
+      } else {
+        drainAfterFlush();
+      }
     }
+  }
+
+  /** The transport's next task usually writes everything. A timeout for each batch would wake the timer's thread twice. */
+  private void drainAfterFlush() {
+    onLoop(() -> {
+      flushed = true;
+      scheduleDrain();
+    });
   }
 
   /** Adds the store's identity to the first response of the stream. */

@@ -6,6 +6,7 @@ import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.region.mvcc.Version;
 import io.quorate.region.storage.format.Head;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ public final class NewestCache {
 
   private final long bytes;
   private final Cache<Bytes, Cell> cells;
+
+  /** Number of running calls of {@link #fill}. */
+  private final AtomicInteger fills = new AtomicInteger();
 
   public NewestCache(long bytes) {
     this.bytes = bytes;
@@ -61,9 +65,13 @@ public final class NewestCache {
    * @param head with its value
    */
   public void written(Bytes key, Head head) {
+    // Read before the cell: a fill that has ended is visible then, and a later one sees the write.
+    boolean filling = fills.get() > 0;
     Cell cell = cells.getIfPresent(key);
     if (cell == null) {
-      remove(key);
+      if (filling) {
+        remove(key);
+      }
     } else if (!cell.overwrite(head)) {
       cells.put(key, new Cell(head));
     }
@@ -75,12 +83,17 @@ public final class NewestCache {
    * @param current returns whether nothing was applied to the region since before the read
    */
   public void fill(Bytes key, Head head, BooleanSupplier current) {
-    cells
-        .asMap()
-        .compute(
-            key,
-            (same, present) ->
-                present == null && current.getAsBoolean() ? new Cell(head) : present);
+    fills.incrementAndGet();
+    try {
+      cells
+          .asMap()
+          .compute(
+              key,
+              (same, present) ->
+                  present == null && current.getAsBoolean() ? new Cell(head) : present);
+    } finally {
+      fills.decrementAndGet();
+    }
   }
 
   /** Removes a key that apply has just written. Waits for a reader that is storing an older version. */
