@@ -1,6 +1,7 @@
 package io.quorate.region.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.model.Bytes;
 import io.quorate.region.mvcc.Version;
@@ -74,6 +75,21 @@ final class NewestCacheTest {
     NewestCache cache = new NewestCache(1 << 20);
     cache.fill(key(1), Head.withValue(Version.NONE), () -> true);
     assertThat(cache.get(key(1))).isEqualTo(Version.NONE);
+  }
+
+  @Test
+  void aWriteRemovesWhatARunningFillStores() throws InterruptedException {
+    NewestCache cache = new NewestCache(1 << 20);
+    Thread writer = new Thread(() -> cache.written(key(1), Head.withValue(version(2, 1))));
+
+    cache.fill(key(1), Head.withValue(version(1, 1)), () -> {
+      writer.start();
+      await().until(() -> writer.getState() != Thread.State.RUNNABLE);
+      return true;
+    });
+    writer.join();
+
+    assertThat(cache.get(key(1))).isIn(null, version(2, 1));
   }
 
   @Test
