@@ -10,13 +10,16 @@ package io.quorate.region.split;
  * @param maxBytes size up to which {@code bytes} grows with the cluster ({@code region-max-split-size})
  */
 public record SplitLimits(long bytes, long keys, long loadRequests, long loadBytes, long maxBytes) {
+  private static final long MIN_BYTES = 1024;
+  private static final long MIN_KEYS = 2;
+
   /** Creates limits that do not grow. */
   public SplitLimits(long bytes, long keys, long loadRequests, long loadBytes) {
     this(bytes, keys, loadRequests, loadBytes, bytes);
   }
 
   public SplitLimits {
-    if (bytes < 1024 || keys < 2 || loadRequests < 1 || loadBytes < 1) {
+    if (bytes < MIN_BYTES || keys < MIN_KEYS || loadRequests < 1 || loadBytes < 1) {
       throw new IllegalArgumentException("split limits are too small: " + bytes + " bytes, " + keys
           + " keys, " + loadRequests + " requests/s, " + loadBytes + " bytes/s");
     }
@@ -50,5 +53,14 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
         loadRequests,
         loadBytes,
         maxBytes);
+  }
+
+  /** Returns lower limits of size and load. */
+  SplitLimits divided(int sizeDivisor, int loadDivisor) {
+    return new SplitLimits(
+        Math.max(MIN_BYTES, bytes / sizeDivisor),
+        Math.max(MIN_KEYS, keys / sizeDivisor),
+        Math.max(1, loadRequests / loadDivisor),
+        Math.max(1, loadBytes / loadDivisor));
   }
 }

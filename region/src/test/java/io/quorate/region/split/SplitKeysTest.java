@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class SplitKeysTest {
@@ -159,6 +160,40 @@ final class SplitKeysTest {
     assertThat(checksUntilSplit(part, 200)).isZero();
     assertThat(check(part, 10)).isEmpty();
     assertThat(checksUntilSplit(part, 200)).isEqualTo(LoadHistory.HOT_CHECKS);
+  }
+
+  @Test
+  void aTwentiethOfTheLoadIsEnoughForAnEarlySplit() {
+    List<KeyRange> samples =
+        IntStream.range(0, 20).mapToObj(i -> KeyRange.single(key(i))).toList();
+    for (int requests : List.of(999, 1_000)) {
+      EarlySplit rule = new EarlySplit(SplitLimits.defaults());
+      for (int check = 1; check <= LoadHistory.HOT_CHECKS; check++) {
+        assertThat(rule.addLoad(KeyRange.ALL, new LoadSample.Window(requests, 0, samples), 1.0))
+            .isEqualTo(
+                requests == 1_000 && check == LoadHistory.HOT_CHECKS
+                    ? Optional.of(key(10))
+                    : Optional.empty());
+      }
+    }
+  }
+
+  @Test
+  void anEarlySplitNeedsHalfTheSizeInLiveData() {
+    EarlySplit rule = new EarlySplit(LIMITS);
+    assertThat(rule.isLarge(1_000_000, 100, () -> data(100, 1, 100))).isFalse();
+    assertThat(rule.isLarge(1_000_001, 100, () -> {
+          throw new AssertionError("scanned again");
+        }))
+        .isFalse();
+    assertThat(rule.isLarge(1_100_000, 500, () -> data(500, 1, 100))).isTrue();
+  }
+
+  @Test
+  void anEarlySplitNeedsMoreStoresThanRegions() {
+    assertThat(EarlySplit.hasTooFewRegions(List.of(1, 1, 0))).isTrue();
+    assertThat(EarlySplit.hasTooFewRegions(List.of(1, 2, 0))).isFalse();
+    assertThat(EarlySplit.hasTooFewRegions(List.of(1))).isFalse();
   }
 
   @Test

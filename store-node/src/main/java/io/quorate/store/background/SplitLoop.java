@@ -15,7 +15,9 @@ import io.quorate.region.command.Split;
 import io.quorate.region.engine.StoreEngine;
 import io.quorate.region.serve.RegionHost;
 import io.quorate.region.serve.RegionStats;
+import io.quorate.region.split.EarlySplit;
 import io.quorate.region.split.LoadHistory;
+import io.quorate.region.split.LoadSample;
 import io.quorate.region.split.SizeHistory;
 import io.quorate.region.split.SpareProcessors;
 import io.quorate.region.split.SplitKeys;
@@ -71,6 +73,7 @@ public final class SplitLoop implements AutoCloseable {
   // Confined to the thread.
   private final Map<RegionId, SizeHistory> sizes = new HashMap<>();
   private final Map<RegionId, LoadHistory> loads = new HashMap<>();
+  private final Map<RegionId, EarlySplit> early = new HashMap<>();
   private final Map<RegionId, Long> busyAt = new HashMap<>();
   private long loadCheckedAt;
 
@@ -160,11 +163,10 @@ public final class SplitLoop implements AutoCloseable {
     long namespaces = engine.regions().stream()
         .filter(region -> NamespaceKeys.isBoundary(region.descriptor().range().start()))
         .count();
-    return await(placement.listStores(), "sizes of the stores")
+    return liveStores()
         .map(stores -> stores.stream()
-            .filter(store ->
-                store.getSilenceMs() < MAX_SILENCE_MILLIS && store.getStats().getRegionCount() > 0)
-            .mapToInt(store -> store.getStats().getRegionCount())
+            .mapToInt(StoreStats::getRegionCount)
+            .filter(count -> count > 0)
             .average()
             .orElse(engine.regions().size()))
         .map(mean -> Math.max(0, mean - namespaces));
@@ -184,6 +186,8 @@ public final class SplitLoop implements AutoCloseable {
     Set<RegionId> ids = ids(led);
     loads.keySet().retainAll(ids);
     busyAt.keySet().retainAll(ids);
+    // A store with several leaders can pass one on instead of splitting early.
+    early.keySet().retainAll(led.size() == 1 ? ids : Set.of());
     for (RegionHost region : led) {
       RegionDescriptor descriptor = region.descriptor();
       RegionStats stats = region.stats();
@@ -192,24 +196,57 @@ public final class SplitLoop implements AutoCloseable {
         // There were no requests since the last check, so the region need not be woken.
         continue;
       }
-      LoadHistory history = loads.computeIfAbsent(descriptor.id(), id -> new LoadHistory());
-      Optional<Bytes> key = await(region.takeLoad(), "load of " + descriptor.id())
-          .flatMap(window -> history.look(descriptor.range(), window, seconds, config.limits()));
-      if (key.isPresent() && canSpreadLoad()) {
-        split(region, descriptor.epoch(), List.of(key.get()), LOAD)
-            .forEach(part -> loads.put(part.id(), history.afterSplit()));
-      }
+      await(region.takeLoad(), "load of " + descriptor.id()).ifPresent(window -> {
+        if (!splitByLoad(region, descriptor, window, seconds) && led.size() == 1) {
+          splitEarly(region, descriptor, window, seconds);
+        }
+      });
     }
   }
 
-  private boolean canSpreadLoad() {
-    return await(placement.listStores(), "processor load of the stores")
-        .filter(stores -> SpareProcessors.exist(stores.stream()
+  /** Returns whether a split was tried. */
+  private boolean splitByLoad(
+      RegionHost region, RegionDescriptor descriptor, LoadSample.Window window, double seconds) {
+    LoadHistory history = loads.computeIfAbsent(descriptor.id(), id -> new LoadHistory());
+    Optional<Bytes> key = history.look(descriptor.range(), window, seconds, config.limits());
+    if (key.isEmpty() || liveStores().filter(SplitLoop::canSpreadLoad).isEmpty()) {
+      return false;
+    }
+    split(region, descriptor.epoch(), List.of(key.get()), LOAD)
+        .forEach(part -> loads.put(part.id(), history.afterSplit()));
+    return true;
+  }
+
+  private void splitEarly(
+      RegionHost region, RegionDescriptor descriptor, LoadSample.Window window, double seconds) {
+    EarlySplit rule = early.computeIfAbsent(descriptor.id(), id -> new EarlySplit(config.limits()));
+    Optional<Bytes> key = rule.addLoad(descriptor.range(), window, seconds);
+    if (key.isPresent()
+        && liveStores()
+            .filter(stores -> EarlySplit.hasTooFewRegions(
+                stores.stream().map(StoreStats::getLeaderCount).toList()))
+            .filter(SplitLoop::canSpreadLoad)
+            .isPresent()
+        && rule.isLarge(
+            region.approximateBytes(),
+            region.approximateKeys(),
+            () -> region.measure(config.maxVersions()))) {
+      split(region, descriptor.epoch(), List.of(key.get()), "a store leads no region");
+      early.remove(descriptor.id());
+    }
+  }
+
+  /** Empty if PD does not respond. */
+  private Optional<List<StoreStats>> liveStores() {
+    return await(placement.listStores(), "statistics of the stores")
+        .map(stores -> stores.stream()
             .filter(store -> store.getSilenceMs() < MAX_SILENCE_MILLIS)
             .map(StoreStatus::getStats)
-            .map(SplitLoop::idleProcessors)
-            .toList()))
-        .isPresent();
+            .toList());
+  }
+
+  private static boolean canSpreadLoad(List<StoreStats> stores) {
+    return SpareProcessors.exist(stores.stream().map(SplitLoop::idleProcessors).toList());
   }
 
   private static OptionalDouble idleProcessors(StoreStats stats) {
