@@ -246,7 +246,8 @@ public final class StoreNode implements AutoCloseable {
         listener,
         metrics,
         space.gate(),
-        memory);
+        memory,
+        processors::isBusy);
     return StoreEngine.open(
         PartConfigs.engine(config, limits, memory),
         identity.store(),

@@ -94,9 +94,15 @@ public final class WatchHub {
         state.tail.skip(state.writes);
       }
       state.epochState = store.epochState();
+      boolean advances = lastAppliedRevision > state.lastRevision;
       state.lastRevision = lastAppliedRevision;
       if (!state.watchers.isEmpty()) {
         deliver(mutations, previous);
+      }
+      if (advances) {
+        // Only a lock can still commit below this revision, and each watcher stops before its
+        // locks.
+        state.watchers.resolved(lastAppliedRevision);
       }
       ResolvedRevision resolved = awaitingApply;
       if (resolved != null && resolved.lastRevision() <= state.lastRevision) {

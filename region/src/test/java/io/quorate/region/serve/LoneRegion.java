@@ -1,6 +1,7 @@
 package io.quorate.region.serve;
 
 import com.google.protobuf.ByteString;
+import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -39,9 +40,13 @@ final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;
   final RegionHost host;
   final HeldBackOracle oracle = new HeldBackOracle();
+
   final List<Response> responses = new ArrayList<>();
   /** Current time of the region's clock. */
   long nanos;
+
+  /** Whether the store is short of processor time. */
+  boolean busy;
   /** Tasks that the region has scheduled with a delay. */
   final List<Runnable> alarms = new ArrayList<>();
 
@@ -113,10 +118,13 @@ final class LoneRegion implements AutoCloseable {
           }
         },
         new SharedLeaseContext(LeaseConfig.defaults(), 0),
-        new ResolvedRevisionLoop(new CountingOracle(), SimRegions.noFollowers()),
+        new ResolvedRevisionLoop(oracle, SimRegions.noFollowers()),
         new SpaceGate(),
         new BatchCounter(),
-        throttle);
+        throttle,
+        new BackgroundBudget(),
+        new ActiveRegions(),
+        () -> busy);
   }
 
   @Override

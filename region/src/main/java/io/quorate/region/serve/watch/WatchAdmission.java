@@ -9,6 +9,7 @@ import io.quorate.region.serve.write.InFlightWrites;
 import io.quorate.region.watch.WatchHub;
 import io.quorate.region.watch.WatchRegistration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -16,11 +17,19 @@ import java.util.function.Predicate;
  * for methods marked as thread-safe.
  */
 public final class WatchAdmission {
+  /** A write that is stuck delays the response to a watcher for at most this many ticks. */
+  private static final int MAX_WAIT_TICKS = 5;
+
+  private final AtomicLong ticks = new AtomicLong();
   private final RegionContext context;
   private final WatchHub hub;
   private final Resolver resolver;
   private final Runnable wantResolved;
   private final Predicate<Runnable> mailbox;
+  private final InFlightWrites inFlight;
+
+  /** Whether a write is in flight. It would hold a resolved revision back, and its entry brings one at no cost. */
+  private volatile boolean writing;
 
   /**
    * @param region this replica, as other regions and stores see it
@@ -37,6 +46,7 @@ public final class WatchAdmission {
     this.context = context;
     this.mailbox = mailbox;
     this.hub = hub;
+    this.inFlight = inFlight;
     this.resolver = new Resolver(
         context,
         inFlight,
@@ -99,8 +109,26 @@ public final class WatchAdmission {
       ticket.reject(context.errors().notLeader());
     } else if (!context.descriptor().range().contains(ticket.spec().range())) {
       ticket.reject(context.errors().outOfRange());
-    } else if (!ticket.admit(hub, wantResolved)) {
+    } else if (!ticket.admit(hub, this::resolveUnlessWriting)) {
       ticket.reject(context.errors().epochMismatch());
+    }
+  }
+
+  /** Thread-safe. The hub records the watcher first, so either this method or {@link #pump} serves it. */
+  private void resolveUnlessWriting() {
+    if (!writing) {
+      wantResolved.run();
+    }
+  }
+
+  /** Requests a resolved revision for watchers that the last write has left waiting. Called after a batch of tasks. */
+  public void pump() {
+    boolean now = inFlight.lowestRevision() != Long.MAX_VALUE;
+    if (now != writing) {
+      writing = now;
+      if (hub.needsResolvedRevision()) {
+        resolveUnlessWriting();
+      }
     }
   }
 
@@ -110,7 +138,8 @@ public final class WatchAdmission {
    */
   public void tick() {
     resolver.tick();
-    if (hub.needsResolvedRevision()) {
+    boolean overdue = ticks.incrementAndGet() % MAX_WAIT_TICKS == 0;
+    if (hub.needsResolvedRevision() && (overdue || !writing)) {
       wantResolved.run();
     }
   }
