@@ -14,7 +14,7 @@ import io.quorate.region.storage.format.Head;
  */
 @Internal
 public record LayoutLimits(int inPlaceBytes, int blobBytes, int hintedPuts) {
-  public static final LayoutLimits DEFAULT = new LayoutLimits(Head.MAX_IN_PLACE_BYTES, 8 << 10, 8);
+  public static final LayoutLimits DEFAULT = new LayoutLimits(Head.MAX_IN_PLACE_BYTES, 8 << 10, 2);
 
   public LayoutLimits {
     if (inPlaceBytes < 0 || inPlaceBytes > Head.MAX_IN_PLACE_BYTES || blobBytes <= inPlaceBytes) {
