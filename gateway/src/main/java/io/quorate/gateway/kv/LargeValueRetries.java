@@ -4,6 +4,7 @@ import io.quorate.client.UnavailableException;
 import io.quorate.concurrent.Futures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -23,7 +24,9 @@ final class LargeValueRetries {
   private volatile long arrivedNanos;
 
   LargeValueRetries() {
-    this(System::nanoTime, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    this(
+        System::nanoTime,
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, ForkJoinPool.commonPool()));
   }
 
   /** @param afterPause starts the next attempt. An overloaded client would refuse an immediate one */
