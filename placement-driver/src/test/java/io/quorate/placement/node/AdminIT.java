@@ -157,15 +157,17 @@ class AdminIT {
     RegionDescriptor first = region();
     heartbeatHolding(3, 103, first.getRegionId(), first.getPeers(2).getReplicaId());
     report(first);
-    PlacementError unknown = admin
-        .movePeer(MovePeerRequest.newBuilder()
-            .setEnvelope(caller.envelope())
-            .setRegionId(first.getRegionId())
-            .setFromStore(4)
-            .setToStore(3)
-            .build())
-        .getError();
-    assertThat(unknown.getMessage()).contains("has no replica on store 4");
+    MovePeerRequest impossible = MovePeerRequest.newBuilder()
+        .setEnvelope(caller.envelope())
+        .setRegionId(first.getRegionId())
+        .setFromStore(4)
+        .setToStore(3)
+        .build();
+    // The request can overtake the heartbeat, which uses another connection.
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(admin.movePeer(impossible).getError().getMessage())
+            .contains("has no replica on store 4"));
 
     // Drain store 3: its replica moves to store 4, the only possible target.
     assertThat(change(3, ChangeStoreRequest.Change.DRAIN)).isEqualTo(PlacementError.Code.OK);
