@@ -246,8 +246,7 @@ public final class StoreNode implements AutoCloseable {
         listener,
         metrics,
         space.gate(),
-        memory,
-        processors::isBusy);
+        memory);
     return StoreEngine.open(
         PartConfigs.engine(config, limits, memory),
         identity.store(),

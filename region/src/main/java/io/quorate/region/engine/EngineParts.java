@@ -9,7 +9,6 @@ import io.quorate.region.serve.ApplyHook;
 import io.quorate.region.serve.PermissionHook;
 import io.quorate.region.serve.RegionListener;
 import io.quorate.region.serve.SpaceGate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -25,7 +24,6 @@ import java.util.function.LongFunction;
  * @param metrics registry for the engine's metrics
  * @param space determines which regions refuse writes because disk space ran out
  * @param memory accounts of the process
- * @param busy whether the store is short of processor time
  */
 @SuppressWarnings("deprecation") // Released hooks keep working.
 public record EngineParts(
@@ -36,8 +34,7 @@ public record EngineParts(
     ApplyHook applyHook,
     MeterRegistry metrics,
     SpaceGate space,
-    RequestMemory memory,
-    BooleanSupplier busy) {
+    RequestMemory memory) {
   /** Creates the dependencies of an engine with accounts of its own. */
   public EngineParts(
       Function<RaftDatabase, RaftHost> raft,
@@ -47,16 +44,7 @@ public record EngineParts(
       ApplyHook applyHook,
       MeterRegistry metrics,
       SpaceGate space) {
-    this(
-        raft,
-        oracle,
-        permissions,
-        listener,
-        applyHook,
-        metrics,
-        space,
-        RequestMemory.ofHeap(),
-        () -> false);
+    this(raft, oracle, permissions, listener, applyHook, metrics, space, RequestMemory.ofHeap());
   }
 
   /** Creates the dependencies without hooks, with accounts of their own. */
@@ -66,7 +54,7 @@ public record EngineParts(
       RegionListener listener,
       MeterRegistry metrics,
       SpaceGate space) {
-    this(raft, oracle, listener, metrics, space, RequestMemory.ofHeap(), () -> false);
+    this(raft, oracle, listener, metrics, space, RequestMemory.ofHeap());
   }
 
   /** Creates the dependencies without hooks. */
@@ -76,18 +64,8 @@ public record EngineParts(
       RegionListener listener,
       MeterRegistry metrics,
       SpaceGate space,
-      RequestMemory memory,
-      BooleanSupplier busy) {
-    this(
-        raft,
-        oracle,
-        PermissionHook.ALLOW_ALL,
-        listener,
-        ApplyHook.NONE,
-        metrics,
-        space,
-        memory,
-        busy);
+      RequestMemory memory) {
+    this(raft, oracle, PermissionHook.ALLOW_ALL, listener, ApplyHook.NONE, metrics, space, memory);
   }
 
   /** Creates the dependencies of a store without disk space monitoring. */

@@ -139,8 +139,7 @@ public final class StoreEngine implements AutoCloseable {
         readRounds,
         throttle.throttle(),
         background,
-        new ActiveRegions(),
-        parts.busy());
+        new ActiveRegions());
     this.ticks = new EngineTicks(config, hosts, services, merges, raft);
     this.compactions = new CompactionHost(store, database, parts.space());
     this.history = new GcLoop(config.cleaning(), this::gcReplicas, compactions, background);

@@ -1,10 +1,8 @@
 package io.quorate.region.order;
 
-import java.util.function.BooleanSupplier;
-
 /**
  * Decides whether queued writes are proposed at once or wait for more, so that they share one log entry. Owned by one
- * region's write loop. Its input is counts, a monotonic clock, and whether the store is busy.
+ * region's write loop. Pure: its input is counts and a monotonic clock.
  *
  * <p>An entry costs the replicas, the oracle and the disks about the same, whatever its size. Closed-loop clients send
  * their next write as soon as they receive a response. If queued writes are always proposed at once, these clients
@@ -23,17 +21,10 @@ public final class GroupCommitPolicy {
    */
   static final int MANY = 16;
 
-  /** Number of commands in flight at which later ones wait and share an entry. */
-  private static final int MANY_IN_FLIGHT = 8;
-
-  /** Divides both numbers on a busy store, where parallel entries only wait for a processor. */
-  private static final int BUSY_DIVISOR = 4;
-
   /** Maximum number of entries without a delay after useless delays. The number starts at 1 and doubles each time. */
   static final int MAX_BACKOFF = 128;
 
   private final long longest;
-  private final BooleanSupplier busy;
   /** Queued writes at which the delay ends early; 0 disables the delay. */
   private int enough;
 
@@ -48,22 +39,7 @@ public final class GroupCommitPolicy {
    * @param longest maximum delay in nanoseconds; 0 disables delays
    */
   public GroupCommitPolicy(long longest) {
-    this(longest, () -> false);
-  }
-
-  /** @param busy whether the store is short of processor time */
-  public GroupCommitPolicy(long longest, BooleanSupplier busy) {
     this.longest = longest;
-    this.busy = busy;
-  }
-
-  /** Returns whether queued commands start an entry of their own while so many are in flight. */
-  public boolean startsBeside(int commandsInFlight) {
-    return commandsInFlight < threshold(MANY_IN_FLIGHT);
-  }
-
-  private int threshold(int usual) {
-    return busy.getAsBoolean() ? usual / BUSY_DIVISOR : usual;
   }
 
   /**
@@ -85,7 +61,7 @@ public final class GroupCommitPolicy {
     } else {
       int all = carried + waiting;
       // Do not wait for the last tenth: these clients may not send another write.
-      enough = all < threshold(MANY) ? 0 : all - all / 10;
+      enough = all < MANY ? 0 : all - all / 10;
       until = now + Math.min(longest, took);
     }
   }

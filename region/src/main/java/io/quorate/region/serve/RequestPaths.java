@@ -70,8 +70,7 @@ final class RequestPaths {
     this.responder = new OutcomeResponder(context.errors(), ages::age);
     this.inFlight = new InFlightWrites(context);
     WriteResponder applied = new WriteResponder(context, responder, services.scanThreads());
-    this.writes = new WriteLoop(
-        context, config, oracle, raft, services.alarm(), inFlight, applied, services.busy());
+    this.writes = new WriteLoop(context, config, oracle, raft, services.alarm(), inFlight, applied);
     this.handover = new Handover(context, raft, services.moves().handoverPause().toNanos());
     this.watches = watches.apply(inFlight);
     DeletionAdmission space = new DeletionAdmission(context, services.space().deletions());

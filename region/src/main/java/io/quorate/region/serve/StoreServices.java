@@ -9,7 +9,6 @@ import io.quorate.region.serve.call.RegionHostConfig;
 import io.quorate.region.serve.lease.SharedLeaseContext;
 import io.quorate.region.serve.watch.ResolvedRevisionLoop;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -32,7 +31,6 @@ import java.util.function.LongSupplier;
  * @param throttle delays writes while compactions are behind
  * @param background limits background work while clients are active
  * @param active the replicas that timers must visit
- * @param busy whether the store is short of processor time
  */
 @SuppressWarnings("deprecation") // Released hooks keep working.
 public record StoreServices(
@@ -52,48 +50,7 @@ public record StoreServices(
     BatchCounter readRounds,
     WriteThrottle throttle,
     BackgroundBudget background,
-    ActiveRegions active,
-    BooleanSupplier busy) {
-  /** Creates the services of a store that is never busy. */
-  public StoreServices(
-      RegionHostConfig config,
-      MoveLimits moves,
-      Oracle oracle,
-      PermissionHook permissions,
-      Executor regionThreads,
-      Executor readerThreads,
-      Executor scanThreads,
-      LongSupplier clock,
-      Alarm alarm,
-      RegionListener listener,
-      SharedLeaseContext leases,
-      ResolvedRevisionLoop resolved,
-      SpaceGate space,
-      BatchCounter readRounds,
-      WriteThrottle throttle,
-      BackgroundBudget background,
-      ActiveRegions active) {
-    this(
-        config,
-        moves,
-        oracle,
-        permissions,
-        regionThreads,
-        readerThreads,
-        scanThreads,
-        clock,
-        alarm,
-        listener,
-        leases,
-        resolved,
-        space,
-        readRounds,
-        throttle,
-        background,
-        active,
-        () -> false);
-  }
-
+    ActiveRegions active) {
   /** Creates services with a new budget for background work. */
   public StoreServices(
       RegionHostConfig config,

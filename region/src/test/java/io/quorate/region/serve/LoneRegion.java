@@ -1,7 +1,6 @@
 package io.quorate.region.serve;
 
 import com.google.protobuf.ByteString;
-import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -40,13 +39,9 @@ final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;
   final RegionHost host;
   final HeldBackOracle oracle = new HeldBackOracle();
-
   final List<Response> responses = new ArrayList<>();
   /** Current time of the region's clock. */
   long nanos;
-
-  /** Whether the store is short of processor time. */
-  boolean busy;
   /** Tasks that the region has scheduled with a delay. */
   final List<Runnable> alarms = new ArrayList<>();
 
@@ -121,10 +116,7 @@ final class LoneRegion implements AutoCloseable {
         new ResolvedRevisionLoop(oracle, SimRegions.noFollowers()),
         new SpaceGate(),
         new BatchCounter(),
-        throttle,
-        new BackgroundBudget(),
-        new ActiveRegions(),
-        () -> busy);
+        throttle);
   }
 
   @Override

@@ -40,23 +40,6 @@ class SharedRoundsTest {
   }
 
   @Test
-  void aBusyStoreSharesEntriesAmongFewWriters() {
-    try (LoneRegion region = new LoneRegion(directory)) {
-      region.busy = true;
-      putAll(region, 5);
-      assertThat(region.log.proposed()).containsExactly(1, 1);
-      region.log.commit();
-      region.log.commit();
-      putAll(region, 2);
-      region.nanos += MILLISECOND;
-      region.log.commit();
-      assertThat(region.log.proposed()).containsExactly(1, 1, 3);
-      putAll(region, 3);
-      assertThat(region.log.proposed()).containsExactly(1, 1, 3, 5);
-    }
-  }
-
-  @Test
   void recentlyServedClientIsAwaited() {
     try (LoneRegion region = new LoneRegion(directory)) {
       putAll(region, 20);

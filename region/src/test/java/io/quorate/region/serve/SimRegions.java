@@ -3,7 +3,6 @@ package io.quorate.region.serve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.admission.BackgroundBudget;
 import io.quorate.concurrent.BatchCounter;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
@@ -241,12 +240,7 @@ final class SimRegions {
         sharedLeaseContext(),
         loop(store, descriptor.id(), port),
         new SpaceGate(),
-        new BatchCounter(),
-        new WriteThrottle(),
-        new BackgroundBudget(),
-        new ActiveRegions(),
-        // The store is busy in every other second.
-        () -> scheduler.nanos() / 1_000_000_000 % 2 == 1);
+        new BatchCounter());
     SimGroup<EntryResult> group = group(descriptor.id());
     RegionHost host = RegionHost.start(around, machine, group.start(self, machine));
     running.get(store - 1).put(descriptor.id(), host);

@@ -25,7 +25,6 @@ import io.quorate.region.serve.call.WriteQueue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +36,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class WriteLoop implements WriteQueue {
   private static final Logger LOG = LoggerFactory.getLogger(WriteLoop.class);
+
+  /** Number of commands in flight at which later ones wait and share an entry. */
+  private static final int FEW_COMMANDS = 8;
 
   private final RegionContext context;
   private final RegionHostConfig config;
@@ -75,8 +77,7 @@ public final class WriteLoop implements WriteQueue {
         raft,
         alarm,
         inFlight,
-        new WriteResponder(context, responder, Runnable::run),
-        () -> false);
+        new WriteResponder(context, responder, Runnable::run));
   }
 
   public WriteLoop(
@@ -86,8 +87,7 @@ public final class WriteLoop implements WriteQueue {
       ReplicatedLog<EntryResult> raft,
       Alarm alarm,
       InFlightWrites inFlight,
-      WriteResponder responder,
-      BooleanSupplier busy) {
+      WriteResponder responder) {
     this.context = context;
     this.config = config;
     this.oracle = oracle;
@@ -95,7 +95,7 @@ public final class WriteLoop implements WriteQueue {
     this.alarm = alarm;
     this.inFlight = inFlight;
     this.responder = responder;
-    this.groupCommitPolicy = new GroupCommitPolicy(config.groupCommitDelay().toNanos(), busy);
+    this.groupCommitPolicy = new GroupCommitPolicy(config.groupCommitDelay().toNanos());
   }
 
   public int queued() {
@@ -158,9 +158,7 @@ public final class WriteLoop implements WriteQueue {
    * writers, many small parallel ones are.
    */
   private boolean isWorthAnEntry() {
-    return inFlight.active() == 0
-        || groupCommitPolicy.startsBeside(inFlight.activeCommands())
-        || fillsAnEntry();
+    return inFlight.active() == 0 || inFlight.activeCommands() < FEW_COMMANDS || fillsAnEntry();
   }
 
   private boolean fillsAnEntry() {
