@@ -138,6 +138,38 @@ final class IdempotencyKeySearchTest {
     assertThat(search().versionsRead()).isLessThan(2L * WRITES);
   }
 
+  @ParameterizedTest
+  @MethodSource("writes")
+  void aRetryOfAnAppliedWriteReadsOnlyItsVersion(Command command) {
+    List<Outcome> first = write(command, WRITES);
+    int retries = 2 * BLOCK;
+
+    for (int at = retries; at > 0; at--) {
+      assertThat(apply(new IdempotencyKey(9, at, 0, true), command)).isEqualTo(first.get(at - 1));
+    }
+
+    // Each block is read once, and each retry seeks a few times.
+    assertThat(search().versionsRead()).isLessThan(4L * BLOCK + 5L * retries);
+  }
+
+  @ParameterizedTest
+  @MethodSource("writes")
+  void keysWithEqualHashesAreToldApart(Command command) {
+    List<Outcome> first = new ArrayList<>();
+    for (int client = 1; client <= 3; client++) {
+      first.add(apply(new IdempotencyKey(client, 1_000_000 - client, revision, false), command));
+      write(command, 10);
+    }
+    write(command, WRITES);
+
+    for (int client = 1; client <= 3; client++) {
+      assertThat(apply(new IdempotencyKey(client, 1_000_000 - client, 0, true), command))
+          .isEqualTo(first.get(client - 1));
+    }
+    Outcome other = apply(new IdempotencyKey(4, 1_000_000 - 4, 0, true), command);
+    assertThat(((Outcome.Done) other).revision()).isEqualTo(revision);
+  }
+
   @Test
   void aRangeIsSearchedWithinAndBeyondItsHotKeys() {
     write(Put.of(Bytes.utf8("z"), HOT), 1);

@@ -11,27 +11,26 @@ import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.mvcc.VersionRecord;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.column.VersionCursor;
-import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the stored version that carries an idempotency key. One for each store. Thread-safe. Blocks on disk I/O.
  *
  * <p>Each write of a client that was idle must be compared with all later writes of its key, and a counter can have a million. So
- * long histories are read once, in blocks of revisions, and the hashes of their idempotency keys are cached. A block at or below
- * the region's last revision only loses versions.
+ * long histories are read once, in blocks of revisions, and a {@link BlockIndex} of each is cached. A block at or below the
+ * region's last revision only loses versions.
  */
 public final class IdempotencyKeySearch {
-  public static final int BLOCK_REVISIONS = 1_024;
+  public static final int BLOCK_REVISIONS = BlockIndex.REVISIONS;
 
-  /** The hashes of all idempotency keys that have not expired take about 4 MiB. */
+  /** The indexes of all idempotency keys that have not expired take about 4 MiB. */
   private static final int CACHE_BYTES = 6 << 20;
 
-  /** Approximate size of a cache entry without its hashes and keys. */
+  /** Approximate size of a cache entry without its index and keys. */
   private static final int ENTRY_BYTES = 160;
 
   /**
@@ -64,10 +63,10 @@ public final class IdempotencyKeySearch {
 
   private final StoreDatabase database;
   private final LongAdder versionsRead = new LongAdder();
-  private final Cache<Block, int[]> hashes = Caffeine.newBuilder()
+  private final Cache<Block, BlockIndex> indexes = Caffeine.newBuilder()
       .maximumWeight(CACHE_BYTES)
-      .weigher((Block block, int[] sorted) ->
-          ENTRY_BYTES + block.history().bytes() + Integer.BYTES * sorted.length)
+      .weigher((Block block, BlockIndex index) ->
+          ENTRY_BYTES + block.history().bytes() + index.bytes())
       .executor(Runnable::run)
       .build();
 
@@ -103,7 +102,8 @@ public final class IdempotencyKeySearch {
   }
 
   private OptionalLong find(History history, IdempotencyKey wanted, long upTo) {
-    if (hashes.getIfPresent(new Block(history, blockStart(upTo) - BLOCK_REVISIONS)) == null) {
+    if (!isIndexed(history, blockStart(upTo) - BLOCK_REVISIONS)
+        && !isIndexed(history, blockStart(wanted.after()))) {
       Scan scan =
           new Scan(wanted, /* perKey= */ false).run(history.keys(wanted.after(), upTo), upTo);
       if (scan.stoppedAt == null) {
@@ -111,6 +111,10 @@ public final class IdempotencyKeySearch {
       }
     }
     return findInBlocks(history, wanted, upTo);
+  }
+
+  private boolean isIndexed(History history, long after) {
+    return indexes.getIfPresent(new Block(history, after)) != null;
   }
 
   /** Returns the last revision of a revision's block. A search up to it is cheaper, since only whole blocks are cached. */
@@ -125,11 +129,11 @@ public final class IdempotencyKeySearch {
   private OptionalLong findInBlocks(History history, IdempotencyKey wanted, long upTo) {
     int hash = VersionRecord.idempotencyHash(wanted.client(), wanted.sequence());
     for (long after = blockStart(wanted.after()); after < upTo; after += BLOCK_REVISIONS) {
-      long end = after + BLOCK_REVISIONS;
-      if (end > upTo
-          || Arrays.binarySearch(hashes.get(new Block(history, after), this::read), hash) >= 0) {
-        OptionalLong found =
-            findIn(history, wanted, Math.max(after, wanted.after()), Math.min(end, upTo));
+      Optional<BlockIndex.Span> candidates = after + BLOCK_REVISIONS > upTo
+          ? Optional.of(new BlockIndex.Span(after, upTo))
+          : indexes.get(new Block(history, after), this::read).find(hash);
+      if (candidates.isPresent()) {
+        OptionalLong found = findIn(history, wanted, candidates.get());
         if (found.isPresent()) {
           return found;
         }
@@ -138,7 +142,12 @@ public final class IdempotencyKeySearch {
     return OptionalLong.empty();
   }
 
-  private OptionalLong findIn(History history, IdempotencyKey wanted, long after, long upTo) {
+  private OptionalLong findIn(History history, IdempotencyKey wanted, BlockIndex.Span span) {
+    long after = Math.max(span.after(), wanted.after());
+    long upTo = span.upTo();
+    if (upTo <= after) {
+      return OptionalLong.empty();
+    }
     byte[] place =
         firstVersion(history.keys(after, upTo), after, upTo, (key, head) -> carries(head, wanted));
     return place == null ? OptionalLong.empty() : OptionalLong.of(VersionKey.revision(place));
@@ -148,14 +157,14 @@ public final class IdempotencyKeySearch {
     return VersionRecord.hasIdempotencyKey(head, wanted.client(), wanted.sequence());
   }
 
-  private int[] read(Block block) {
-    IntStream.Builder all = IntStream.builder();
+  private BlockIndex read(Block block) {
+    BlockIndex.Builder index = new BlockIndex.Builder(block.after());
     long upTo = block.after() + BLOCK_REVISIONS;
     firstVersion(block.history().keys(block.after(), upTo), block.after(), upTo, (key, head) -> {
-      all.add(VersionRecord.idempotencyHash(head));
+      index.add(VersionRecord.idempotencyHash(head), VersionKey.revision(key));
       return false;
     });
-    return all.build().sorted().toArray();
+    return index.build();
   }
 
   /** A search without the cache. It stops when it has read as many versions as a block can have. */
