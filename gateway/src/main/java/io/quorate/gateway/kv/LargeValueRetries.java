@@ -50,11 +50,12 @@ final class LargeValueRetries {
   private <T> CompletableFuture<T> read(
       Supplier<CompletableFuture<T>> get, BooleanSupplier cancelled, long startNanos) {
     return get.get()
-        .exceptionallyCompose(
-            failure -> isRepeated(failure, startNanos) && !cancelled.getAsBoolean()
-                ? CompletableFuture.runAsync(() -> {}, afterPause)
-                    .thenCompose(paused -> read(get, cancelled, startNanos))
-                : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure -> isRepeated(failure, startNanos)
+            ? CompletableFuture.runAsync(() -> {}, afterPause)
+                .thenCompose(paused -> cancelled.getAsBoolean()
+                    ? CompletableFuture.failedFuture(failure)
+                    : read(get, cancelled, startNanos))
+            : CompletableFuture.failedFuture(failure));
   }
 
   private boolean isRepeated(Throwable failure, long startNanos) {

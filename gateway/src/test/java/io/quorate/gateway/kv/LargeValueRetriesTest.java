@@ -49,4 +49,18 @@ class LargeValueRetriesTest {
     assertThat(result).isCompletedExceptionally();
     assertThat(seconds).isEqualTo(10);
   }
+
+  @Test
+  void aGetThatIsCancelledDuringItsPauseIsNotRepeated() {
+    retries.onResponse(1 << 20);
+    AtomicInteger attempts = new AtomicInteger();
+    CompletableFuture<String> result = retries.read(
+        () -> {
+          attempts.incrementAndGet();
+          return CompletableFuture.failedFuture(new UnavailableException("overloaded"));
+        },
+        () -> seconds > 0);
+    assertThat(result).isCompletedExceptionally();
+    assertThat(attempts).hasValue(1);
+  }
 }
