@@ -3,6 +3,8 @@ package io.quorate.region.split;
 import io.quorate.api.Internal;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStatus;
 import io.quorate.region.storage.KeySizeHistogram;
 import java.util.List;
 import java.util.Optional;
@@ -27,13 +29,10 @@ public final class EarlySplit {
     this.limits = usual.divided(SIZE_DIVISOR, LOAD_DIVISOR);
   }
 
-  /**
-   * Returns whether some store must stay without a leader.
-   *
-   * @param leaders number of regions that each live store leads
-   */
-  public static boolean hasTooFewRegions(List<Integer> leaders) {
-    return leaders.stream().mapToLong(Integer::longValue).sum() < leaders.size();
+  /** Returns whether a live store must stay without a leader, although it may have one. */
+  public static boolean hasTooFewRegions(List<StoreStatus> live) {
+    long regions = live.stream().mapToLong(store -> store.getStats().getLeaderCount()).sum();
+    return regions < live.stream().filter(store -> store.getStore().getState() == StoreState.UP).count();
   }
 
   /** Adds the load since the last check. Returns a key that divides it, if the region has been busy for long enough. */

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
+import io.quorate.proto.StoreDescriptor;
+import io.quorate.proto.StoreState;
+import io.quorate.proto.StoreStats;
+import io.quorate.proto.StoreStatus;
 import io.quorate.region.storage.KeySizeHistogram;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,9 +195,28 @@ final class SplitKeysTest {
 
   @Test
   void anEarlySplitNeedsMoreStoresThanRegions() {
-    assertThat(EarlySplit.hasTooFewRegions(List.of(1, 1, 0))).isTrue();
-    assertThat(EarlySplit.hasTooFewRegions(List.of(1, 2, 0))).isFalse();
-    assertThat(EarlySplit.hasTooFewRegions(List.of(1))).isFalse();
+    assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(1), up(0)))).isTrue();
+    assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(2), up(0)))).isFalse();
+    assertThat(EarlySplit.hasTooFewRegions(List.of(up(1)))).isFalse();
+  }
+
+  @Test
+  void aStoreThatMayNotLeadCausesNoEarlySplit() {
+    for (StoreState state : List.of(StoreState.DRAINING, StoreState.MAINTENANCE)) {
+      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(1), store(state, 0)))).isFalse();
+      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(0), store(state, 1)))).isFalse();
+    }
+  }
+
+  private static StoreStatus up(int leaders) {
+    return store(StoreState.UP, leaders);
+  }
+
+  private static StoreStatus store(StoreState state, int leaders) {
+    return StoreStatus.newBuilder()
+        .setStore(StoreDescriptor.newBuilder().setState(state))
+        .setStats(StoreStats.newBuilder().setLeaderCount(leaders))
+        .build();
   }
 
   @Test

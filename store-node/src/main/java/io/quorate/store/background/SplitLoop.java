@@ -9,6 +9,7 @@ import io.quorate.model.RegionEpoch;
 import io.quorate.model.RegionId;
 import io.quorate.namespace.NamespaceKeys;
 import io.quorate.proto.NewRegionIds;
+import io.quorate.proto.StoreState;
 import io.quorate.proto.StoreStats;
 import io.quorate.proto.StoreStatus;
 import io.quorate.region.command.Split;
@@ -165,7 +166,7 @@ public final class SplitLoop implements AutoCloseable {
         .count();
     return liveStores()
         .map(stores -> stores.stream()
-            .mapToInt(StoreStats::getRegionCount)
+            .mapToInt(store -> store.getStats().getRegionCount())
             .filter(count -> count > 0)
             .average()
             .orElse(engine.regions().size()))
@@ -223,8 +224,7 @@ public final class SplitLoop implements AutoCloseable {
     Optional<Bytes> key = rule.addLoad(descriptor.range(), window, seconds);
     if (key.isPresent()
         && liveStores()
-            .filter(stores -> EarlySplit.hasTooFewRegions(
-                stores.stream().map(StoreStats::getLeaderCount).toList()))
+            .filter(EarlySplit::hasTooFewRegions)
             .filter(SplitLoop::canSpreadLoad)
             .isPresent()
         && rule.isLarge(
@@ -237,16 +237,18 @@ public final class SplitLoop implements AutoCloseable {
   }
 
   /** Empty if PD does not respond. */
-  private Optional<List<StoreStats>> liveStores() {
+  private Optional<List<StoreStatus>> liveStores() {
     return await(placement.listStores(), "statistics of the stores")
         .map(stores -> stores.stream()
             .filter(store -> store.getSilenceMs() < MAX_SILENCE_MILLIS)
-            .map(StoreStatus::getStats)
             .toList());
   }
 
-  private static boolean canSpreadLoad(List<StoreStats> stores) {
-    return SpareProcessors.exist(stores.stream().map(SplitLoop::idleProcessors).toList());
+  private static boolean canSpreadLoad(List<StoreStatus> stores) {
+    return SpareProcessors.exist(stores.stream()
+        .filter(store -> store.getStore().getState() == StoreState.UP)
+        .map(store -> idleProcessors(store.getStats()))
+        .toList());
   }
 
   private static OptionalDouble idleProcessors(StoreStats stats) {
