@@ -15,6 +15,7 @@ import io.quorate.region.command.Split;
 import io.quorate.region.storage.column.LeaseColumnFamily;
 import io.quorate.region.storage.column.LockColumnFamilies;
 import io.quorate.region.storage.column.RegionColumnRanges;
+import io.quorate.region.storage.column.RegistrationSplit;
 import io.quorate.region.storage.column.StoreDatabase;
 import io.quorate.region.storage.format.Lineage;
 import io.quorate.region.storage.format.MergeRecord;
@@ -36,7 +37,7 @@ import org.rocksdb.WriteBatch;
 /*
  * A new region gets its descriptor, its applied position, GC safe point, lineage and initial Raft state. Its position
  * is the base of its log. It takes over the parent's last revision, so that its own revisions are greater. No data
- * moves. {@link LeaseColumnFamily} and {@link LockColumnFamilies} divide leases and locks. Idempotency keys are stored
+ * moves. {@link RegistrationSplit} and {@link LockColumnFamilies} divide leases and locks. Idempotency keys are stored
  * by user key.
  *
  * In three cases the new region is not created on this store. First, it has no peer here: this replica was removed
@@ -87,6 +88,7 @@ final class SplitWrite {
     Lineage lineage = (known == null ? Lineage.NONE : Lineage.decode(known))
         .ofChild(parent.id(), position.lastRevision(), before.gcSafePoint());
     List<RegionDescriptor> here = new ArrayList<>();
+    List<RegistrationSplit.Part> parts = new ArrayList<>();
     try (WriteBatch batch = new WriteBatch()) {
       store
           .database()
@@ -98,13 +100,7 @@ final class SplitWrite {
         if (livesHere(child)) {
           add(batch, child, lineage);
           if (!startsNamespace(child)) {
-            LeaseColumnFamily.split(
-                store.database(),
-                batch,
-                parent.id(),
-                child.id(),
-                child.range(),
-                awaited(child.range()));
+            parts.add(new RegistrationSplit.Part(child.id(), child.range(), awaited(child.range())));
           }
           here.add(child);
         } else {
@@ -113,6 +109,7 @@ final class SplitWrite {
           removed.add(child.range());
         }
       }
+      RegistrationSplit.write(store.database(), batch, parent.id(), parts);
       here.add(parent);
       LockColumnFamilies.split(store.database(), batch, before.locks(), here);
       if (takesAway()) {

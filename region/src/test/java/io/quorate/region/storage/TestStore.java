@@ -10,6 +10,7 @@ import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.mvcc.VersionKey;
 import io.quorate.region.storage.column.VersionCursor;
+import io.quorate.region.storage.column.StoreDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -59,6 +60,10 @@ public final class TestStore implements AutoCloseable {
 
   public SharedStore store() {
     return store;
+  }
+
+  public StoreDatabase families() {
+    return store.database();
   }
 
   public RaftDatabase database() {

@@ -13,7 +13,6 @@ import io.quorate.region.mvcc.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -23,8 +22,8 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * Reads and writes a region's records in the column family {@code lease}, and splits, merges, copies and deletes them
- * with the region. Stateless.
+ * Reads and writes a region's records in the column family {@code lease}, and merges, copies and deletes them
+ * with the region. {@link RegistrationSplit} splits them. Stateless.
  *
  * <p>There are four kinds of records. {@code h ‖ lease → }{@link LeaseRecord} is stored by key like data, with the
  * lease id as key. {@code k ‖ lease ‖ user key → ∅} indexes a key under its lease, and belongs to the region of the
@@ -37,7 +36,7 @@ public final class LeaseColumnFamily {
   static final byte REGISTRATION = 'r';
   static final byte EXPIRY = 't';
   /** Length of the kind and the lease id. */
-  private static final int KEY_HEAD = 9;
+  static final int KEY_HEAD = 9;
 
   private LeaseColumnFamily() {}
 
@@ -199,12 +198,12 @@ public final class LeaseColumnFamily {
     return record == null ? null : Registration.decode(record);
   }
 
-  private interface RegistrationVisitor {
+  interface RegistrationVisitor {
     void visit(Registration registration) throws RocksDBException;
   }
 
   /** Visits the registrations of a region in order. With the records of ended leases, they may be too many for a list. */
-  private static void visitRegistrations(
+  static void visitRegistrations(
       StoreDatabase database, RegionId region, ReadOptions options, RegistrationVisitor visitor)
       throws RocksDBException {
     scan(
@@ -313,32 +312,6 @@ public final class LeaseColumnFamily {
           batch.delete(database.family(StoreDatabase.LEASE), key(one.lease(), key));
           return true;
         });
-      });
-    }
-  }
-
-  /**
-   * Copies to a new region the end records, and the registrations under which it has keys. For other leases the new
-   * region registers itself when it needs them.
-   *
-   * @param awaited leases to which a transaction with locks in the range may attach keys
-   */
-  public static void split(
-      StoreDatabase database,
-      WriteBatch batch,
-      RegionId parent,
-      RegionId child,
-      KeyRange range,
-      Set<Long> awaited)
-      throws RocksDBException {
-    try (ReadOptions options = new ReadOptions()) {
-      visitRegistrations(database, parent, options, one -> {
-        if (!one.isLive()
-            || awaited.contains(one.lease())
-            || !keys(database, one.lease(), range, 1).isEmpty()) {
-          batch.put(
-              database.family(StoreDatabase.LEASE), registration(child, one.lease()), one.encode());
-        }
       });
     }
   }
