@@ -267,11 +267,11 @@ final class Workload {
         List.of());
   }
 
-  /** Imports a range, sometimes one that is ingested as a file and too large to be deleted by one entry, and often deletes it again. */
+  /** Imports a range, mostly one that is ingested as a file and too large to be deleted by one entry, and often deletes it again. */
   void importRange(Random random) throws Exception {
     KeyRange range =
         KeyRange.prefix(Requests.IMPORTED.concat(Bytes.utf8(imports.incrementAndGet() + "/")));
-    boolean large = random.nextInt(3) == 0;
+    boolean large = random.nextInt(3) > 0;
     Map<Bytes, Bytes> entries = new TreeMap<>();
     for (int i = large ? 4_200 : 1 + random.nextInt(50); i > 0; i--) {
       entries.put(
