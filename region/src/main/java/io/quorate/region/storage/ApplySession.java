@@ -320,12 +320,13 @@ public final class ApplySession implements RegionView, AutoCloseable {
         .writeAlone(records -> {
           StagedWrite write =
               new StagedWrite(store.database(), descriptor().id(), budget.partBytes(), records);
-          addRecords(write::next);
           if (ingestion == null || sorted.isEmpty()) {
             versions.addTo(write);
           } else {
             versions.ingest(ingestion, sorted, write.current());
           }
+          // After the versions: between two parts, a watcher may follow the change index to them.
+          addRecords(write::next);
           deletions.addTo(write, budget.partBytes());
           position.write(store.database(), write.current());
           write.commit(position.get());

@@ -9,20 +9,23 @@ import io.quorate.model.RegionId;
 import io.quorate.region.command.Command;
 import io.quorate.region.command.DeleteRange;
 import io.quorate.region.command.IdempotencyKey;
+import io.quorate.region.command.Import;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Put;
 import io.quorate.region.mvcc.KeyVersion;
 import io.quorate.region.storage.column.StoreDatabase;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.WriteBatch;
 
-/** A deletion that is too large for one batch. */
+/** Writes that are too large for one batch. */
 class StagedWriteTest {
   private static final RegionId ID = new RegionId(1);
   private static final int KEYS = 60;
@@ -87,6 +90,38 @@ class StagedWriteTest {
           .containsExactly(
               "index 2", "region 1 is applying a large entry; the snapshot is requested again");
     }
+  }
+
+  /** A watcher reads the change index while the keys of a committed transaction or of a restore are written. */
+  @Test
+  void noPartShowsAChangeWithoutItsVersion() {
+    Import many = new Import(IntStream.range(100, 200)
+        .mapToObj(i -> new Import.Entry(key(i), Bytes.utf8("new")))
+        .toList());
+    for (List<Command> commands : List.of(DELETION, List.<Command>of(many))) {
+      try (TestStore disk = filled("watched-" + commands.size())) {
+        Set<Integer> seen = new HashSet<>();
+        try (SharedStore store = disk.observed(batch -> seen.add(checkedChanges(disk)))) {
+          apply(store.open(ID), commands);
+        }
+        assertThat(seen).as("numbers of changes between the parts").hasSizeGreaterThan(2);
+      }
+    }
+  }
+
+  /** Returns the number of entries in the change index, and checks that each has its version. */
+  private static int checkedChanges(TestStore disk) {
+    List<NotedChange> versions = new VersionScan(
+            disk.store(), KeyRange.ALL, ChangeRevision.endOf(0), Integer.MAX_VALUE)
+        .step(Integer.MAX_VALUE);
+    int changes = 0;
+    try (ChangeScan index =
+        ChangeScan.of(disk.store(), ID, ChangeRevision.endOf(0), Integer.MAX_VALUE)) {
+      for (NotedChange change; (change = index.next()) != null; changes++) {
+        assertThat(change).isIn(versions);
+      }
+    }
+    return changes;
   }
 
   private TestStore filled(String name) {
