@@ -2,14 +2,11 @@ package io.quorate.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorate.auth.AuthError;
@@ -20,7 +17,7 @@ import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.AuthUserAddRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.WatchGrpc;
-import java.util.ArrayList;
+import io.quorate.testing.GrpcMethods;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,7 +40,7 @@ class AuthenticationRequiredIT {
 
   private static final RawMessages RAW = new RawMessages();
 
-  private static final List<MethodDescriptor<?, ?>> METHODS = allMethods();
+  private static final List<MethodDescriptor<?, ?>> METHODS = GrpcMethods.ALL;
 
   private static EmbeddedCluster cluster;
 
@@ -96,23 +93,6 @@ class AuthenticationRequiredIT {
 
   private static boolean isUnknownMethod(Status status) {
     return String.valueOf(status.getDescription()).startsWith("Method not found");
-  }
-
-  /** Returns the methods of all services that were generated from the project's .proto files. */
-  private static List<MethodDescriptor<?, ?>> allMethods() {
-    List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
-    for (JavaClass type : new ClassFileImporter().importPackages("io.quorate.proto")) {
-      if (type.tryGetMethod("getServiceDescriptor").isPresent() && type.isTopLevelClass()) {
-        try {
-          methods.addAll(((ServiceDescriptor)
-                  type.reflect().getMethod("getServiceDescriptor").invoke(null))
-              .getMethods());
-        } catch (ReflectiveOperationException e) {
-          throw new LinkageError(type.getName(), e);
-        }
-      }
-    }
-    return methods;
   }
 
   /** Otherwise the other tests would not call it. */

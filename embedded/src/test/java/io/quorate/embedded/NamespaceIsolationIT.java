@@ -9,13 +9,11 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.quorate.auth.AuthError;
 import io.quorate.client.PutOptions;
@@ -30,11 +28,11 @@ import io.quorate.namespace.NamespaceKeys;
 import io.quorate.namespace.Selection;
 import io.quorate.proto.NamespaceSettings;
 import io.quorate.proto.ShowHistoryResponse;
+import io.quorate.testing.GrpcMethods;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +92,7 @@ class NamespaceIsolationIT {
               .map(key -> new Target(region, key)))
           .toList();
 
-      for (MethodDescriptor<?, ?> method : methods()) {
+      for (MethodDescriptor<?, ?> method : GrpcMethods.ALL) {
         own.blocking().put(KEY, utf8(OWN));
         Set<Message> requests = requests(method, targets);
         List<CompletableFuture<Status>> calls = new ArrayList<>();
@@ -178,20 +176,6 @@ class NamespaceIsolationIT {
           history.getBarriersCount()));
     }
     return state;
-  }
-
-  /** Returns the methods of all generated services: the servers have no others. */
-  private static List<MethodDescriptor<?, ?>> methods() throws ReflectiveOperationException {
-    List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
-    for (var type : new ClassFileImporter()
-        .withImportOption(location -> location.contains("Grpc.class"))
-        .importPackages("io.quorate")) {
-      methods.addAll(
-          ((ServiceDescriptor) type.reflect().getMethod("getServiceDescriptor").invoke(null))
-              .getMethods());
-    }
-    methods.sort(Comparator.comparing(MethodDescriptor::getFullMethodName));
-    return methods;
   }
 
   private Set<Message> requests(MethodDescriptor<?, ?> method, List<Target> targets) {

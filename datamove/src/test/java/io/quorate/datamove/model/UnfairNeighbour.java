@@ -3,13 +3,11 @@ package io.quorate.datamove.model;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.client.QuorateClient;
@@ -24,6 +22,7 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchGrpc;
 import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.testing.GrpcMethods;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -69,22 +68,9 @@ final class UnfairNeighbour {
 
   /** Returns the methods of all generated services. Those that change users come last, since they may lock the caller out. */
   private static List<MethodDescriptor<?, ?>> methods() {
-    List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
-    for (var type : new ClassFileImporter()
-        .withImportOption(location -> location.contains("Grpc.class"))
-        .importPackages("io.quorate")) {
-      try {
-        methods.addAll(((ServiceDescriptor)
-                type.reflect().getMethod("getServiceDescriptor").invoke(null))
-            .getMethods());
-      } catch (ReflectiveOperationException e) {
-        throw new LinkageError(type.getName(), e);
-      }
-    }
-    methods.sort(Comparator.comparing(
-            (MethodDescriptor<?, ?> method) -> method.getFullMethodName().contains("Auth"))
-        .thenComparing(MethodDescriptor::getFullMethodName));
-    return methods;
+    return GrpcMethods.ALL.stream()
+        .sorted(Comparator.comparing(method -> method.getFullMethodName().contains("Auth")))
+        .toList();
   }
 
   /** Has the operator restore an altered backup into its new namespace, and logs in with what that has brought. */
