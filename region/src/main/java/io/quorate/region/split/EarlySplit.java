@@ -31,8 +31,12 @@ public final class EarlySplit {
 
   /** Returns whether a live store must stay without a leader, although it may have one. */
   public static boolean hasTooFewRegions(List<StoreStatus> live) {
-    long regions = live.stream().mapToLong(store -> store.getStats().getLeaderCount()).sum();
-    return regions < live.stream().filter(store -> store.getStore().getState() == StoreState.UP).count();
+    long regions =
+        live.stream().mapToLong(store -> store.getStats().getLeaderCount()).sum();
+    return regions
+        < live.stream()
+            .filter(store -> store.getStore().getState() == StoreState.UP)
+            .count();
   }
 
   /** Adds the load since the last check. Returns a key that divides it, if the region has been busy for long enough. */

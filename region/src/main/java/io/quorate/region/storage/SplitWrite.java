@@ -100,7 +100,8 @@ final class SplitWrite {
         if (livesHere(child)) {
           add(batch, child, lineage);
           if (!startsNamespace(child)) {
-            parts.add(new RegistrationSplit.Part(child.id(), child.range(), awaited(child.range())));
+            parts.add(
+                new RegistrationSplit.Part(child.id(), child.range(), awaited(child.range())));
           }
           here.add(child);
         } else {

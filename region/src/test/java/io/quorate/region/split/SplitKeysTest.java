@@ -203,8 +203,10 @@ final class SplitKeysTest {
   @Test
   void aStoreThatMayNotLeadCausesNoEarlySplit() {
     for (StoreState state : List.of(StoreState.DRAINING, StoreState.MAINTENANCE)) {
-      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(1), store(state, 0)))).isFalse();
-      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(0), store(state, 1)))).isFalse();
+      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(1), store(state, 0))))
+          .isFalse();
+      assertThat(EarlySplit.hasTooFewRegions(List.of(up(1), up(0), store(state, 1))))
+          .isFalse();
     }
   }
 

@@ -65,8 +65,8 @@ public final class IdempotencyKeySearch {
   private final LongAdder versionsRead = new LongAdder();
   private final Cache<Block, BlockIndex> indexes = Caffeine.newBuilder()
       .maximumWeight(CACHE_BYTES)
-      .weigher((Block block, BlockIndex index) ->
-          ENTRY_BYTES + block.history().bytes() + index.bytes())
+      .weigher(
+          (Block block, BlockIndex index) -> ENTRY_BYTES + block.history().bytes() + index.bytes())
       .executor(Runnable::run)
       .build();
 

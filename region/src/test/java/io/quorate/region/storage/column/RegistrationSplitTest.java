@@ -91,7 +91,8 @@ final class RegistrationSplitTest {
         random.longs(20).map(id -> id % 3 == 0 ? id % 4 - 1 : id).distinct().toArray();
     Map<Registration, List<Bytes>> keys = new HashMap<>();
     for (long lease : leases) {
-      List<Bytes> own = random.ints(random.nextInt(4), 0, KEYS).mapToObj(i -> key(i)).toList();
+      List<Bytes> own =
+          random.ints(random.nextInt(4), 0, KEYS).mapToObj(i -> key(i)).toList();
       for (Bytes key : own) {
         put(LeaseColumnFamily.key(lease, key), new byte[0]);
       }
@@ -134,7 +135,6 @@ final class RegistrationSplitTest {
         .mapToObj(i -> new Part(new RegionId(2 + i), KeyRange.of(key(i), key(i + 1)), Set.of()))
         .toList());
 
-    assertThat(database.db().getPerfContext().getSeekOnMemtableCount())
-        .isBetween(1L, 2L * leases);
+    assertThat(database.db().getPerfContext().getSeekOnMemtableCount()).isBetween(1L, 2L * leases);
   }
 }
