@@ -154,7 +154,7 @@ final class IdempotencyKeySearchTest {
 
   @ParameterizedTest
   @MethodSource("writes")
-  void keysWithEqualHashesAreToldApart(Command command) {
+  void keysWithEqualHashesAreDistinguished(Command command) {
     List<Outcome> first = new ArrayList<>();
     for (int client = 1; client <= 3; client++) {
       first.add(apply(new IdempotencyKey(client, 1_000_000 - client, revision, false), command));
