@@ -113,10 +113,11 @@ final class RegistrationSplitTest {
 
     for (Part part : parts) {
       assertThat(registrations(part.region()))
-          .containsExactlyInAnyOrderElementsOf(keys.keySet().stream()
-              .filter(one -> !one.isLive()
-                  || part.awaited().contains(one.lease())
-                  || keys.get(one).stream().anyMatch(part.range()::contains))
+          .containsExactlyInAnyOrderElementsOf(keys.entrySet().stream()
+              .filter(one -> !one.getKey().isLive()
+                  || part.awaited().contains(one.getKey().lease())
+                  || one.getValue().stream().anyMatch(part.range()::contains))
+              .map(Map.Entry::getKey)
               .toList());
     }
   }
