@@ -81,20 +81,34 @@ public final class HotRegions implements Scheduler {
     return schedulingPlan.planned();
   }
 
+  /** Tries every store, the busiest first: that one may lead a single hot region, which no transfer helps. */
   private static boolean planLeader(SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
-    int busiest = busiest(schedulingPlan, store -> store.tally().leaderLoad());
-    if (busiest < 0) {
+    if (busiest(schedulingPlan, store -> store.tally().leaderLoad()) < 0) {
       return false;
     }
-    for (RegionInfo region :
-        hottest(schedulingPlan, scheduleConfig, schedulingPlan.view().led(busiest))) {
-      if (leader(schedulingPlan, scheduleConfig, region)
-          instanceof SchedulingDecision.Planned planned) {
-        schedulingPlan.add(planned.operator());
-        return true;
+    for (int store : storesByLeaderLoad(schedulingPlan, scheduleConfig)) {
+      for (RegionInfo region :
+          hottest(schedulingPlan, scheduleConfig, schedulingPlan.view().led(store))) {
+        if (leader(schedulingPlan, scheduleConfig, region)
+            instanceof SchedulingDecision.Planned planned) {
+          schedulingPlan.add(planned.operator());
+          return true;
+        }
       }
     }
     return false;
+  }
+
+  /** Returns the stores whose load is enough for a hot region, the busiest first. */
+  private static List<Integer> storesByLeaderLoad(
+      SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
+    ToDoubleFunction<Integer> load = store -> schedulingPlan.store(store).tally().leaderLoad();
+    long hot = scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE);
+    return IntStream.range(0, schedulingPlan.storeCount())
+        .filter(store -> schedulingPlan.store(store).isUp() && load.applyAsDouble(store) >= hot)
+        .boxed()
+        .sorted(Comparator.comparingDouble(load).reversed())
+        .toList();
   }
 
   private static boolean planReplica(SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
@@ -179,8 +193,8 @@ public final class HotRegions implements Scheduler {
         List.of(new Step.TransferLeader(
             schedulingPlan.store(from).id(), schedulingPlan.store(best).id())),
         String.format(
-            "it is hot with %.0f bytes/s, and store %s has the highest load of hot leaders",
-            load, schedulingPlan.store(from).id())));
+            "it is hot with %.0f bytes/s, and store %s has more load of hot leaders than store %s",
+            load, schedulingPlan.store(from).id(), schedulingPlan.store(best).id())));
   }
 
   private static SchedulingDecision replica(
