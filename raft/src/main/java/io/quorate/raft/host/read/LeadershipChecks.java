@@ -25,7 +25,7 @@ public final class LeadershipChecks {
 
   /** The reads of one group. */
   interface Rounds {
-    /** Starts a round for the reads that wait; false if none is in progress because of it. */
+    /** Starts a round for the reads that wait. Returns whether it did; the group then reports the round's end, perhaps at once. */
     boolean start();
   }
 

@@ -240,9 +240,10 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
       // The only voter needs no answer.
       close(next);
       confirmed(next);
-      return false;
+      ended(true);
+    } else {
+      requestConfirmation(next);
     }
-    requestConfirmation(next);
     return true;
   }
 
@@ -289,7 +290,7 @@ public final class ReadIndexService implements LeadershipChecks.Rounds {
     group.inProgress(false);
   }
 
-  /** Reads that arrived during the round share the next check. */
+  /** Must follow every round: reads that arrived during it have no other way into the next check. */
   private void ended(boolean confirmed) {
     boolean more;
     lock.lock();

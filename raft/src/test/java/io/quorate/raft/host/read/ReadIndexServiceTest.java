@@ -8,6 +8,7 @@ import io.quorate.raft.LogException;
 import io.quorate.raft.ReadPoint;
 import io.quorate.raft.ReplicaId;
 import io.quorate.raft.Witness;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -187,6 +188,36 @@ class ReadIndexServiceTest {
     applied.advance(10);
     group.quorum = new Quorum(List.of(List.of(ONE)));
     assertThat(readIndexService.arrive()).isCompletedWithValue(new ReadPoint(5, 10));
+  }
+
+  /** The thread of the first round is descheduled for so long that the store's check goes on without it. */
+  @Test
+  void onlyVoterServesAReadThatArrivesDuringALateRound() {
+    applied.advance(10);
+    List<CompletableFuture<ReadPoint>> reads = new ArrayList<>();
+    Runnable meanwhile = () -> {
+      checks.expire(System.nanoTime() + LeadershipChecks.LATE_NANOS);
+      reads.add(readIndexService.arrive());
+    };
+    // A round counts its votes after it has begun, without a lock.
+    group.quorum = new Quorum(List.of(new AbstractList<>() {
+      @Override
+      public ReplicaId get(int index) {
+        if (reads.isEmpty()) {
+          CompletableFuture.runAsync(meanwhile).join();
+        }
+        return List.of(ONE).get(index);
+      }
+
+      @Override
+      public int size() {
+        return 1;
+      }
+    }));
+
+    CompletableFuture<ReadPoint> first = readIndexService.arrive();
+    reads.addAll(List.of(first, readIndexService.arrive()));
+    assertThat(reads).hasSize(3).allSatisfy(read -> assertThat(read).isCompleted());
   }
 
   @Test
