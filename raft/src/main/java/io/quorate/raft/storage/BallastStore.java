@@ -4,8 +4,10 @@ import io.quorate.file.FileStatus;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
@@ -15,8 +17,10 @@ import java.util.SplittableRandom;
 final class BallastStore {
   static final String FILE = "ballast";
 
-  /** Maximum size of one write, so that the file does not delay the syncs of the log. */
+  /** Maximum size that is synced at once, so that the file does not delay the syncs of the log. */
   private static final int CHUNK = 4 << 20;
+
+  private static final int BUFFER = 64 << 10;
 
   private final Path file;
 
@@ -30,15 +34,16 @@ final class BallastStore {
 
   /** Extends the file by at most one chunk. */
   void grow(long missing) throws IOException {
-    int length = (int) Math.min(CHUNK, missing);
-    ByteBuffer chunk = ByteBuffer.allocate(length + Long.BYTES);
     // Random data: a file system with compression would not reserve space for zeros.
     SplittableRandom random = new SplittableRandom(missing);
-    while (chunk.position() < length) {
-      chunk.putLong(random.nextLong());
-    }
+    long[] words = new long[BUFFER / Long.BYTES];
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER).order(ByteOrder.nativeOrder());
     try (FileOutputStream out = new FileOutputStream(file.toFile(), /* append= */ true)) {
-      out.write(chunk.array(), 0, length);
+      for (long left = Math.min(CHUNK, missing); left > 0; left -= BUFFER) {
+        Arrays.setAll(words, any -> random.nextLong());
+        buffer.asLongBuffer().put(words);
+        out.write(buffer.array(), 0, (int) Math.min(BUFFER, left));
+      }
       // Otherwise the kernel writes all chunks at once, half a minute after the start.
       out.getFD().sync();
     }
