@@ -102,7 +102,8 @@ public final class HotRegions implements Scheduler {
   /** Returns the stores whose load is enough for a hot region, the busiest first. */
   private static List<Integer> storesByLeaderLoad(
       SchedulingPlan schedulingPlan, ScheduleConfig scheduleConfig) {
-    ToDoubleFunction<Integer> load = store -> schedulingPlan.store(store).tally().leaderLoad();
+    ToDoubleFunction<Integer> load =
+        store -> schedulingPlan.store(store).tally().leaderLoad();
     long hot = scheduleConfig.bytes(Setting.MIN_HOT_BYTE_RATE);
     return IntStream.range(0, schedulingPlan.storeCount())
         .filter(store -> schedulingPlan.store(store).isUp() && load.applyAsDouble(store) >= hot)
