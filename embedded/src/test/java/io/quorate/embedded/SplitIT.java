@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.BlockingClient;
 import io.quorate.client.RangeResult;
+import io.quorate.client.placement.PlacementException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionDescriptor;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,11 +32,12 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Splits one region repeatedly while clients write and read without errors. Then compares its replicas. */
+/** Splits one region repeatedly and merges some parts, while clients write and read without errors. Then compares its replicas. */
 class SplitIT {
   private static final Logger LOG = LoggerFactory.getLogger(SplitIT.class);
   private static final int WRITERS = 4;
   private static final int SPLITS = 20;
+  private static final int MERGES = 6;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
@@ -42,7 +46,7 @@ class SplitIT {
   private final AtomicLong slowestNanos = new AtomicLong();
 
   @Test
-  void clientsNoticeNothingOfTwentySplits() throws Exception {
+  void clientsNoticeNothingOfSplitsAndMerges() throws Exception {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder().stores(3).start()) {
       BlockingClient client = cluster.client().blocking();
       ExecutorService loops = Executors.newFixedThreadPool(WRITERS + 1);
@@ -57,6 +61,9 @@ class SplitIT {
       List<Long> leaderMillis = new ArrayList<>();
       for (int i = 0; i < SPLITS; i++) {
         leaderMillis.add(splitLargest(cluster));
+      }
+      for (int i = 0; i < MERGES; i++) {
+        mergeIntoLeftNeighbour(cluster, 2 * i + 1);
       }
       long before = writes.get();
       Awaitility.await().atMost(TIMEOUT).until(() -> writes.get() > before + 400);
@@ -99,7 +106,9 @@ class SplitIT {
       List<String> known = List.copyOf(acknowledged.keySet());
       RangeResult all = client.range(KeyRange.ALL);
       List<String> found = all.kvs().stream().map(kv -> kv.key().toUtf8()).toList();
-      assertThat(found).isSorted().doesNotHaveDuplicates().containsAll(known);
+      Set<String> distinct = Set.copyOf(found);
+      assertThat(found).isSorted().hasSameSizeAs(distinct);
+      assertThat(known.stream().filter(key -> !distinct.contains(key))).isEmpty();
     }
   }
 
@@ -136,6 +145,30 @@ class SplitIT {
     return (System.nanoTime() - startedAt) / 1_000_000;
   }
 
+  private static List<RegionId> regionIds(EmbeddedCluster cluster) {
+    return cluster.client().placement().lookup(KeyRange.ALL, 0).join().regions().stream()
+        .map(located -> located.region().id())
+        .toList();
+  }
+
+  /** PD refuses the request while one of the regions is busy, and may abort the merge. */
+  private static void mergeIntoLeftNeighbour(EmbeddedCluster cluster, int position) {
+    RegionId right = Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(() -> regionIds(cluster), ids -> ids.size() == leaders(cluster).size())
+        .get(position);
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .ignoreExceptionsMatching(failure -> failure.getCause() instanceof PlacementException)
+        .until(() -> {
+          if (!regionIds(cluster).contains(right)) {
+            return true;
+          }
+          cluster.client().placement().admin().merge(Optional.empty(), right).join();
+          return false;
+        });
+  }
+
   private long keysIn(RegionDescriptor region) {
     return acknowledged.keySet().stream()
         .filter(key -> region.range().contains(Bytes.utf8(key)))
@@ -144,7 +177,9 @@ class SplitIT {
 
   private static void rangesTile(EmbeddedCluster cluster) {
     for (StoreEngine engine : engines(cluster)) {
-      Awaitility.await().atMost(TIMEOUT).until(() -> engine.regions().size() == SPLITS + 1);
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> engine.regions().size() == 1 + SPLITS - MERGES);
       Bytes at = Bytes.EMPTY;
       List<RegionDescriptor> regions = engine.regions().stream()
           .map(RegionHost::descriptor)
