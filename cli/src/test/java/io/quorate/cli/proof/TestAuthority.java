@@ -85,6 +85,11 @@ final class TestAuthority {
   private void generate(String alias, List<String> more) throws Exception {
     List<String> line = new ArrayList<>(List.of(
         Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+        // The optimizing compiler and the derivation of keys from the password take most of a run.
+        "-J-XX:TieredStopAtLevel=1",
+        "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+        "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+        "-J-Dkeystore.pkcs12.macIterationCount=1",
         "-genkeypair",
         "-alias",
         alias,
