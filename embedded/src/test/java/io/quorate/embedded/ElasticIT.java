@@ -35,7 +35,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -296,8 +295,6 @@ class ElasticIT {
 
   /** Sends one small write after the other to keys in the whole keyspace. The test measures the moves, not the load. */
   private final class LightLoad implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(20);
-
     private final AtomicBoolean over = new AtomicBoolean();
     private final AtomicInteger writes = new AtomicInteger();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -307,8 +304,6 @@ class ElasticIT {
       work = thread.submit(() -> {
         while (!over.get()) {
           put(client, writes.getAndIncrement(), "light", 64);
-          // Leaves the processors to the moves.
-          LockSupport.parkNanos(PAUSE.toNanos());
         }
       });
     }
