@@ -32,12 +32,15 @@
     <!-- As ours. -->
     <grpc.version>1.85.1</grpc.version>
     <ycsb.version>0.17.0</ycsb.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.quorate.peers</groupId><artifactId>peers-load</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId><version>${ycsb.version}</version></dependency>
+      <!-- YCSB's own version writes its logs with javax.xml.bind, which the JDK does not have. -->
+      <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
