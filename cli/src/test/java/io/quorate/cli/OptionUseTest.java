@@ -24,16 +24,15 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Checks that no command ignores an option: code that the command can reach reads the field of each option in its help. */
 class OptionUseTest {
-  private final JavaClasses classes = new ClassFileImporter()
-      .withImportOption(new ImportOption.DoNotIncludeTests())
-      .importPackages("io.quorate.cli", "io.quorate.bench");
-
   @Test
   void everyOptionInTheHelpIsRead() {
+    JavaClasses classes = new ClassFileImporter()
+        .withImportOption(new ImportOption.DoNotIncludeTests())
+        .importPackages("io.quorate.cli", "io.quorate.bench");
     List<String> wrong = new ArrayList<>();
     int checked = 0;
     for (CommandSpec command : CommandReference.below(Quorate.commandLine()).toList()) {
-      Set<String> read = fieldsRead(command);
+      Set<String> read = fieldsRead(classes, command);
       for (OptionSpec option : command.options()) {
         // The launcher reads --config before the command exists.
         boolean applies = !option.usageHelp()
@@ -89,7 +88,7 @@ class OptionUseTest {
     return out.toString();
   }
 
-  private Set<String> fieldsRead(CommandSpec command) {
+  private static Set<String> fieldsRead(JavaClasses classes, CommandSpec command) {
     Deque<JavaCodeUnit> next = new ArrayDeque<>();
     if (command.userObject() instanceof Method method) {
       next.add(classes
