@@ -52,7 +52,7 @@ public final class ProcessLoop {
       current.set(running);
       out.println(ready.apply(running) + "; ready");
       out.flush();
-      ServiceManager.notifyReady(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
+      SystemdNotifier.notifyReady(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
       String reason = failure.apply(running).join();
       print(what + " cannot continue: " + reason);
       if (!FullDisk.isCause(reason)) {

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /** Reports to systemd, for units of {@code Type=notify}. The JDK has no datagram sockets of the Unix domain. Stateless. Blocks. */
-final class ServiceManager {
+final class SystemdNotifier {
   private static final long TIMEOUT_SECONDS = 5;
 
-  private ServiceManager() {}
+  private SystemdNotifier() {}
 
   /**
    * Reports that the process is ready. A failure is logged.
@@ -30,7 +30,7 @@ final class ServiceManager {
     try {
       send(new DomainSocketAddress(socket.replaceFirst("^@", "\0")), "READY=1");
     } catch (IOException e) {
-      LoggerFactory.getLogger(ServiceManager.class)
+      LoggerFactory.getLogger(SystemdNotifier.class)
           .warn(
               "systemd was not notified, use Type=exec in the unit: socket={} cause={}",
               socket,

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Receives the report as systemd does, at a path and at an abstract name. */
 @EnabledOnOs(OS.LINUX)
-class ServiceManagerTest {
+class SystemdNotifierTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "@"})
   void readinessArrives(String prefix, @TempDir Path directory) {
@@ -40,7 +40,7 @@ class ServiceManagerTest {
           .bind(new DomainSocketAddress(prefix.replace('@', '\0') + name))
           .syncUninterruptibly();
 
-      ServiceManager.notifyReady(prefix + name);
+      SystemdNotifier.notifyReady(prefix + name);
 
       assertThat(received).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("READY=1");
     }
