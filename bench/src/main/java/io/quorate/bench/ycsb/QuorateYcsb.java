@@ -162,7 +162,7 @@ public final class QuorateYcsb extends DB {
   private static Status guarded(Request request) {
     try {
       return request.send();
-    } catch (QuorateException failed) {
+    } catch (QuorateException | IllegalArgumentException failed) {
       LOG.warn("request failed: {}", failed.getMessage());
       return Status.ERROR;
     }

@@ -30,17 +30,30 @@ final class RecordCodec {
     return field.getKey().getBytes(StandardCharsets.UTF_8);
   }
 
+  /**
+   * Returns the fields of a record.
+   *
+   * @throws IllegalArgumentException if the value is not a record
+   */
   static Map<String, byte[]> decode(byte[] value) {
     Map<String, byte[]> fields = new HashMap<>();
     ByteBuffer record = ByteBuffer.wrap(value);
     while (record.hasRemaining()) {
-      byte[] name = new byte[record.getInt()];
-      record.get(name);
-      byte[] field = new byte[record.getInt()];
-      record.get(field);
-      fields.put(new String(name, StandardCharsets.UTF_8), field);
+      String name = new String(readPart(record), StandardCharsets.UTF_8);
+      fields.put(name, readPart(record));
     }
     return fields;
+  }
+
+  private static byte[] readPart(ByteBuffer record) {
+    int length = record.remaining() < Integer.BYTES ? -1 : record.getInt();
+    if (length < 0 || length > record.remaining()) {
+      throw new IllegalArgumentException(
+          "a value is not a YCSB record; load the records into an empty cluster");
+    }
+    byte[] part = new byte[length];
+    record.get(part);
+    return part;
   }
 
   static Map<String, byte[]> drain(Map<String, ByteIterator> values) {

@@ -59,7 +59,7 @@ public record YcsbRun(
    *
    * @param export file for YCSB's measurements
    * @param json whether to write the measurements as JSON instead of text
-   * @return the exit code of the process
+   * @return the exit code of the process, or 1 if it ended without measurements
    */
   public int run(Phase phase, Path export, boolean json) throws IOException, InterruptedException {
     return run(phase, export, json, YcsbBinding.quorate(placement, security));
@@ -95,7 +95,9 @@ public record YcsbRun(
       Runtime.getRuntime().addShutdownHook(reaper);
       try (BufferedReader errors = client.errorReader()) {
         errors.lines().forEach(progress);
-        return client.waitFor();
+        int code = client.waitFor();
+        // After an exception in a binding, YCSB's client exits with 0 and exports nothing.
+        return code == 0 && export.toFile().length() == 0 ? 1 : code;
       } finally {
         Runtime.getRuntime().removeShutdownHook(reaper);
       }
