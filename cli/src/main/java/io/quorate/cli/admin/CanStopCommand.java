@@ -30,7 +30,7 @@ public final class CanStopCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "NAME",
       description =
-          "Name or id of the member, as in 'etcdctl member list'. A separate store is store-ID.")
+          "Name, id or client address (HOST:PORT) of the member, as in 'etcdctl member list'. A separate store is store-ID.")
   private String name = "";
 
   @Override
@@ -60,16 +60,25 @@ public final class CanStopCommand implements Callable<Integer> {
     List<ServerMember> named =
         members.stream().filter(member -> member.getName().equals(name)).toList();
     List<ServerMember> found = named.isEmpty()
-        ? members.stream().filter(member -> id(member).equals(name)).toList()
+        ? members.stream()
+            .filter(member -> id(member).equals(name) || addresses(member).contains(name))
+            .toList()
         : named;
     if (found.size() != 1) {
       throw new IllegalArgumentException((found.isEmpty() ? "no member is" : "several members are")
-          + " named '" + name + "': use a name or an id of "
+          + " named '" + name + "': use a name, an id or an address of "
           + members.stream()
-              .map(member -> member.getName() + " (" + id(member) + ")")
+              .map(member -> member.getName() + " (" + id(member) + " at "
+                  + String.join(" ", addresses(member)) + ")")
               .toList());
     }
     return found.get(0);
+  }
+
+  private static List<String> addresses(ServerMember member) {
+    return member.getClientUrlsList().stream()
+        .map(url -> url.replaceFirst("^\\w+://", ""))
+        .toList();
   }
 
   private static String id(ServerMember member) {

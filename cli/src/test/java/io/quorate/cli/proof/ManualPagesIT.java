@@ -35,7 +35,8 @@ class ManualPagesIT {
             --listen-peer-urls $(peer $1) --listen-client-urls http://127.0.0.1:${client[$1]} 2>>$1.log &
           pid[$1]=$!
         }
-        ssh() { kill ${pid[$1]}; wait ${pid[$1]} || true; start $1; }
+        scp() { :; }
+        ssh() { local name=${1#root@}; kill ${pid[$name]}; wait ${pid[$name]} || true; start $name; restarted+=$name; }
         for server in m1 m2 m3; do start $server; done
         for server in m1 m2 m3; do
           until curl -fs http://127.0.0.1:${client[$server]}/readyz; do sleep 0.2; done
@@ -45,7 +46,10 @@ class ManualPagesIT {
     String steps = ManualPage.commands("upgrade.md")
         .replace("m1:2379,m2:2379,m3:2379", "$all")
         .replace("$server:2379", "127.0.0.1:${client[$server]}");
-    ManualPage.run(
-        machines + steps + "etcdctl --endpoints $all get greeting | grep hello", directory);
+    String checks = """
+        [ $restarted = m1m2m3 ]
+        etcdctl --endpoints $all get greeting | grep hello
+        """;
+    ManualPage.run(machines + steps + checks, directory);
   }
 }
