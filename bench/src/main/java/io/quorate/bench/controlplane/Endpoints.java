@@ -1,6 +1,7 @@
 package io.quorate.bench.controlplane;
 
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -30,9 +31,14 @@ final class Endpoints implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the connection with this number, counted in a circle. */
+  /** Returns the connection with this number, counted in a circle. Like etcd's client, skips servers that are not connected. */
   ManagedChannel channel(long number) {
-    return channels.get((int) (number % channels.size()));
+    List<ManagedChannel> ready = channels.stream()
+        .filter(
+            channel -> channel.getState(/* requestConnection= */ true) == ConnectivityState.READY)
+        .toList();
+    List<ManagedChannel> usable = ready.isEmpty() ? channels : ready;
+    return usable.get((int) (number % usable.size()));
   }
 
   /** Sends a request. The future completes on the connection's event loop. */

@@ -23,12 +23,13 @@ import picocli.CommandLine;
 @Timeout(120)
 class ControlPlaneIT {
   @Test
-  void quorateSendsEveryEvent() throws IOException {
+  void quorateSendsEveryEventWhileAnEndpointIsDown() throws IOException {
     try (EmbeddedCluster cluster = EmbeddedCluster.builder()
         .stores(1)
         .splitKeys("/bench/registry/leases/kube-node-lease/node-10000300")
         .start()) {
-      runsWithoutViolations(cluster.storeAddress(1));
+      runsWithoutViolations(
+          cluster.storeAddress(1) + ",127.0.0.1:" + FreePorts.take(1).get(0));
     }
   }
 
