@@ -59,16 +59,26 @@ public record LoadResult(
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%-10s %-4s %4d clients  %8.0f ops/s  p50 %7.2f ms  p99 %7.2f ms  %6.4f ms server CPU/op  %5d MB  %d errors",
+        "%-10s %-4s %4d clients  %8.0f ops/s  p50 %7.2f ms  p99 %7.2f ms  %s  %d errors",
         system,
         operation,
         clients,
         perSecond(),
         latency.getValueAtPercentile(50) / 1e6,
         latency.getValueAtPercentile(99) / 1e6,
-        cpuMillisPerOperation(),
-        servers.residentBytes() >> 20,
+        serverCost(),
         errors);
+  }
+
+  /** A running process has resident memory. Without any, no server was named or none could be read. */
+  private String serverCost() {
+    return servers.residentBytes() == 0
+        ? "servers not measured"
+        : String.format(
+            Locale.ROOT,
+            "%6.4f ms server CPU/op  %5d MB",
+            cpuMillisPerOperation(),
+            servers.residentBytes() >> 20);
   }
 
   private double cpuMillisPerOperation() {
