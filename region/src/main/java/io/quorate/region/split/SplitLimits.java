@@ -31,8 +31,7 @@ public record SplitLimits(long bytes, long keys, long loadRequests, long loadByt
 
   /**
    * Returns the defaults. Size and keys are those of TiKV. Its 3,000 requests per second would be too few: one group
-   * handles about 25,000 writes or 200,000 reads per second on two cores (docs/benchmarks.md), and more groups only
-   * mean smaller batches.
+   * handles several times as many on two cores (docs/benchmarks.md), and more groups only mean smaller batches.
    */
   public static SplitLimits defaults() {
     return new SplitLimits(96L << 20, 960_000, 20_000, 30L << 20, 1L << 30);
