@@ -81,12 +81,14 @@
          InvalidBlockTag is off: it rejects Javadoc's standard tag hidden. -->
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</compiler.checks>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
-         Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn. -->
-    <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</quick.jvm.options>
-    <test.jvm.options>-Xms384m -Xmx1g -XX:MetaspaceSize=160m ${quick.jvm.options} -XX:+UseSerialGC ${huge.pages.option}</test.jvm.options>
+         Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn.
+         The first compiler is cheap, so methods leave the interpreter early. -->
+    <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.25 -XX:MetaspaceSize=160m ${huge.pages.option}</quick.jvm.options>
+    <test.jvm.options>-Xms384m -Xmx1g ${quick.jvm.options} -XX:+UseSerialGC</test.jvm.options>
     <!-- Set by the profile huge-pages. -->
     <huge.pages.option/>
-    <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute. -->
+    <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute.
+         Modules that would leave processors idle use more. FreeBase has ports for four. -->
     <cluster.test.forks>2</cluster.test.forks>
     <!-- The same for unit tests. Modules beside which no other can be built use two. -->
     <unit.test.forks>1</unit.test.forks>

@@ -12,7 +12,7 @@
   <description>A whole cluster in one JVM, for development and for tests.</description>
   <properties>
     <!-- No other module builds beside this one. -->
-    <cluster.test.forks>3</cluster.test.forks>
+    <cluster.test.forks>4</cluster.test.forks>
     <!-- The published jar contains quorate-raft and jraft: see the profile release. -->
     <raft.included>false</raft.included>
     <raft.excluded>none</raft.excluded>
