@@ -18,10 +18,12 @@ public final class ReplicaIds {
   private long next = 1;
   private long last;
 
-  /** Adds an allocated block: {@code (newLast - count, newLast]}. The rest of the previous block is not used. */
+  /** Adds an allocated block: {@code (newLast - count, newLast]}. Only the block with the greatest ids is used. */
   public void give(long newLast, int count) {
-    last = newLast;
-    next = newLast - count + 1;
+    if (newLast > last) {
+      last = newLast;
+      next = newLast - count + 1;
+    }
   }
 
   /** Drops the rest of the block when the term ends. The ids are never reused. */

@@ -21,6 +21,7 @@ import io.quorate.proto.ListSchedulersRequest;
 import io.quorate.proto.MergeRegionsRequest;
 import io.quorate.proto.MovePeerRequest;
 import io.quorate.proto.OperatorStatus;
+import io.quorate.proto.OperatorsResponse;
 import io.quorate.proto.PauseSchedulerRequest;
 import io.quorate.proto.Peer;
 import io.quorate.proto.PeerRole;
@@ -226,6 +227,29 @@ class AdminIT {
     caller.heartbeat(3, 103, List.of());
     await().atMost(TIMEOUT).until(() -> state(3) == StoreDescriptor.State.RETIRED);
     assertThat(caller.heartbeat(3, 103, List.of()).getError().getMessage()).contains("is retired");
+  }
+
+  /** A new leader has no ids for replicas yet. */
+  @Test
+  void theFirstMoveOfATermNeedsNoRetry() throws Exception {
+    report(region());
+    MovePeerRequest.Builder move = MovePeerRequest.newBuilder()
+        .setEnvelope(caller.envelope())
+        .setRegionId(region().getRegionId());
+    MovePeerRequest impossible = move.setFromStore(4).setToStore(3).build();
+    // This refusal shows that the heartbeat has arrived.
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(admin.movePeer(impossible).getError().getMessage())
+            .contains("has no replica on store 4"));
+
+    OperatorsResponse response =
+        admin.movePeer(move.setFromStore(3).setToStore(4).build());
+
+    assertThat(response.getError().getMessage()).isEmpty();
+    assertThat(response.getOperatorsList()).hasSize(1);
+    Peer learner = change(PlacementCommand.ChangePeer.Change.ADD_LEARNER).getPeer();
+    assertThat(learner.getStoreId()).isEqualTo(4);
   }
 
   /** Otherwise the removal of a dead server would wait for the timeout of the move. */

@@ -11,6 +11,16 @@ class ReplicaIdsTest {
   private final ReplicaIds ids = new ReplicaIds();
 
   @Test
+  void aBlockThatArrivesAfterALaterOneIsNotUsed() {
+    ids.give(2_000, 1_000);
+    long taken = ids.take();
+
+    ids.give(1_000, 1_000);
+
+    assertThat(ids.take()).isGreaterThan(taken);
+  }
+
+  @Test
   void nothingIsGivenBeforeABlockIsThere() {
     assertThat(ids.isLow(new RegionId(7), 1)).isTrue();
     assertThat(ids.suffices(new RegionId(7), 1)).isFalse();

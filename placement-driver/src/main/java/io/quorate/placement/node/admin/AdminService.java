@@ -91,17 +91,26 @@ public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBas
       long region,
       Supplier<AdminOperators.Order> plan,
       StreamObserver<OperatorsResponse> out) {
-    OperatorsResponse.Builder response = OperatorsResponse.newBuilder();
     Optional<PlacementError> refusal = refusal(envelope);
-    if (refusal.isEmpty()) {
-      refusal = submit(plan.get());
+    if (refusal.isPresent()) {
+      respond(out, response(region, refusal));
+      return;
     }
+    AdminOperators.Order order = plan.get();
+    Runnable submission = () -> respond(out, response(region, submit(order)));
+    order
+        .operator()
+        .ifPresentOrElse(operator -> schedules.ensureIds(operator, submission), submission);
+  }
+
+  private OperatorsResponse response(long region, Optional<PlacementError> refusal) {
+    OperatorsResponse.Builder response = OperatorsResponse.newBuilder();
     if (refusal.isPresent()) {
       response.setError(refusal.get());
     } else {
       schedules.running(new RegionId(region)).map(this::status).ifPresent(response::addOperators);
     }
-    respond(out, response.build());
+    return response.build();
   }
 
   private Optional<PlacementError> submit(AdminOperators.Order order) {

@@ -338,28 +338,43 @@ public final class ScheduleHost implements PlacementCommandSource {
     return Optional.empty();
   }
 
+  /** Allocates the replica ids that the operator lacks. Then runs {@code next}, even after a failure, and possibly on a Raft thread. */
+  void ensureIds(Operator operator, Runnable next) {
+    boolean enough;
+    long requestedAt;
+    synchronized (this) {
+      enough = ids.suffices(operator.id(), operator.idsWanted());
+      requestedAt = term;
+    }
+    if (enough) {
+      next.run();
+    } else {
+      allocateIds(requestedAt, next);
+    }
+  }
+
   @GuardedBy("this")
   private void requestIds() {
-    if (!requestingIds.compareAndSet(false, true)) {
-      return;
+    if (requestingIds.compareAndSet(false, true)) {
+      allocateIds(term, () -> requestingIds.set(false));
     }
-    long requestedAt = term;
+  }
+
+  private void allocateIds(long requestedAt, Runnable next) {
     group.propose(
         new AllocateIds(IDS_PER_BLOCK),
         error -> {
-          requestingIds.set(false);
           LOG.info("allocating replica ids failed: cause={}", error.getMessage());
+          next.run();
         },
         proposalResult -> {
-          requestingIds.set(false);
-          if (proposalResult instanceof ProposalResult.Given given) {
-            synchronized (this) {
-              // Ids that were allocated for another term are dropped. They are never reused.
-              if (term == requestedAt) {
-                ids.give(given.value(), IDS_PER_BLOCK);
-              }
+          synchronized (this) {
+            // Ids that were allocated for another term are dropped. They are never reused.
+            if (term == requestedAt && proposalResult instanceof ProposalResult.Given given) {
+              ids.give(given.value(), IDS_PER_BLOCK);
             }
           }
+          next.run();
         });
   }
 
