@@ -12,7 +12,7 @@
   <description>The command quorate: runs processes and clusters, reads and writes, inspects.</description>
 
   <properties>
-    <cluster.test.forks>3</cluster.test.forks>
+    <!-- The cluster tests keep two forks: a third one halves the writes that their kills meet. -->
     <unit.test.forks>2</unit.test.forks>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
