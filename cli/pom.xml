@@ -12,7 +12,6 @@
   <description>The command quorate: runs processes and clusters, reads and writes, inspects.</description>
 
   <properties>
-    <!-- The cluster tests keep two forks: a third one halves the writes that their kills meet. -->
     <unit.test.forks>2</unit.test.forks>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
@@ -102,7 +101,6 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <quorate.process.attached>true</quorate.process.attached>
             <quorate.process.classes>${process.classes}</quorate.process.classes>
             <quorate.process.options>${quick.jvm.options} -XX:+UseSerialGC --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options>
           </systemPropertyVariables>
