@@ -53,7 +53,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Serves the administration API of PD's leader. Runs on gRPC's threads; never blocks. */
+/** Serves the administration API of PD's leader. Runs on threads of gRPC and Raft; never blocks. */
 public final class AdminService extends PlacementAdminGrpc.PlacementAdminImplBase {
   private static final int SPLIT_KEYS_MAX = 1_000;
   private static final int ENDED_MAX = 1_000;
