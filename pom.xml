@@ -15,6 +15,7 @@
     <module>proto</module>
     <module>raft</module>
     <module>region</module>
+    <module>simulations</module>
     <module>placement-driver</module>
     <module>client-sdk</module>
     <module>gateway</module>

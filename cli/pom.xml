@@ -13,6 +13,7 @@
 
   <properties>
     <unit.test.forks>2</unit.test.forks>
+    <cluster.test.forks>3</cluster.test.forks>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
     <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
@@ -100,6 +101,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- The tests that mostly wait come first, while the simulations can still use the processors. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <quorate.process.classes>${process.classes}</quorate.process.classes>
             <quorate.process.options>${quick.jvm.options} -XX:+UseSerialGC --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options>

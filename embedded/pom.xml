@@ -11,7 +11,7 @@
   <name>Quorate embedded</name>
   <description>A whole cluster in one JVM, for development and for tests.</description>
   <properties>
-    <!-- No other module builds beside this one. -->
+    <!-- Only the simulations run beside this module. -->
     <cluster.test.forks>4</cluster.test.forks>
     <!-- The published jar contains quorate-raft and jraft: see the profile release. -->
     <raft.included>false</raft.included>

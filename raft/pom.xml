@@ -34,7 +34,12 @@
       <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

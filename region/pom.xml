@@ -12,6 +12,8 @@
   <description>One region: commands and their rules, MVCC, the shared RocksDB, the state machine.</description>
 
   <properties>
+    <unit.test.forks>2</unit.test.forks>
+    <cluster.test.forks>3</cluster.test.forks>
     <api.9bba3394.phase>none</api.9bba3394.phase>
     <api.741beee4.phase>none</api.741beee4.phase>
     <api.fedf471.phase>none</api.fedf471.phase>
@@ -33,14 +35,35 @@
     <plugins>
       <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
-        <!-- All later modules wait for these simulations. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration><forkCount>2</forkCount></configuration>
+        <!-- The module simulations runs the simulations and property tests. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration><includes><include>**/*IT.java</include></includes></configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The report counts only tests that run in this module. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes combine.children="append"><include>**/*Simulation.java</include><include>**/*Properties.java</include></includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
