@@ -70,17 +70,11 @@
     <jetcd.version>0.8.7</jetcd.version>
     <jetcd.netty.version>4.2.15.Final</jetcd.netty.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
     <nullaway.jspecify>false</nullaway.jspecify>
     <!-- JDK 24 and later warn of native access unless it is enabled. -->
     <jvm.native.access></jvm.native.access>
     <!-- The launcher turns this off: a warning that a newer JDK adds must not stop a user's first start. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <!-- These checks take most of the compilation time. -Dcompiler.checks=-Xdiags:compact disables them, as the launcher does.
-         InlineMeSuggester is off: its annotation would be a dependency of every user.
-         InvalidBlockTag is off: it rejects Javadoc's standard tag hidden. -->
-    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:InlineMeSuggester:OFF -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</compiler.checks>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
          Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn.
          The first compiler is cheap, so methods leave the interpreter early. -->
@@ -275,17 +269,9 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
           <configuration>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xlint:all,-processing,-serial,-options</arg>
-              <arg>${compiler.checks}</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
+            <compilerArgs><arg>-Xlint:all,-processing,-serial,-options</arg></compilerArgs>
+            <!-- A module that needs an annotation processor names it. -->
+            <proc>none</proc>
           </configuration>
         </plugin>
         <plugin>
@@ -441,6 +427,37 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Error Prone and NullAway take most of the compilation time. -Derrorprone.skip disables them, as the launcher does. -->
+      <id>error-prone</id>
+      <activation><property><name>!errorprone.skip</name></property></activation>
+      <modules><module>build/compiler</module></modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerId>checking</compilerId>
+              <compilerArgs combine.children="append">
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                <arg>-XepExcludedPaths:.*/target/generated-sources/.*</arg>
+                <!-- Its annotation would be a dependency of every user. -->
+                <arg>-Xep:InlineMeSuggester:OFF</arg>
+                <!-- It rejects Javadoc's standard tag hidden. -->
+                <arg>-Xep:InvalidBlockTag:OFF</arg>
+                <arg>-Xep:NullAway:ERROR</arg>
+                <arg>-XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
+              </compilerArgs>
+            </configuration>
+            <dependencies>
+              <dependency><groupId>io.quorate.build</groupId><artifactId>quorate-compiler</artifactId><version>1-SNAPSHOT</version></dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Reports which lines the tests run, in target/site/jacoco of each module. -->
       <id>coverage</id>

@@ -70,7 +70,7 @@
             <configuration>
               <compileSourceRoots><root>${project.build.directory}/generated-sources/protobuf</root></compileSourceRoots>
               <compilerArgs combine.self="override"><arg>-Xlint:-options</arg></compilerArgs>
-              <proc>none</proc>
+              <compilerId>javac</compilerId>
             </configuration>
           </execution>
           <execution>

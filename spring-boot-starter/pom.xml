@@ -48,7 +48,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <proc combine.self="override"/>
+          <annotationProcessorPaths>
             <!-- Describes the properties to editors. -->
             <path><groupId>org.springframework.boot</groupId><artifactId>spring-boot-configuration-processor</artifactId><version>${spring-boot.version}</version></path>
           </annotationProcessorPaths>
