@@ -12,13 +12,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills and pauses stores, which run as real processes, under load, and checks the results of the clients. */
+/**
+ * Kills and pauses real processes under load, and checks the results of the clients. The tests share one cluster, in which each kind
+ * of load has regions of its own.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ProcessClusterIT {
   private static final LoadKeys KEYS = new LoadKeys(4, 8);
@@ -26,7 +31,8 @@ class ProcessClusterIT {
   private static final SoakLoop.Pace PACE =
       new SoakLoop.Pace(8, Duration.ofSeconds(3), Duration.ofMillis(2500), SERVES_AGAIN);
 
-  @TempDir
+  /** The directory with the logs is kept if a test fails. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   static Path directory;
 
   private final int basePort = FreeBase.port();
@@ -35,8 +41,12 @@ class ProcessClusterIT {
 
   @BeforeAll
   void start() {
-    cluster =
-        LocalClusterHost.at(directory, 3, 1, basePort, KEYS.splitKeys(), Traffic.EARLY_WAL_BYPASS);
+    List<String> splitKeys = Stream.of(
+            KEYS.splitKeys(), MergeScenario.SPLIT_KEYS, CompactionScenario.SPLIT_KEYS)
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
+    cluster = LocalClusterHost.at(directory, 3, 1, basePort, splitKeys, Traffic.EARLY_WAL_BYPASS);
     cluster.start();
     soak = new SoakLoop(cluster, KEYS, PACE, 1);
   }
@@ -63,6 +73,7 @@ class ProcessClusterIT {
   @Test
   void leaderPausedPastAnElectionServesNoStaleRead() throws IOException {
     Fault[] faults = {Fault.PAUSE_STORE, Fault.PAUSE_STORE};
+    double bypassedBefore = Traffic.bypassedBytes(basePort, 1);
     RoundReport report = soak.round(3, List.of(faults));
     Traffic.evaluate(report, faults);
     assertThat(report.directReads())
@@ -71,6 +82,19 @@ class ProcessClusterIT {
     // Checked in the round without kills, since a restart resets the counter.
     assertThat(Traffic.bypassedBytes(basePort, 1))
         .as("bytes that the load of a round keeps out of the write-ahead log")
-        .isPositive();
+        .isGreaterThan(bypassedBefore);
+  }
+
+  @Test
+  void clientsNoticeNothingOfMergesAndSplitsAndLittleOfKills() throws Exception {
+    new MergeScenario(cluster, basePort).run();
+  }
+
+  @Test
+  void retainedHistoryIsStableAndCompactedHistoryIsRefusedDespiteKills()
+      throws InterruptedException {
+    try (CompactionScenario scenario = new CompactionScenario(cluster)) {
+      scenario.run();
+    }
   }
 }

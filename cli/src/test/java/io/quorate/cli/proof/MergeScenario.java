@@ -14,8 +14,6 @@ import io.quorate.client.placement.PlacementException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.model.RegionId;
-import io.quorate.testing.FreeBase;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,15 +34,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Splits and merges regions of a cluster of real processes repeatedly while clients write and read. The first part runs
  * without faults. In the second part, stores are killed with SIGKILL at random times. Clients must see no errors except
  * writes with unknown outcome after a kill.
  */
-class MergeIT {
+final class MergeScenario {
+  /** Start keys of the regions that the cluster must have for this scenario. The last one is the first that it leaves alone. */
+  static final List<String> SPLIT_KEYS = List.of("k", "k050", "k100", "k150", "m");
+
+  private static final KeyRange RANGE = KeyRange.of(Bytes.utf8("k"), Bytes.utf8("m"));
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final int WRITERS = 4;
@@ -52,8 +52,8 @@ class MergeIT {
   private static final int MERGES_IN_PEACE = 6;
   private static final int KILLS = 2;
 
-  @TempDir
-  static Path directory;
+  private final LocalClusterHost cluster;
+  private final int basePort;
 
   /** Last acknowledged value of each key. Each key has only one writer. */
   private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
@@ -69,12 +69,13 @@ class MergeIT {
   private final Set<RegionId> merged = new HashSet<>();
   private final Random random = new Random(7);
 
-  @Test
-  void clientsNoticeNothingOfMergesAndSplitsAndLittleOfKills() throws Exception {
-    int basePort = FreeBase.port();
-    LocalClusterHost cluster = LocalClusterHost.at(
-        directory, 3, 1, basePort, List.of("k050", "k100", "k150"), Traffic.EARLY_WAL_BYPASS);
-    cluster.start();
+  /** The cluster needs {@link Traffic#EARLY_WAL_BYPASS}. */
+  MergeScenario(LocalClusterHost cluster, int basePort) {
+    this.cluster = cluster;
+    this.basePort = basePort;
+  }
+
+  void run() throws Exception {
     try (QuorateClient client = QuorateClient.connect(cluster.pdAddresses())) {
       ExecutorService loops = Executors.newFixedThreadPool(WRITERS + 1);
       List<Future<?>> running = new ArrayList<>();
@@ -118,7 +119,6 @@ class MergeIT {
       replicasAreEqual(client);
     } finally {
       over.set(true);
-      cluster.stop();
     }
   }
 
@@ -154,7 +154,7 @@ class MergeIT {
     while (!over.get()) {
       Map<String, Long> known = Map.copyOf(acknowledged);
       try {
-        RangeResult all = client.range(KeyRange.ALL);
+        RangeResult all = client.range(RANGE);
         List<String> found = all.kvs().stream().map(kv -> kv.key().toUtf8()).toList();
         if (found.stream().distinct().count() != found.size()
             || !found.equals(found.stream().sorted().toList())) {
@@ -177,7 +177,7 @@ class MergeIT {
   }
 
   private static List<Located> map(QuorateClient client) {
-    return client.placement().lookup(KeyRange.ALL, 0).join().regions();
+    return client.placement().lookup(RANGE, 0).join().regions();
   }
 
   private void reshapeUntil(QuorateClient client, int merges) {
@@ -195,7 +195,7 @@ class MergeIT {
   private void order(QuorateClient client) {
     try {
       List<Located> regions = map(client);
-      Bytes at = Bytes.EMPTY;
+      Bytes at = RANGE.start();
       Set<RegionId> now = new HashSet<>();
       for (Located region : regions) {
         if (!region.region().range().start().equals(at)) {

@@ -13,8 +13,6 @@ import io.quorate.client.RefusedException;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
-import io.quorate.testing.FreeBase;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,19 +23,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Overwrites and compacts keys continuously in a cluster of real processes, and kills processes. Reads at a retained
  * revision must always return the same content, and reads below the compacted revision must fail.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class HistoryIT {
+final class CompactionScenario implements AutoCloseable {
+  /** Start keys of the regions that the cluster must have for this scenario. */
+  static final List<String> SPLIT_KEYS = List.of("m", "m100", "m200");
+
   /** Number of compactions. Set {@code -Dquorate.compaction.cycles=100} for a long run. */
   private static final int CYCLES = Integer.getInteger("quorate.compaction.cycles", 2);
 
@@ -47,29 +41,22 @@ class HistoryIT {
   private static final Duration SERVES_AGAIN = Duration.ofMinutes(3);
   private static final Duration STRIKES_WITHIN = Duration.ofSeconds(2);
 
-  /** The directory with the logs is kept if the test fails. */
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  static Path directory;
+  private final LocalClusterHost cluster;
+  private final QuorateClient client;
 
-  private LocalClusterHost cluster;
-  private QuorateClient client;
-
-  @BeforeAll
-  void start() {
-    cluster = LocalClusterHost.at(directory, 3, 1, FreeBase.port(), List.of("key-100", "key-200"));
-    cluster.start();
-    client = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
+  CompactionScenario(LocalClusterHost cluster) {
+    this.cluster = cluster;
+    this.client = QuorateClient.open(ClientConfig.of(cluster.pdAddresses())
         .withTimeouts(Duration.ofSeconds(20), Duration.ofSeconds(2)));
   }
 
-  @AfterAll
-  void stop() {
+  @Override
+  public void close() {
     client.close();
-    cluster.stop();
   }
 
   private static Bytes key(int number) {
-    return Bytes.utf8(String.format("key-%03d", number));
+    return Bytes.utf8(String.format("m%03d", number));
   }
 
   private void write(Random random, AtomicLong written) {
@@ -94,7 +81,7 @@ class HistoryIT {
   private List<KeyValue> readAgain(long revision) {
     return await()
         .atMost(SERVES_AGAIN)
-        .ignoreExceptionsMatching(HistoryIT::mayPass)
+        .ignoreExceptionsMatching(CompactionScenario::mayPass)
         .until(() -> at(revision), found -> true);
   }
 
@@ -143,8 +130,7 @@ class HistoryIT {
     }
   }
 
-  @Test
-  void retainedHistoryIsStableAndCompactedHistoryIsRefusedDespiteKills() throws Exception {
+  void run() throws InterruptedException {
     AtomicBoolean over = new AtomicBoolean();
     AtomicLong written = new AtomicLong();
     List<Thread> writers = new ArrayList<>();
