@@ -19,6 +19,8 @@
     <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
     <!-- Of the stores and placement drivers that tests start. -->
     <process.jars>${project.build.directory}/${project.build.finalName}.jar${path.separator}${project.build.directory}/lib/*</process.jars>
+    <!-- They end before early compilation pays. The launcher has no leak detection either. -->
+    <process.jvm.options>-XX:CompileThresholdScaling=1 -XX:+UseSerialGC -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled</process.jvm.options>
     <process.classes>${project.build.directory}/tests.jsa</process.classes>
   </properties>
 
@@ -104,8 +106,9 @@
           <!-- The tests that mostly wait come first, while the simulations can still use the processors. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
+            <quorate.process.attached>true</quorate.process.attached>
             <quorate.process.classes>${process.classes}</quorate.process.classes>
-            <quorate.process.options>${quick.jvm.options} -XX:+UseSerialGC --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options>
+            <quorate.process.options>${quick.jvm.options} ${process.jvm.options} --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options>
           </systemPropertyVariables>
         </configuration>
       </plugin>

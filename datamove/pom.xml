@@ -13,7 +13,6 @@
 
   <properties>
     <cluster.test.forks>3</cluster.test.forks>
-    <unit.test.forks>2</unit.test.forks>
     <api.f29f8852.phase>none</api.f29f8852.phase>
     <api.fedf471.phase>none</api.fedf471.phase>
   </properties>

@@ -13,7 +13,6 @@
 
   <properties>
     <unit.test.forks>2</unit.test.forks>
-    <cluster.test.forks>4</cluster.test.forks>
     <api.9bba3394.phase>none</api.9bba3394.phase>
     <api.741beee4.phase>none</api.741beee4.phase>
     <api.fedf471.phase>none</api.fedf471.phase>

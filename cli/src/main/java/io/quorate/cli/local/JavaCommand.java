@@ -24,6 +24,12 @@ record JavaCommand(List<String> prefix) {
   /** System property with JVM options for processes that are started without the launcher, as in tests. */
   private static final String OPTIONS = "quorate.process.options";
 
+  /**
+   * System property that keeps the processes in the session of this one, for tests. Linux shares the processors equally
+   * among sessions, so detached servers starve their own clients and all other tests.
+   */
+  private static final String ATTACHED = "quorate.process.attached";
+
   JavaCommand {
     prefix = List.copyOf(prefix);
   }
@@ -31,7 +37,7 @@ record JavaCommand(List<String> prefix) {
   /** Returns the command line with which this process was started. */
   static JavaCommand likeThisProcess() {
     List<String> prefix = new ArrayList<>();
-    if (Files.isExecutable(SETSID)) {
+    if (Files.isExecutable(SETSID) && !Boolean.getBoolean(ATTACHED)) {
       prefix.add(SETSID.toString());
     }
     Optional<Path> launcher = Optional.ofNullable(System.getProperty("quorate.launcher"))
