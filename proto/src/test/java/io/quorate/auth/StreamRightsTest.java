@@ -38,6 +38,18 @@ class StreamRightsTest {
   }
 
   @Test
+  void theLossOfTheRootRoleEndsTheStream() {
+    PermissionChecker asRoot = new PermissionChecker(AuthImage.of(AuthRules.newBuilder()
+        .setRevision(1)
+        .setEnabled(true)
+        .addUsers(AuthUser.newBuilder().setName("web").addRoles("root"))
+        .build()));
+    StreamRights rights = new StreamRights(WEB);
+    assertThat(rights.areKeptBy(asRoot)).isTrue();
+    assertThat(rights.areKeptBy(reading(2, "a"))).isFalse();
+  }
+
+  @Test
   void aRequestThatOlderRulesAdmittedEndsTheStream() {
     StreamRights rights = new StreamRights(WEB);
     assertThat(rights.areKeptBy(reading(2, "a"))).isTrue();

@@ -14,7 +14,9 @@ import io.quorate.datamove.storage.LimitedStorage;
 import io.quorate.datamove.storage.MemoryStorage;
 import io.quorate.datamove.storage.StorageException;
 import io.quorate.model.Bytes;
+import io.quorate.testing.FileSyncs;
 import io.quorate.testing.Seeds;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +92,16 @@ class ChangeFilesTest {
       assertThat(out.sync()).as("without a change").isEqualTo(2);
     }
     assertThat(storage.list()).hasSize(2);
+  }
+
+  @Test
+  void aRevisionIsReportedOnlyAfterItsFileIsSynced(@TempDir Path directory) throws IOException {
+    try (ChangeWriter out = new AppendedChanges(new DirectoryStorage(directory), 0)) {
+      out.append(records(1));
+
+      assertThat(FileSyncs.during(() -> assertThat(out.sync()).isOne()))
+          .contains(directory.resolve(ChangeFile.growingName(0)));
+    }
   }
 
   @Test

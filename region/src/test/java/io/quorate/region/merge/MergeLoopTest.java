@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A frozen right region requests the result of its merge, after the left region was merged into a third one. */
+/** What a store responds to the messages of a merge. */
 final class MergeLoopTest {
+  private static final String SYNC = "sync";
   private static final RegionDescriptor LEFT = region(2);
   private static final RegionDescriptor RIGHT = region(3);
   private static final MergeMessage REQUEST =
@@ -36,11 +37,34 @@ final class MergeLoopTest {
         .isEmpty();
   }
 
-  private static List<MergeMessage> responsesOfTheSuccessor(MergeState left) {
-    Store store = new Store(
-        new Replica(region(1), MergeState.NONE.committed(9, LEFT, left)), new ArrayList<>());
-    new MergeLoop(store, MergeLimits.defaults(), Runnable::run, () -> 0).heard(2, REQUEST.encode());
-    return store.sent();
+  @Test
+  void aStoreSyncsBeforeItConfirmsAFrozenRegion() {
+    MergeState begun = new MergeState(
+        Optional.of(new MergeState.Pending(5, LEFT.epoch(), RIGHT)),
+        Optional.empty(),
+        List.of(),
+        List.of());
+    MergeState frozen = new MergeState(
+        Optional.empty(), Optional.of(new MergeState.Frozen(LEFT.id(), 5)), List.of(), List.of());
+
+    assertThat(actions(
+            REQUEST.as(MergeMessage.Kind.FREEZE),
+            new Replica(LEFT, begun),
+            new Replica(RIGHT, frozen)))
+        .containsExactly(SYNC, REQUEST.as(MergeMessage.Kind.FROZEN));
+  }
+
+  /** A frozen right region requests the result of its merge, after the left region was merged into a third one. */
+  private static List<Object> responsesOfTheSuccessor(MergeState left) {
+    return actions(REQUEST, new Replica(region(1), MergeState.NONE.committed(9, LEFT, left)));
+  }
+
+  /** Returns the messages that a store with these replicas sends, and its syncs. */
+  private static List<Object> actions(MergeMessage received, Replica... replicas) {
+    Store store = new Store(List.of(replicas), new ArrayList<>());
+    new MergeLoop(store, MergeLimits.defaults(), Runnable::run, () -> 0)
+        .heard(2, received.encode());
+    return store.actions();
   }
 
   private static RegionDescriptor region(long id) {
@@ -66,28 +90,28 @@ final class MergeLoopTest {
     }
   }
 
-  private record Store(Replica only, List<MergeMessage> sent) implements MergeLoop.StoreContext {
+  private record Store(List<Replica> regions, List<Object> actions)
+      implements MergeLoop.StoreContext {
     @Override
     public StoreId self() {
       return new StoreId(1);
     }
 
     @Override
-    public List<Replica> regions() {
-      return List.of(only);
-    }
-
-    @Override
     public Optional<Replica> region(RegionId id) {
-      return Optional.of(only).filter(replica -> replica.descriptor().id().equals(id));
+      return regions.stream()
+          .filter(replica -> replica.descriptor().id().equals(id))
+          .findFirst();
     }
 
     @Override
     public void say(StoreId store, byte[] bytes) {
-      sent.add(MergeMessage.decode(bytes));
+      actions.add(MergeMessage.decode(bytes));
     }
 
     @Override
-    public void sync() {}
+    public void sync() {
+      actions.add(SYNC);
+    }
   }
 }

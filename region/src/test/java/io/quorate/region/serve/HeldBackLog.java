@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * The log of one replica, controlled by the test: it applies entries and completes ReadIndex requests only on command.
  */
 final class HeldBackLog implements ReplicatedLog<EntryResult> {
-  private static final long TERM = 3;
+  static final long TERM = 3;
 
   private final ReplicaId self;
   private final StateMachine<EntryResult> machine;
@@ -47,7 +47,12 @@ final class HeldBackLog implements ReplicatedLog<EntryResult> {
 
   /** Applies an entry as if it was committed. */
   EntryResult apply(byte[] data) {
-    return machine.apply(List.of(new LogEntry(++index, TERM, Bytes.wrap(data)))).get(0);
+    return apply(data, TERM);
+  }
+
+  /** Same, for an entry of the leader of this term. */
+  EntryResult apply(byte[] data, long term) {
+    return machine.apply(List.of(new LogEntry(++index, term, Bytes.wrap(data)))).get(0);
   }
 
   /** Returns the number of pending ReadIndex requests. */

@@ -39,6 +39,7 @@ final class LoneRegion implements AutoCloseable {
   final HeldBackLog log;
   final RegionHost host;
   final HeldBackOracle oracle = new HeldBackOracle();
+  final SharedLeaseContext leases = new SharedLeaseContext(LeaseConfig.defaults(), 0);
   final List<Response> responses = new ArrayList<>();
   /** Current time of the region's clock. */
   long nanos;
@@ -112,7 +113,7 @@ final class LoneRegion implements AutoCloseable {
             throw new AssertionError(reason);
           }
         },
-        new SharedLeaseContext(LeaseConfig.defaults(), 0),
+        leases,
         new ResolvedRevisionLoop(oracle, SimRegions.noFollowers()),
         new SpaceGate(),
         new BatchCounter(),

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.model.Bytes;
 import io.quorate.model.RegionEpoch;
 import io.quorate.proto.RangeRequest;
+import io.quorate.proto.RefusalCode;
 import io.quorate.proto.Response;
+import io.quorate.region.command.AdvanceGcSafePoint;
 import io.quorate.region.command.IdempotencyKey;
 import io.quorate.region.command.LogCommands;
 import io.quorate.region.command.LoggedCommand;
 import io.quorate.region.command.Operation;
 import io.quorate.region.command.Put;
 import io.quorate.region.command.Txn;
+import io.quorate.region.command.codec.ControlCodec;
 import io.quorate.region.command.codec.LogCodec;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -101,5 +104,30 @@ class LongRangeTest {
         .singleElement()
         .extracting(Response::getRegionError)
         .matches(error -> error.hasServerBusy());
+  }
+
+  @Test
+  void aLongReadMustBeRepeatedIfGcPassesItsRevision() {
+    begin(RangeRequest.newBuilder().setCountOnly(true));
+    assertThat(responseAfterGc().getRegionError().hasUnavailable()).isTrue();
+  }
+
+  @Test
+  void aLongReadAtANamedRevisionIsCompactedIfGcPassesIt() {
+    begin(RangeRequest.newBuilder().setCountOnly(true).setRevision(region.host.lastRevision()));
+    assertThat(responseAfterGc().getRefusal().getCode()).isEqualTo(RefusalCode.COMPACTED);
+  }
+
+  /** Moves the GC safe point above the revision of the read that has begun, and lets that read finish. */
+  private Response responseAfterGc() {
+    region.put("later");
+    region.log.commit();
+    region.responses.clear();
+    region.log.apply(ControlCodec.encode(new AdvanceGcSafePoint(region.host.lastRevision())));
+    while (!slices.isEmpty()) {
+      slices.remove().run();
+    }
+    assertThat(region.responses).hasSize(1);
+    return region.responses.get(0);
   }
 }

@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +113,43 @@ class SnapshotInstallerTest {
       RegionStore unhurt = to.store().open(new RegionId(8));
       assertThat(unhurt.newest(Bytes.utf8("q")).value()).isEqualTo(Bytes.utf8("kept"));
       pinned.close();
+    }
+  }
+
+  /** The tests with crashes cannot show this: closing a database writes its buffer. */
+  @ParameterizedTest
+  @EnumSource(names = {"MARKED", "DONE"})
+  void markerAndResultAreSynced(SnapshotInstaller.Step last) throws Exception {
+    try (TestStore from = open("from");
+        TestStore to = open("to")) {
+      put(from.create(7, RANGE), 2, "k1", "new");
+      RangeSnapshot pinned = RangeSnapshot.of(from.store(), REGION);
+      Path files = write(pinned);
+      SnapshotInstaller crashing = new SnapshotInstaller(to.store(), to.database(), step -> {
+        if (step == last) {
+          throw new Crash();
+        }
+      });
+      assertThatThrownBy(() -> install(crashing, files, pinned)).isInstanceOf(Crash.class);
+      long synced = newestWalBytes("to");
+
+      to.database().sync();
+
+      assertThat(newestWalBytes("to"))
+          .as("a further sync has nothing to write")
+          .isEqualTo(synced)
+          .isPositive();
+      pinned.close();
+    }
+  }
+
+  /** RocksDB keeps the end of its write-ahead log in memory until a sync. */
+  private long newestWalBytes(String store) throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve(store))) {
+      return Files.size(files
+          .filter(file -> file.toString().endsWith(".log"))
+          .max(Comparator.naturalOrder())
+          .orElseThrow());
     }
   }
 
