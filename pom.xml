@@ -14,6 +14,7 @@
     <module>runtime</module>
     <module>proto</module>
     <module>raft</module>
+    <module>raft-tests</module>
     <module>region</module>
     <module>simulations</module>
     <module>placement-driver</module>

@@ -12,7 +12,7 @@
   <description>An independent multi-group Raft on sofa-jraft: one shared log, shared threads, one stream per store pair.</description>
 
   <properties>
-    <cluster.test.forks>3</cluster.test.forks>
+    <cluster.test.forks>1</cluster.test.forks>
     <!-- The parent of jraft-core is in no public repository, so its dependencies are listed in the published POM. -->
     <flatten.dependencies>all</flatten.dependencies>
   </properties>
@@ -33,6 +33,11 @@
     <plugins>
       <plugin><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId></plugin>
       <plugin>
+        <!-- The module raft-tests runs the integration tests. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+        <configuration><includes><include>**/*Simulation.java</include><include>**/*Properties.java</include></includes></configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -43,4 +48,18 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The report counts only tests that run in this module. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
+            <configuration><includes combine.children="append"><include>**/*IT.java</include></includes></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -46,6 +46,8 @@ record UnpackedArchive(Path home) {
     line.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(line).directory(home.getParent().toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_"));
+    // These processes end before the optimizing compiler pays.
+    builder.environment().put("QUORATE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
     // Only finding Java may need the path: no compiler and no Maven.
     builder.environment().remove("MAVEN_HOME");
     return builder;
