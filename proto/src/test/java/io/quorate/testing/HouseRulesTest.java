@@ -54,7 +54,7 @@ class HouseRulesTest {
       List<List<T>> \\w+ = new|Consumer<List<T>> \\w+\\x3b; Batcher
       (class|record) \\w*Found(ing|er); FoundingGuard
       (class|record) \\w*Soak(Runner|Driver); SoakRunner
-      (class|record) \\w*(ClosedLoop|LoadGenerator); ClosedLoop
+      (?s)^package io.quorate.bench.*(new Semaphore|parkNanos); LoadGenerator
       """)
   void eachJobHasOneMechanism(String pattern, String mechanism) throws IOException {
     Pattern another = Pattern.compile(pattern);

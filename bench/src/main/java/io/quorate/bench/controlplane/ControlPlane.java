@@ -2,7 +2,7 @@ package io.quorate.bench.controlplane;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.quorate.bench.load.ClosedLoop;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.concurrent.TaskScheduler;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.KVGrpc;
@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * delete a pod, and 4 record an event under one of etcd's leases. All are conditional transactions. Watches, progress requests,
  * lists and compactions run beside them. The writes are thread-safe; the other methods belong to the owner's thread.
  */
-public final class ControlPlane implements ClosedLoop.Request, AutoCloseable {
+public final class ControlPlane implements LoadGenerator.Request, AutoCloseable {
   private static final int NODE_PERCENT = 90;
   private static final int POD_PERCENT = 6;
   private static final int NODES_PER_POD_NAME = 10;
@@ -97,23 +96,11 @@ public final class ControlPlane implements ClosedLoop.Request, AutoCloseable {
   }
 
   private void createNodes() throws InterruptedException {
-    Semaphore free = new Semaphore(CREATES_IN_FLIGHT);
-    CompletableFuture<Void> failed = new CompletableFuture<>();
     SplittableRandom random = new SplittableRandom();
-    for (int turn = 0; turn < options.nodes && !failed.isDone(); turn++) {
+    new LoadGenerator(CREATES_IN_FLIGHT).prepare(options.nodes, number -> {
       int node = nextNode();
-      if (!nodes.exists(node)) {
-        free.acquire();
-        var unused = nodes.put(node, 0, random).whenComplete((done, failure) -> {
-          if (failure != null) {
-            failed.completeExceptionally(failure);
-          }
-          free.release();
-        });
-      }
-    }
-    free.acquire(CREATES_IN_FLIGHT);
-    failed.getNow(null);
+      return nodes.exists(node) ? CompletableFuture.allOf() : nodes.put(node, 0, random);
+    });
   }
 
   private void startReaders() {

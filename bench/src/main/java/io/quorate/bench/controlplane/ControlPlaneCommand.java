@@ -1,8 +1,8 @@
 package io.quorate.bench.controlplane;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.load.ClosedLoop;
-import io.quorate.bench.load.LoadResult;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.load.Pace;
 import io.quorate.bench.setup.Measurement;
 import java.io.PrintWriter;
@@ -57,7 +57,7 @@ public final class ControlPlaneCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     pace.check();
     try (ControlPlane plane = ControlPlane.start(endpoints, options)) {
-      ClosedLoop loop = pace.start(plane);
+      LoadGenerator loop = pace.start(plane);
       Thread.sleep(measurement.warmUp().toMillis());
       var unused = plane.takeEventDelays();
       LoadResult result =

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.bench.controlplane.ControlPlaneOptions;
 import io.quorate.bench.duet.LoadedCluster.Load;
-import io.quorate.bench.load.ClosedLoop;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.load.DataSet;
 import io.quorate.bench.load.Pace;
 import io.quorate.concurrent.DaemonThreads;
@@ -126,12 +126,12 @@ public final class DuetCommand implements Callable<Integer> {
   private List<Window> measure(
       Load load, int round, LoadedCluster baseline, LoadedCluster candidate) throws Exception {
     // At the same time, so that neither cluster has had longer to compile and compact.
-    FutureTask<ClosedLoop.Request> prepared =
+    FutureTask<LoadGenerator.Request> prepared =
         new FutureTask<>(() -> baseline.prepare(load, controlPlane));
     DaemonThreads.unstarted(prepared, "prepare").start();
-    ClosedLoop.Request request = candidate.prepare(load, controlPlane);
-    ClosedLoop baselineLoop = pace.start(prepared.get());
-    ClosedLoop candidateLoop = pace.start(request);
+    LoadGenerator.Request request = candidate.prepare(load, controlPlane);
+    LoadGenerator baselineLoop = pace.start(prepared.get());
+    LoadGenerator candidateLoop = pace.start(request);
     List<Window> measured = new ArrayList<>();
     long end = System.nanoTime();
     for (int window = 0; window <= windows; window++) {

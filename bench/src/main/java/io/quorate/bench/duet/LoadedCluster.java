@@ -2,7 +2,7 @@ package io.quorate.bench.duet;
 
 import io.quorate.bench.controlplane.ControlPlane;
 import io.quorate.bench.controlplane.ControlPlaneOptions;
-import io.quorate.bench.load.ClosedLoop;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.load.DataSet;
 import io.quorate.bench.load.KeyRequests;
 import io.quorate.bench.ycsb.AsyncStore;
@@ -64,9 +64,10 @@ final class LoadedCluster implements AutoCloseable {
   }
 
   /** Writes the data of a load, and returns its request. Blocks. */
-  ClosedLoop.Request prepare(Load load, ControlPlaneOptions options) throws InterruptedException {
+  LoadGenerator.Request prepare(Load load, ControlPlaneOptions options)
+      throws InterruptedException {
     if (load != Load.CONTROL_PLANE && !keysCreated) {
-      long failed = keys.createAll(CREATES_IN_FLIGHT);
+      long failed = keys.createAll(new LoadGenerator(CREATES_IN_FLIGHT));
       if (failed > 0) {
         throw new IllegalStateException(failed + " keys could not be written to " + endpoints);
       }
@@ -84,7 +85,7 @@ final class LoadedCluster implements AutoCloseable {
   }
 
   /** Returns the operations of the loop and the servers' time since the last call. */
-  Cost takeCost(ClosedLoop loop) throws IOException {
+  Cost takeCost(LoadGenerator loop) throws IOException {
     long operations = loop.interval().getTotalCount();
     ThreadTimes before = times;
     times = ThreadTimes.read(pids);
@@ -92,7 +93,7 @@ final class LoadedCluster implements AutoCloseable {
   }
 
   /** Throws if the stopped loop had failures or wrong results: its cost would mean nothing. */
-  void verify(ClosedLoop loop) throws InterruptedException {
+  void verify(LoadGenerator loop) throws InterruptedException {
     List<String> violations = new ArrayList<>();
     if (loop.errors() > 0) {
       violations.add(loop.errors() + " requests failed");

@@ -1,6 +1,6 @@
 package io.quorate.bench.duet;
 
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.ProcessCost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

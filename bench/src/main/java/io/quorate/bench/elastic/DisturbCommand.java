@@ -1,6 +1,6 @@
 package io.quorate.bench.elastic;
 
-import io.quorate.bench.load.ClosedLoop;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.load.LoadCommand;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
@@ -95,11 +95,8 @@ public final class DisturbCommand implements Callable<Integer> {
     List<Disturbance> all = new ArrayList<>();
     SplittableRandom random = new SplittableRandom(1);
     try (QuorateClient client = target.open()) {
-      ClosedLoop load = new ClosedLoop(
-          choice -> client.put(LoadCommand.key(choice.nextInt(keys)), value),
-          ClosedLoop.Mode.ASYNC,
-          clients);
-      load.start();
+      LoadGenerator load = new LoadGenerator(clients)
+          .startClients(choice -> client.put(LoadCommand.key(choice.nextInt(keys)), value));
       Thread.sleep(Duration.ofSeconds(warmUp).toMillis());
       while (all.size() < count) {
         disturb(client, load, random).ifPresent(seen -> {
@@ -133,7 +130,8 @@ public final class DisturbCommand implements Callable<Integer> {
   }
 
   private Optional<Disturbance> disturb(
-      QuorateClient client, ClosedLoop load, SplittableRandom random) throws InterruptedException {
+      QuorateClient client, LoadGenerator load, SplittableRandom random)
+      throws InterruptedException {
     load.interval();
     Thread.sleep(WINDOW.toMillis());
     Histogram before = load.interval();

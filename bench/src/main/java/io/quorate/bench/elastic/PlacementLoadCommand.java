@@ -1,8 +1,8 @@
 package io.quorate.bench.elastic;
 
-import io.quorate.bench.load.ClosedLoop;
-import io.quorate.bench.load.LoadResult;
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.LoadResult;
+import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.setup.Measurement;
 import io.quorate.client.placement.Located;
 import io.quorate.client.placement.PlacementClient;
@@ -108,10 +108,11 @@ public final class PlacementLoadCommand implements Callable<Integer> {
     return revisions.errors() + lookups.errors() == 0 ? 0 : 1;
   }
 
-  private LoadResult run(String name, int clients, ClosedLoop.Request request)
+  private LoadResult run(String name, int clients, LoadGenerator.Request request)
       throws InterruptedException {
-    LoadResult result = new ClosedLoop(request, ClosedLoop.Mode.ASYNC, clients)
-        .run("pd", name, measurement.warmUp(), measurement.time(), measurement.pids());
+    LoadResult result = new LoadGenerator(clients)
+        .startClients(request)
+        .measureAndStop("pd", name, measurement.warmUp(), measurement.time(), measurement.pids());
     System.out.println(measurement.json() ? result.toJson() : result);
     return result;
   }

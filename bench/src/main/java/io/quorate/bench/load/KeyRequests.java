@@ -1,7 +1,7 @@
 package io.quorate.bench.load;
 
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.ycsb.AsyncStore;
-import java.io.Writer;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,10 +28,8 @@ public final class KeyRequests {
   }
 
   /** Puts every key once, and returns the number of failures. Blocks. */
-  public long createAll(int inFlight) throws InterruptedException {
-    try (Series unrecorded = new Series(Writer.nullWriter())) {
-      return new KeyFillLoop(this, unrecorded, inFlight).run(data.keys());
-    }
+  public long createAll(LoadGenerator load) throws InterruptedException {
+    return load.sendAll(data.keys(), number -> create((int) number)).errors();
   }
 
   public CompletableFuture<?> put(SplittableRandom random) {

@@ -1,5 +1,8 @@
 package io.quorate.bench.load;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.LoadResult;
+import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
 import io.quorate.bench.ycsb.AsyncStore;
@@ -199,26 +202,27 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  private void measure(Operation operation, ClosedLoop.Request request, KeyRequests requests)
+  private void measure(Operation operation, LoadGenerator.Request request, KeyRequests requests)
       throws InterruptedException {
     String name = operation.name().toLowerCase(Locale.ROOT) + (zipfian ? "-zipfian" : "");
     if (jit > 0) {
-      var unused = loop(request, Collections.max(clients))
-          .run(system, name, Duration.ofSeconds(jit), Duration.ZERO, List.of());
+      var unused = startClients(request, Collections.max(clients))
+          .measureAndStop(system, name, Duration.ofSeconds(jit), Duration.ZERO, List.of());
     }
     for (int count : clients) {
-      LoadResult result = loop(request, count)
-          .run(system, name, measurement.warmUp(), measurement.time(), measurement.pids());
+      LoadResult result = startClients(request, count)
+          .measureAndStop(
+              system, name, measurement.warmUp(), measurement.time(), measurement.pids());
       print(result, requests.takeMisses());
     }
   }
 
-  private ClosedLoop loop(ClosedLoop.Request request, int count) {
-    return new ClosedLoop(
-        request,
-        ClosedLoop.Mode.valueOf(mode.toUpperCase(Locale.ROOT)),
-        count,
-        seed == 0 ? new SplittableRandom() : new SplittableRandom(seed));
+  private LoadGenerator startClients(LoadGenerator.Request request, int count) {
+    return new LoadGenerator(count)
+        .startClients(
+            request,
+            LoadGenerator.Mode.valueOf(mode.toUpperCase(Locale.ROOT)),
+            seed == 0 ? new SplittableRandom() : new SplittableRandom(seed));
   }
 
   /** The time includes the sorting. */
@@ -236,10 +240,13 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   private void fill(KeyRequests requests) throws Exception {
+    LoadGenerator load = new LoadGenerator(inFlight);
     try (Series recorded =
-        new Series(series == null ? Writer.nullWriter() : Files.newBufferedWriter(series))) {
+        new Series(load, series == null ? Writer.nullWriter() : Files.newBufferedWriter(series))) {
       Start start = new Start();
-      long errors = new KeyFillLoop(requests, recorded, inFlight).run(data.keys());
+      recorded.start();
+      long errors = requests.createAll(load);
+      recorded.finish();
       failed |= errors > maxErrors;
       if (measurement.json() && (binding != null || !measurement.pids().isEmpty())) {
         System.err.println(recorded.summary());

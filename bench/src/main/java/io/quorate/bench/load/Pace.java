@@ -1,5 +1,8 @@
 package io.quorate.bench.load;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
+import java.util.SplittableRandom;
 import picocli.CommandLine.Option;
 
 /** Options for the intensity of a load. Filled in by picocli. */
@@ -26,13 +29,11 @@ public final class Pace {
   }
 
   /** Starts the load. The caller must stop it. */
-  public ClosedLoop start(ClosedLoop.Request request) {
-    ClosedLoop loop = new ClosedLoop(request, ClosedLoop.Mode.ASYNC, clients);
-    if (rate == 0) {
-      loop.start();
-    } else {
-      loop.startAt(rate);
-    }
-    return loop;
+  public LoadGenerator start(LoadGenerator.Request request) {
+    LoadGenerator load = new LoadGenerator(clients);
+    SplittableRandom random = new SplittableRandom();
+    return rate == 0
+        ? load.startClients(request)
+        : load.start(Schedule.atMost(rate), number -> request.send(random));
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.bench.load;
 
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.placement.Located;
@@ -40,12 +41,9 @@ public final class RegionWritersCommand implements Callable<Integer> {
         List<Bytes> own =
             keys.stream().filter(region.region().range()::contains).toList();
         if (!own.isEmpty()) {
-          new ClosedLoop(
-                  random -> client.put(
-                      own.get(random.nextInt(own.size())), Bytes.wrap(data.value(0, random))),
-                  ClosedLoop.Mode.ASYNC,
-                  clients)
-              .start();
+          new LoadGenerator(clients)
+              .startClients(random -> client.put(
+                  own.get(random.nextInt(own.size())), Bytes.wrap(data.value(0, random))));
         }
       }
       new CountDownLatch(1).await();

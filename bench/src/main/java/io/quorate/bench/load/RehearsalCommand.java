@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.TxnOp;
@@ -54,19 +55,19 @@ public final class RehearsalCommand implements Callable<Integer> {
       // Most requests are puts, since they have the longest path, through all three replicas. A
       // small number of writers creates many small log entries. So the code that runs once per
       // entry or message is compiled as early as the code that runs once per put.
-      ClosedLoop.Request put = random -> client.put(key(random), value);
-      play(4, MANY, ClosedLoop.Mode.ASYNC, put);
-      play(7, FEW, ClosedLoop.Mode.ASYNC, put);
-      ClosedLoop.Request get = random -> client.get(key(random));
-      play(2, MANY, ClosedLoop.Mode.ASYNC, get);
-      play(1, FEW, ClosedLoop.Mode.ASYNC, get);
+      LoadGenerator.Request put = random -> client.put(key(random), value);
+      play(4, MANY, LoadGenerator.Mode.ASYNC, put);
+      play(7, FEW, LoadGenerator.Mode.ASYNC, put);
+      LoadGenerator.Request get = random -> client.get(key(random));
+      play(2, MANY, LoadGenerator.Mode.ASYNC, get);
+      play(1, FEW, LoadGenerator.Mode.ASYNC, get);
       RangeOptions some = RangeOptions.DEFAULT.withLimit(RANGE_KEYS);
       play(
           1,
           MANY,
-          ClosedLoop.Mode.ASYNC,
+          LoadGenerator.Mode.ASYNC,
           random -> client.range(KeyRange.of(key(random), Bytes.EMPTY), some));
-      play(1, MANY, ClosedLoop.Mode.ASYNC, random -> {
+      play(1, MANY, LoadGenerator.Mode.ASYNC, random -> {
         Bytes key = key(random);
         return client
             .txn()
@@ -76,7 +77,7 @@ public final class RehearsalCommand implements Callable<Integer> {
       playEtcd(cluster.storeAddress(1), value.toByteString());
       // A failover that loads its classes first takes much longer.
       cluster.killStore(leaderStore(cluster));
-      play(1, FEW, ClosedLoop.Mode.ASYNC, put);
+      play(1, FEW, LoadGenerator.Mode.ASYNC, put);
     }
     return failed == 0 ? 0 : 1;
   }
@@ -94,12 +95,12 @@ public final class RehearsalCommand implements Callable<Integer> {
         Grpc.newChannelBuilder(store, InsecureChannelCredentials.create()).build();
     try {
       KVGrpc.KVBlockingStub etcd = KVGrpc.newBlockingStub(channel);
-      play(3, MANY, ClosedLoop.Mode.THREADS, random -> {
+      play(3, MANY, LoadGenerator.Mode.THREADS, random -> {
         PutRequest.Builder put = PutRequest.newBuilder();
         put.setKey(key(random).toByteString()).setValue(value);
         return CompletableFuture.completedFuture(etcd.put(put.build()));
       });
-      play(1, MANY, ClosedLoop.Mode.THREADS, random -> {
+      play(1, MANY, LoadGenerator.Mode.THREADS, random -> {
         RangeRequest.Builder get = RangeRequest.newBuilder();
         get.setKey(key(random).toByteString());
         return CompletableFuture.completedFuture(etcd.range(get.build()));
@@ -110,11 +111,13 @@ public final class RehearsalCommand implements Callable<Integer> {
   }
 
   /** Sends one kind of request for the given number of twentieths of the total time. */
-  private void play(int twentieths, int clients, ClosedLoop.Mode mode, ClosedLoop.Request request)
+  private void play(
+      int twentieths, int clients, LoadGenerator.Mode mode, LoadGenerator.Request request)
       throws InterruptedException {
     Duration time = Duration.ofMillis(seconds * 50L * twentieths);
-    failed += new ClosedLoop(request, mode, clients)
-        .run("quorate", "rehearsal", Duration.ZERO, time, List.of())
+    failed += new LoadGenerator(clients)
+        .startClients(request, mode, new SplittableRandom())
+        .measureAndStop("quorate", "rehearsal", Duration.ZERO, time, List.of())
         .errors();
   }
 

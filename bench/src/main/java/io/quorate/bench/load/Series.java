@@ -2,25 +2,26 @@ package io.quorate.bench.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.concurrent.TaskScheduler;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 
 /**
- * Records a long load per second and per minute, as lines of JSON. Owned by one command, whose thread calls {@link
- * #tick} once a second. Responses may be recorded on any thread.
+ * Records a long load per second and per minute, as lines of JSON. Owned by one command, which may read the results after
+ * {@link #finish}.
  */
 final class Series implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int SECONDS_PER_MINUTE = 60;
 
   private final PrintWriter out;
-  private final Recorder recorder = new Recorder(3);
-  private final AtomicLong failures = new AtomicLong();
+  private final LoadGenerator load;
+  private final TaskScheduler ticks = new TaskScheduler("series");
   private final Histogram minute = new Histogram(3);
   private final Histogram all = new Histogram(3);
   private final List<Long> perSecond = new ArrayList<>();
@@ -30,21 +31,27 @@ final class Series implements AutoCloseable {
   private long failuresBefore;
   private long operations;
 
-  Series(Writer lines) {
+  Series(LoadGenerator load, Writer lines) {
+    this.load = load;
     out = new PrintWriter(lines);
   }
 
-  void done(long nanos) {
-    recorder.recordValue(nanos);
+  void start() {
+    long began = System.nanoTime();
+    ticks
+        .task("line of the series", this::tick)
+        .every(() -> Duration.ofSeconds(seconds + 1).minusNanos(System.nanoTime() - began));
   }
 
-  void failed() {
-    failures.incrementAndGet();
+  /** Ends the last second. */
+  void finish() {
+    ticks.close();
+    tick();
   }
 
   /** Ends the current second. */
-  void tick() {
-    Histogram second = recorder.getIntervalHistogram();
+  private void tick() {
+    Histogram second = load.interval();
     seconds++;
     operations += second.getTotalCount();
     if (second.getTotalCount() == 0) {
@@ -62,7 +69,7 @@ final class Series implements AutoCloseable {
   }
 
   private void line(String unit, long number, Histogram span) {
-    long failed = failures.get();
+    long failed = load.errors();
     ObjectNode line = JSON.createObjectNode();
     line.put(unit, number).put("ops", span.getTotalCount());
     if (unit.equals("second")) {
@@ -82,7 +89,7 @@ final class Series implements AutoCloseable {
     long median = sorted.isEmpty() ? 0 : sorted.get(sorted.size() / 2);
     long worst = sorted.isEmpty() ? 0 : sorted.get(sorted.size() - 1);
     ObjectNode line = JSON.createObjectNode();
-    line.put("operations", operations).put("seconds", seconds).put("errors", failures.get());
+    line.put("operations", operations).put("seconds", seconds).put("errors", load.errors());
     line.put("secondsWithoutSuccess", silentSeconds).put("minutes", sorted.size());
     line.put("minuteP99MedianUs", median).put("minuteP99WorstUs", worst);
     line.put("worstByMedian", median == 0 ? 0 : Math.round(100.0 * worst / median) / 100.0);
@@ -116,6 +123,7 @@ final class Series implements AutoCloseable {
 
   @Override
   public void close() {
+    ticks.close();
     out.close();
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.bench.load;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.LoadResult;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.bench.setup.Measurement;
 import io.quorate.client.KeyValue;
@@ -100,12 +102,11 @@ public final class TxnLoadCommand implements Callable<Integer> {
         Kind kind = Kind.valueOf(operation.toUpperCase(Locale.ROOT));
         for (int count : clients) {
           TxnTally tally = new TxnTally();
-          LoadResult result = new ClosedLoop(
-                  random -> request(of(kind == Kind.BARE ? bare : open, random), kind, tally)
-                      .send(random),
-                  ClosedLoop.Mode.ASYNC,
-                  count)
-              .run(
+          LoadResult result = new LoadGenerator(count)
+              .startClients(random -> request(
+                      of(kind == Kind.BARE ? bare : open, random), kind, tally)
+                  .send(random))
+              .measureAndStop(
                   "quorate",
                   operation,
                   measurement.warmUp(),
@@ -129,7 +130,7 @@ public final class TxnLoadCommand implements Callable<Integer> {
     return open.get(System.identityHashCode(client) % open.size());
   }
 
-  private ClosedLoop.Request request(QuorateClient client, Kind kind, TxnTally tally) {
+  private LoadGenerator.Request request(QuorateClient client, Kind kind, TxnTally tally) {
     Bytes value = Bytes.utf8("0");
     return switch (kind) {
       case PUT, BARE -> random -> client.put(key(random), value);

@@ -1,6 +1,6 @@
 package io.quorate.bench.multiraft;
 
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.ProcessCost;
 import io.quorate.raft.ReplicatedLog;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

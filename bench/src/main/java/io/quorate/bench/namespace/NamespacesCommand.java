@@ -1,7 +1,10 @@
 package io.quorate.bench.namespace;
 
 import com.google.protobuf.ByteString;
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.LoadResult;
+import io.quorate.bench.generator.ProcessCost;
+import io.quorate.bench.generator.Schedule;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.QuorateClient;
@@ -19,11 +22,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,8 +77,10 @@ public final class NamespacesCommand implements Callable<Integer> {
       description = "create, failover (kills the first of --pids), busy, quota or neighbour.")
   String step = "";
 
+  private final Executor threads = Executors.newCachedThreadPool(DaemonThreads.named("client"));
+
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     switch (step) {
       case "create" -> create();
       case "failover" -> failover();
@@ -96,24 +103,19 @@ public final class NamespacesCommand implements Callable<Integer> {
   }
 
   /** Creates the namespaces, four at a time, and measures the time to the first put of each. */
-  private void create() {
-    ExecutorService threads = Executors.newFixedThreadPool(4, DaemonThreads.named("create"));
+  private void create() throws InterruptedException {
+
     try (QuorateClient operator = target.open()) {
-      List<CompletableFuture<Long>> creations = IntStream.range(0, count)
-          .mapToObj(i -> CompletableFuture.supplyAsync(() -> createAndPut(operator, i), threads))
-          .toList();
-      List<Long> millis =
-          creations.stream().map(CompletableFuture::join).sorted().toList();
+      LoadGenerator load = new LoadGenerator(4);
+      load.prepare(count, blocking(number -> createAndPut(operator, number)));
+      Histogram nanos = load.interval();
       System.out.printf(
           "%d namespaces, from creation to the first put: median %d ms, longest %d ms%n",
-          count, millis.get(count / 2), millis.get(count - 1));
-    } finally {
-      threads.shutdownNow();
+          count, nanos.getValueAtPercentile(50) / 1_000_000, nanos.getMaxValue() / 1_000_000);
     }
   }
 
-  private long createAndPut(QuorateClient operator, int number) {
-    long began = System.nanoTime();
+  private void createAndPut(QuorateClient operator, int number) {
     operator
         .namespaces()
         .create(
@@ -124,7 +126,6 @@ public final class NamespacesCommand implements Callable<Integer> {
         .join();
     try (QuorateClient client = operator.namespace(name(number))) {
       client.put(KEY, KEY).join();
-      return millisSince(began);
     }
   }
 
@@ -152,26 +153,29 @@ public final class NamespacesCommand implements Callable<Integer> {
   }
 
   /** Keeps 50 watches and two puts a second on each port, by etcd's API. */
-  private void busy() {
+  private void busy() throws InterruptedException {
     List<String> keys = IntStream.range(0, WATCHES).mapToObj(i -> "key/" + i).toList();
     List<EtcdTenant> tenants =
         IntStream.range(0, count).mapToObj(i -> new EtcdTenant(firstPort + i)).toList();
-    try (Clients writers = new Clients()) {
+    try {
       tenants.forEach(tenant -> tenant.watch(keys));
-      tenants.forEach(tenant -> writers.add(
-          1, Duration.ofMillis(500), turn -> tenant.put(keys.get(turn % WATCHES), SMALL)));
-      var unusedWarmUp = writers.after(seconds);
-      ProcessCost before = ProcessCost.of(pids);
+      LoadGenerator writers = new LoadGenerator(count)
+          .start(
+              Schedule.atRate(2.0 * count),
+              blocking(number ->
+                  tenants.get(number % count).put(keys.get(number / count % WATCHES), SMALL)));
+      TimeUnit.SECONDS.sleep(seconds);
       long events = tenants.stream().mapToLong(EtcdTenant::events).sum();
-      Clients.Window puts = writers.after(seconds);
-      ProcessCost cost = ProcessCost.of(pids).since(before);
+      LoadResult puts = measure(writers);
+      writers.stop();
+      ProcessCost cost = puts.servers();
       System.out.printf(
           Locale.ROOT,
           "%d processes: %.2f cores, %d MiB resident; puts: %s; %d events%n",
           pids.size(),
           cost.cpuMillis() / 1e3 / seconds,
           cost.residentBytes() >> 20,
-          puts,
+          describe(puts.latency(), puts.errors()),
           tenants.stream().mapToLong(EtcdTenant::events).sum() - events);
     } finally {
       tenants.forEach(EtcdTenant::close);
@@ -179,7 +183,7 @@ public final class NamespacesCommand implements Callable<Integer> {
   }
 
   /** Fills a quota of 64 MiB at 1 MiB/s in the first namespace, and empties it. */
-  private void quota() {
+  private void quota() throws InterruptedException {
     try (QuorateClient operator = target.open()) {
       operator
           .namespaces()
@@ -192,7 +196,7 @@ public final class NamespacesCommand implements Callable<Integer> {
           written += 128 << 10) {
         // Only the speed near the quota matters.
         due = written < 52 << 20 ? System.nanoTime() : due + 125_000_000;
-        Clients.sleepUntil(due);
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
       }
       client.deleteRange(KeyRange.ALL, DeleteOptions.DEFAULT).join();
       long deleted = System.nanoTime();
@@ -200,7 +204,7 @@ public final class NamespacesCommand implements Callable<Integer> {
         if (millisSince(deleted) > 60_000) {
           throw new IllegalStateException("writes are still refused a minute after the deletion");
         }
-        Clients.sleepUntil(System.nanoTime() + 50_000_000);
+        Thread.sleep(50);
       }
       System.out.printf(
           "quota of 64 MiB: writes stopped at %d MiB, and worked %d ms after the deletion%n",
@@ -225,7 +229,7 @@ public final class NamespacesCommand implements Callable<Integer> {
   }
 
   /** Floods the first namespace in several ways beside a light client of the second. The first needs a user web with the password secret. */
-  private int neighbour() {
+  private int neighbour() throws InterruptedException {
     ByteString large = ByteString.copyFrom(new byte[1_000_000]);
     AuthenticateRequest login = AuthenticateRequest.newBuilder()
         .setName(name(0) + "/web")
@@ -234,36 +238,61 @@ public final class NamespacesCommand implements Callable<Integer> {
     try (QuorateClient operator = target.open();
         Session session = operator.namespace(name(1)).blocking().leases().session(5);
         EtcdTenant noisy = new EtcdTenant(firstPort);
-        EtcdTenant neighbour = new EtcdTenant(firstPort + 1);
-        Clients light = new Clients()) {
+        EtcdTenant neighbour = new EtcdTenant(firstPort + 1)) {
       IntStream.range(0, 100).forEach(i -> noisy.put("large/" + i, large));
-      light
-          .add(2, Duration.ofMillis(40), turn -> neighbour.put("k", SMALL))
-          .add(2, Duration.ofMillis(40), turn -> neighbour.readAll());
-      var unusedWarmUp = light.after(seconds);
-      System.out.println("quiet: " + light.after(seconds));
-      long failed = flood("ranges of 100 MB", 2, turn -> noisy.readAll(), light)
-          + flood("logins", 32, turn -> noisy.call(AuthGrpc.getAuthenticateMethod(), login), light)
-          + flood("puts of 1 MB", 64, turn -> noisy.put("large/" + turn % 100, large), light)
-          + flood("expiring leases", 64, turn -> noisy.grant(2), light);
+      List<Runnable> requests = List.of(() -> neighbour.put("k", SMALL), neighbour::readAll);
+      LoadGenerator light = new LoadGenerator(4)
+          .start(
+              Schedule.atRate(100), blocking(number -> requests.get(number % 2).run()));
+      TimeUnit.SECONDS.sleep(seconds);
+      LoadResult quiet = measure(light);
+      System.out.println("quiet: " + describe(quiet.latency(), quiet.errors()));
+      long quietErrors = light.errors();
+      flood("ranges of 100 MB", 2, number -> noisy.readAll(), light);
+      flood("logins", 32, number -> noisy.call(AuthGrpc.getAuthenticateMethod(), login), light);
+      flood("puts of 1 MB", 64, number -> noisy.put("large/" + number % 100, large), light);
+      flood("expiring leases", 64, number -> noisy.grant(2), light);
       operator
           .namespaces()
           .set(name(0), NamespaceSettings.newBuilder().setRate(LIMITED_RATE).build())
           .join();
-      failed += flood("puts with --rate " + LIMITED_RATE, 64, turn -> noisy.put("k", SMALL), light);
+      flood("puts with --rate " + LIMITED_RATE, 64, number -> noisy.put("k", SMALL), light);
+      light.stop();
       // Throws if the lease has ended.
       var unused = operator.namespace(name(1)).blocking().leases().keepAliveOnce(session.id());
-      return failed == 0 ? 0 : 1;
+      return light.errors() == quietErrors ? 0 : 1;
     }
   }
 
-  /** Returns the number of the light client's failed requests. */
-  private long flood(String what, int threads, IntConsumer request, Clients light) {
-    try (Clients flood = new Clients().add(threads, Duration.ZERO, request)) {
-      var unusedBurst = flood.after(1);
-      Clients.Window beside = light.after(seconds);
-      System.out.println("beside " + what + ": " + beside + "; the flood: " + flood.after(0));
-      return beside.failed();
-    }
+  /** The light client's figures include the flood's first second, and those of the flood do not. */
+  private void flood(String what, int inFlight, IntConsumer request, LoadGenerator light)
+      throws InterruptedException {
+    long errorsBefore = light.errors();
+    LoadGenerator load = new LoadGenerator(inFlight).start(Schedule.UNPACED, blocking(request));
+    TimeUnit.SECONDS.sleep(1);
+    LoadResult flood = measure(load);
+    System.out.println(
+        "beside " + what + ": " + describe(light.interval(), light.errors() - errorsBefore)
+            + "; the flood: " + describe(flood.latency(), flood.errors()));
+    load.stop();
+  }
+
+  private LongFunction<CompletableFuture<?>> blocking(IntConsumer request) {
+    return number -> CompletableFuture.runAsync(() -> request.accept((int) number), threads);
+  }
+
+  private LoadResult measure(LoadGenerator load) throws InterruptedException {
+    return load.measure("quorate", step, Duration.ofSeconds(seconds), pids);
+  }
+
+  private static String describe(Histogram nanos, long errors) {
+    double perMilli = nanos.getTotalCount() == 0 ? Double.NaN : 1e6;
+    return String.format(
+        Locale.ROOT,
+        "%d succeeded, %d failed, p50 / p99 %.1f / %.1f ms",
+        nanos.getTotalCount(),
+        errors,
+        nanos.getValueAtPercentile(50) / perMilli,
+        nanos.getValueAtPercentile(99) / perMilli);
   }
 }

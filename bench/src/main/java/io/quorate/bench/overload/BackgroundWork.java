@@ -1,5 +1,6 @@
 package io.quorate.bench.overload;
 
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.client.BulkImport;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.QuorateClient;
@@ -63,12 +64,13 @@ record BackgroundWork(QuorateClient client, LightSamples light, double quietMill
 
   private void expireKeys() throws InterruptedException {
     long due = System.nanoTime() + TIME_TO_LIVE.toNanos();
-    Flood.inGroups(
-        EXPIRING_KEYS,
-        i -> client.put(
-            Bytes.utf8("c/" + i),
-            Bytes.EMPTY,
-            Duration.ofNanos(Math.max(1, due - System.nanoTime()))));
+    new LoadGenerator(Flood.CLOSED_LOOP)
+        .prepare(
+            EXPIRING_KEYS,
+            i -> client.put(
+                Bytes.utf8("c/" + i),
+                Bytes.EMPTY,
+                Duration.ofNanos(Math.max(1, due - System.nanoTime()))));
     TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
     long began = System.nanoTime();
     // Counting all keys would be a load of its own.

@@ -1,5 +1,7 @@
 package io.quorate.bench.overload;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
 import io.quorate.client.DeleteOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -10,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /** Measures requests over two regions, one at a time, while eight writers put keys of their range. Used once. Blocks. */
@@ -20,8 +21,6 @@ final class BesideWriters {
 
   private final QuorateClient writers;
   private final Duration time;
-  private final Semaphore stopped = new Semaphore(0);
-  private volatile boolean stopping;
 
   /** @param time length of the warm-up, and of the measurement, for each request */
   BesideWriters(QuorateClient writers, Duration time) {
@@ -30,9 +29,11 @@ final class BesideWriters {
   }
 
   void measure(QuorateClient client) throws InterruptedException {
-    for (int i = 0; i < WRITERS; i++) {
-      keepWriting(Bytes.utf8((i % 2 == 0 ? "l/" : "n/") + i));
-    }
+    LoadGenerator load = new LoadGenerator(WRITERS)
+        .start(
+            Schedule.UNPACED,
+            number -> writers.put(
+                Bytes.utf8((number % 2 == 0 ? "l/" : "n/") + number % WRITERS), RequestKind.VALUE));
     try {
       measure(
           "delete-beside-writers", () -> client.deleteRange(BOTH_REGIONS, DeleteOptions.DEFAULT));
@@ -45,8 +46,7 @@ final class BesideWriters {
                   TxnOp.range(BOTH_REGIONS, RangeOptions.DEFAULT))
               .commit());
     } finally {
-      stopping = true;
-      stopped.acquire(WRITERS);
+      load.stop();
     }
   }
 
@@ -68,14 +68,5 @@ final class BesideWriters {
       samples.add(LightSamples.Sample.of(System.nanoTime(), request.get()).join());
     }
     return samples;
-  }
-
-  private void keepWriting(Bytes key) {
-    if (stopping) {
-      stopped.release();
-    } else {
-      var unused =
-          writers.put(key, RequestKind.VALUE).whenComplete((put, failure) -> keepWriting(key));
-    }
   }
 }

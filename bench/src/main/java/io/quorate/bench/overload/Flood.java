@@ -1,25 +1,20 @@
 package io.quorate.bench.overload;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
 import io.quorate.client.QuorateClient;
-import io.quorate.concurrent.Futures;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /** Sends one kind of request from the calling thread. Not thread-safe. */
 final class Flood {
   /** Requests in flight while the capacity is measured. */
-  private static final int CLOSED_LOOP = 256;
+  static final int CLOSED_LOOP = 256;
 
   /** Limits the memory of the benchmark. Requests above it count as not offered. */
   private static final int MAX_OUTSTANDING = 100_000;
 
-  private static final long DRAIN_SECONDS = 60;
+  /** An open loop sends in bursts, since a wake-up for each request would take the processor time that it measures. */
+  private static final long BURST_NANOS = 500_000;
 
   /**
    * Requests per second in the second half of a run, when the queues are full.
@@ -30,8 +25,8 @@ final class Flood {
 
   private final QuorateClient client;
   private final RequestKind kind;
-  private final Semaphore free = new Semaphore(MAX_OUTSTANDING);
-  private final LongAdder succeeded = new LongAdder();
+  private final LoadGenerator closed = new LoadGenerator(CLOSED_LOOP);
+  private final LoadGenerator open = new LoadGenerator(MAX_OUTSTANDING);
   private long sent;
 
   Flood(QuorateClient client, RequestKind kind) {
@@ -39,37 +34,30 @@ final class Flood {
     this.kind = kind;
   }
 
-  /** Sends a number of requests without overloading the cluster, and waits for them. */
-  static void inGroups(int count, IntFunction<CompletableFuture<?>> request) {
-    for (int first = 0; first < count; first += CLOSED_LOOP) {
-      CompletableFuture.allOf(IntStream.range(first, Math.min(count, first + CLOSED_LOOP))
-              .mapToObj(request)
-              .toArray(CompletableFuture<?>[]::new))
-          .join();
-    }
-  }
-
   /** Sends a request whenever one has ended. */
-  Rates closedLoop(Duration time) {
-    return run(time, Double.POSITIVE_INFINITY, CLOSED_LOOP);
+  Rates closedLoop(Duration time) throws InterruptedException {
+    return run(closed, Schedule.UNPACED, time);
   }
 
   /** Sends requests at a fixed rate, however many are waiting. */
-  Rates openLoop(Duration time, double perSecond) {
-    return run(time, perSecond, MAX_OUTSTANDING);
+  Rates openLoop(Duration time, double perSecond) throws InterruptedException {
+    Schedule even = Schedule.atRate(perSecond);
+    return run(open, (number, now) -> even.due(number, now) / BURST_NANOS * BURST_NANOS, time);
   }
 
-  private Rates run(Duration time, double perSecond, int outstanding) {
-    sendFor(time.dividedBy(2), perSecond, outstanding);
+  private Rates run(LoadGenerator load, Schedule schedule, Duration time)
+      throws InterruptedException {
+    Schedule half = schedule.limit(time.dividedBy(2));
+    load.send(half, (number, due) -> kind.send(client, sent++));
     long began = System.nanoTime();
     long processorBefore = processorNanos();
     long sentBefore = sent;
-    long succeededBefore = succeeded.sum();
-    sendFor(time.dividedBy(2), perSecond, outstanding);
+    long succeededBefore = load.successes();
+    load.send(half, (number, due) -> kind.send(client, sent++));
     double seconds = (System.nanoTime() - began) / 1e9;
     return new Rates(
         (sent - sentBefore) / seconds,
-        (succeeded.sum() - succeededBefore) / seconds,
+        (load.successes() - succeededBefore) / seconds,
         (processorNanos() - processorBefore) / 1e9 / seconds);
   }
 
@@ -81,29 +69,9 @@ final class Flood {
         .toNanos();
   }
 
-  private void sendFor(Duration time, double perSecond, int outstanding) {
-    long began = System.nanoTime();
-    long first = sent;
-    for (long passed = 0; passed < time.toNanos(); passed = System.nanoTime() - began) {
-      if (sent - first < perSecond * (passed + 1) / 1e9
-          && MAX_OUTSTANDING - free.availablePermits() < outstanding) {
-        free.acquireUninterruptibly();
-        Futures.onComplete(kind.send(client, sent++), (result, failure) -> {
-          succeeded.add(failure == null ? 1 : 0);
-          free.release();
-        });
-      } else {
-        LockSupport.parkNanos(500_000);
-      }
-    }
-  }
-
   /** Waits until all requests have ended. */
   void drain() throws InterruptedException {
-    if (!free.tryAcquire(MAX_OUTSTANDING, DRAIN_SECONDS, TimeUnit.SECONDS)) {
-      throw new IllegalStateException(
-          kind.label() + ": requests are still running after " + DRAIN_SECONDS + " s");
-    }
-    free.release(MAX_OUTSTANDING);
+    closed.drain();
+    open.drain();
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.bench.overload;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
@@ -7,7 +9,6 @@ import io.quorate.model.Bytes;
 import java.util.ArrayDeque;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,7 +19,8 @@ import picocli.CommandLine.Mixin;
         "Sends 200 small gets and puts a second, and prints their times for bench overload until its output is closed.",
     mixinStandardHelpOptions = true)
 public final class LightClientCommand implements Callable<Integer> {
-  private static final long EVERY_NANOS = 5_000_000;
+  private static final Schedule RATE = Schedule.atRate(200);
+  private static final int MAX_IN_FLIGHT = 100_000;
   private static final long LEASE_SECONDS = 3;
 
   @Mixin
@@ -29,10 +31,9 @@ public final class LightClientCommand implements Callable<Integer> {
     try (QuorateClient client = target.open();
         Session session = openSession(client)) {
       ArrayDeque<CompletableFuture<LightSamples.Sample>> running = new ArrayDeque<>();
-      long began = System.nanoTime();
-      for (long sent = 0; !System.out.checkError(); sent++) {
-        long due = began + sent * EVERY_NANOS;
-        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+      Schedule untilClosed =
+          (number, now) -> System.out.checkError() ? Schedule.END : RATE.due(number, now);
+      new LoadGenerator(MAX_IN_FLIGHT).send(untilClosed, (sent, due) -> {
         Bytes key = Bytes.utf8("a/light/" + sent % 101);
         CompletableFuture<?> request =
             sent % 2 == 0 ? client.get(key) : client.put(key, RequestKind.VALUE);
@@ -40,7 +41,8 @@ public final class LightClientCommand implements Callable<Integer> {
         while (!running.isEmpty() && running.element().isDone()) {
           System.out.println(running.remove().join().line());
         }
-      }
+        return request;
+      });
       System.err.println(
           "lease of the light client: " + (session.isLost() ? session.lost().join() : "kept"));
     }

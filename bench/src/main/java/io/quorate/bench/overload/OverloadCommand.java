@@ -1,5 +1,6 @@
 package io.quorate.bench.overload;
 
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.ClientConfig;
 import io.quorate.client.QuorateClient;
@@ -32,6 +33,9 @@ public final class OverloadCommand implements Callable<Integer> {
 
   /** A latency up to this multiple of the quiet p99 is normal. */
   private static final int NORMAL = 5;
+
+  private static final Duration QUIET_WARM_UP = Duration.ofSeconds(20);
+  private static final Duration QUIET_TIME = Duration.ofSeconds(10);
 
   @Mixin
   private BenchTarget target = new BenchTarget();
@@ -72,10 +76,12 @@ public final class OverloadCommand implements Callable<Integer> {
     LightSamples probe = new LightSamples(
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)));
     try (QuorateClient setup = target.open()) {
-      Flood.inGroups(RequestKind.KEYS, i -> setup.put(RequestKind.readKey(i), RequestKind.VALUE));
+      new LoadGenerator(Flood.CLOSED_LOOP)
+          .prepare(RequestKind.KEYS, i -> setup.put(RequestKind.readKey(i), RequestKind.VALUE));
+      double quiet = quietP99(probe);
       for (String kind : kinds) {
         if (kind.equals(BACKGROUND)) {
-          new BackgroundWork(setup, probe, quietP99(probe)).measure();
+          new BackgroundWork(setup, probe, quiet).measure();
         } else if (kind.equals(BESIDE_WRITERS)) {
           try (QuorateClient writers = target.open()) {
             new BesideWriters(writers, Duration.ofSeconds(seconds)).measure(setup);
@@ -84,6 +90,7 @@ public final class OverloadCommand implements Callable<Integer> {
           measure(
               RequestKind.valueOf(kind.toUpperCase(Locale.ROOT).replace('-', '_')),
               probe,
+              quiet,
               setup.config());
         }
       }
@@ -91,7 +98,7 @@ public final class OverloadCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void measure(RequestKind kind, LightSamples probe, ClientConfig config)
+  private void measure(RequestKind kind, LightSamples probe, double quiet, ClientConfig config)
       throws InterruptedException {
     Duration run = Duration.ofSeconds(seconds);
     try (QuorateClient client =
@@ -102,7 +109,7 @@ public final class OverloadCommand implements Callable<Integer> {
       Flood.Rates capacity = flood.closedLoop(run);
       LightSamples.Summary light = probe.between(warm, System.nanoTime());
       flood.drain();
-      double quiet = quietP99(probe);
+
       new Row(kind.label(), 0, capacity, light, quiet, Double.NaN).print();
       for (int factor : factors) {
         long began = System.nanoTime();
@@ -116,10 +123,9 @@ public final class OverloadCommand implements Callable<Integer> {
     }
   }
 
-  private double quietP99(LightSamples probe) throws InterruptedException {
-    TimeUnit.SECONDS.sleep(1);
-    long began = System.nanoTime();
-    TimeUnit.MILLISECONDS.sleep(seconds * 500L);
-    return probe.between(began, System.nanoTime()).p99Millis();
+  /** Measures before any load: the compactions that follow one would raise the baseline. */
+  private static double quietP99(LightSamples probe) throws InterruptedException {
+    long began = System.nanoTime() + QUIET_WARM_UP.toNanos();
+    return probe.between(began, began + QUIET_TIME.toNanos()).p99Millis();
   }
 }

@@ -2,7 +2,8 @@ package io.quorate.bench.watch;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.RangeOptions;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -104,24 +104,15 @@ public final class CatchUpCommand implements Callable<Integer> {
   private void overwrite(QuorateClient client) throws InterruptedException {
     Random random = new Random(1);
     byte[] noise = new byte[valueBytes];
-    Semaphore permits = new Semaphore(inFlight);
-    AtomicLong failed = new AtomicLong();
-    for (long i = 0; i < revisions; i++) {
-      permits.acquire();
+    LoadGenerator load = new LoadGenerator(inFlight).sendAll(revisions, number -> {
       random.nextBytes(noise);
-      int number = i < keys ? (int) i : random.nextInt(keys);
-      var unused = client.put(key(number), Bytes.copyOf(noise)).whenComplete((put, failure) -> {
-        if (failure != null) {
-          failed.incrementAndGet();
-        }
-        permits.release();
-      });
-    }
-    permits.acquire(inFlight);
+      return client.put(
+          key(number < keys ? (int) number : random.nextInt(keys)), Bytes.copyOf(noise));
+    });
     System.out.println(JSON.createObjectNode()
         .put("phase", "overwrite")
         .put("puts", revisions)
-        .put("errors", failed.get()));
+        .put("errors", load.errors()));
   }
 
   private void watch(QuorateClient client, String phase, KeyRange range, long first, long last)

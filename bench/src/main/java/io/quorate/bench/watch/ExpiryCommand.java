@@ -1,6 +1,6 @@
 package io.quorate.bench.watch;
 
-import io.quorate.bench.load.ClosedLoop;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.watch.Watch;
@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -98,20 +96,14 @@ public final class ExpiryCommand implements Callable<Integer> {
 
   /** Notes for each key the earliest time at which it may end: its time to live after the put was sent. */
   private void putAll(QuorateClient client, long first, long[] due) throws InterruptedException {
-    Semaphore free = new Semaphore(PUTS_AT_ONCE);
-    AtomicInteger failed = new AtomicInteger();
-    for (int i = 0; i < keys; i++) {
-      free.acquire();
+    LoadGenerator load = new LoadGenerator(PUTS_AT_ONCE).sendAll(keys, number -> {
+      int i = (int) number;
       due[i] = first + TimeUnit.SECONDS.toNanos(i) / rate;
       Duration ttl = Duration.ofNanos(Math.max(1, due[i] - System.nanoTime()));
       Bytes key = Bytes.utf8(PREFIX + HexFormat.of().toHexDigits(i * SCATTER));
-      var unused = client.put(key, key, ttl).whenComplete((done, failure) -> {
-        failed.addAndGet(failure == null ? 0 : 1);
-        free.release();
-      });
-    }
-    free.acquire(PUTS_AT_ONCE);
-    System.out.println("put " + keys + " keys, " + failed + " failed");
+      return client.put(key, key, ttl);
+    });
+    System.out.println("put " + keys + " keys, " + load.errors() + " failed");
   }
 
   private static void probe(QuorateClient client, String phase, long seconds)
@@ -121,10 +113,12 @@ public final class ExpiryCommand implements Callable<Integer> {
     measure("get " + phase, random -> client.get(key.apply(random)), seconds);
   }
 
-  private static void measure(String name, ClosedLoop.Request request, long seconds)
+  private static void measure(String name, LoadGenerator.Request request, long seconds)
       throws InterruptedException {
-    System.out.println(new ClosedLoop(request, ClosedLoop.Mode.ASYNC, OTHER_CLIENTS)
-        .run("quorate", name, Duration.ofSeconds(3), Duration.ofSeconds(seconds), List.of()));
+    System.out.println(new LoadGenerator(OTHER_CLIENTS)
+        .startClients(request)
+        .measureAndStop(
+            "quorate", name, Duration.ofSeconds(3), Duration.ofSeconds(seconds), List.of()));
   }
 
   /** Compares the time of each deletion event with the time of its key. */

@@ -1,6 +1,8 @@
 package io.quorate.bench.watch;
 
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.ProcessCost;
+import io.quorate.bench.generator.Schedule;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.watch.Watch;
 import io.quorate.client.watch.WatchEvent;
@@ -13,11 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
@@ -30,9 +31,8 @@ final class FanOut {
   static final int HEAD_BYTES = 2 * Long.BYTES;
 
   private static final int KEYS = 1000;
-  private static final long POLL_NANOS = 10_000_000;
   /** Delay after the watches are opened, before the idle measurement. */
-  private static final long SETTLE_NANOS = 2_000_000_000L;
+  private static final long SETTLE_MILLIS = 2_000;
 
   /**
    * Parameters of a run.
@@ -44,18 +44,17 @@ final class FanOut {
   record Parameters(
       int watchers, int stalled, int inFlight, int valueBytes, WatchOptions options) {}
 
+  private record Delivery(AtomicInteger watchersLeft, CompletableFuture<Boolean> done) {}
+
   private final QuorateClient writer;
   private final List<QuorateClient> clients;
   private final Parameters parameters;
   private final List<Long> pids;
   private final Bytes prefix =
       Bytes.utf8("bench-watch/" + Long.toHexString(System.nanoTime()) + "/");
-  private final Map<Long, AtomicInteger> undelivered = new ConcurrentHashMap<>();
-  private final Semaphore permits;
+  private final Map<Long, Delivery> undelivered = new ConcurrentHashMap<>();
   private final Recorder latency = new Recorder(3);
   private final AtomicLong events = new AtomicLong();
-  private final AtomicLong failed = new AtomicLong();
-  private volatile boolean over;
 
   FanOut(
       QuorateClient writer, List<QuorateClient> clients, Parameters parameters, List<Long> pids) {
@@ -63,7 +62,6 @@ final class FanOut {
     this.clients = clients;
     this.parameters = parameters;
     this.pids = pids;
-    this.permits = new Semaphore(parameters.inFlight());
   }
 
   FanOutResult run(Duration warmUp, Duration measured) throws InterruptedException {
@@ -72,28 +70,27 @@ final class FanOut {
     List<Watch> watches = new ArrayList<>();
     try {
       open(watches);
-      LockSupport.parkNanos(SETTLE_NANOS);
+      Thread.sleep(SETTLE_MILLIS);
       ProcessCost idle = ProcessCost.of(pids);
       long ownIdle = ownMemory();
-      Thread putting = new Thread(this::put, "bench-writer");
-      putting.start();
-      park(warmUp);
+      LoadGenerator puts =
+          new LoadGenerator(parameters.inFlight()).start(Schedule.UNPACED, this::put);
+      Thread.sleep(warmUp.toMillis());
       Histogram unused = latency.getIntervalHistogram();
       long eventsBefore = events.get();
       ProcessCost before = ProcessCost.of(pids);
       long startedAt = System.nanoTime();
-      park(measured);
+      Thread.sleep(measured.toMillis());
       long reported = events.get() - eventsBefore;
       double seconds = (System.nanoTime() - startedAt) / 1e9;
       ProcessCost cost = ProcessCost.of(pids).since(before);
       Histogram received = latency.getIntervalHistogram();
-      over = true;
-      putting.join();
+      puts.stop();
       return new FanOutResult(
           parameters.watchers(),
           parameters.inFlight(),
           reported,
-          failed.get(),
+          puts.errors(),
           seconds,
           received,
           cost,
@@ -133,45 +130,23 @@ final class FanOut {
       long number = head.getLong();
       latency.recordValue(Math.max(0, now - head.getLong()));
       events.incrementAndGet();
-      AtomicInteger left = undelivered.get(number);
-      if (left != null && left.decrementAndGet() == 0) {
-        undelivered.remove(number);
-        permits.release();
+      Delivery delivery = undelivered.get(number);
+      if (delivery != null && delivery.watchersLeft().decrementAndGet() == 0) {
+        delivery.done().complete(true);
       }
     }
   }
 
-  private void put() {
-    for (long number = 0; !over; number++) {
-      try {
-        if (!permits.tryAcquire(1, java.util.concurrent.TimeUnit.SECONDS)) {
-          number--;
-          continue;
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-      long own = number;
-      undelivered.put(own, new AtomicInteger(parameters.watchers()));
-      ByteBuffer value = ByteBuffer.allocate(parameters.valueBytes());
-      value.putLong(own).putLong(System.nanoTime());
-      Bytes key = prefix.concat(Bytes.utf8("key-" + own % KEYS));
-      var unused = writer.put(key, Bytes.wrap(value.array())).whenComplete((done, failure) -> {
-        if (failure != null) {
-          failed.incrementAndGet();
-          if (undelivered.remove(own) != null) {
-            permits.release();
-          }
-        }
-      });
-    }
-  }
-
-  private static void park(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    while (end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(Math.min(POLL_NANOS, Math.max(1, end - System.nanoTime())));
-    }
+  /** The result completes when the put is acknowledged and all watchers have received it. */
+  private CompletableFuture<?> put(long number) {
+    Delivery delivery =
+        new Delivery(new AtomicInteger(parameters.watchers()), new CompletableFuture<>());
+    undelivered.put(number, delivery);
+    ByteBuffer value = ByteBuffer.allocate(parameters.valueBytes());
+    value.putLong(number).putLong(System.nanoTime());
+    return writer
+        .put(prefix.concat(Bytes.utf8("key-" + number % KEYS)), Bytes.wrap(value.array()))
+        .thenCompose(put -> delivery.done())
+        .whenComplete((done, failure) -> undelivered.remove(number));
   }
 }

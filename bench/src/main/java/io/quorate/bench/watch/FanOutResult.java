@@ -2,7 +2,7 @@ package io.quorate.bench.watch;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.ProcessCost;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 

@@ -2,23 +2,21 @@ package io.quorate.bench.watch;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.load.ProcessCost;
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.ProcessCost;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.PutOptions;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.lease.Session;
 import io.quorate.model.Bytes;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,7 +37,8 @@ public final class LeaseLoadCommand implements Callable<Integer> {
   /** The client sends a keep-alive after one third of the time to live. */
   private static final int KEEP_ALIVES_PER_TTL = 3;
 
-  private static final long POLL_NANOS = 200_000_000;
+  private static final long POLL_MILLIS = 200;
+  private static final int WRITERS = 16;
 
   @Mixin
   private BenchTarget target = new BenchTarget();
@@ -83,11 +82,11 @@ public final class LeaseLoadCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     AtomicLong lost = new AtomicLong();
-    try (QuorateClient keeper = open();
-        QuorateClient writer = open()) {
+    try (QuorateClient keeper = target.open();
+        QuorateClient writer = target.open()) {
       List<Session> sessions = grant(keeper, lost);
       ProcessCost before = ProcessCost.of(pids);
-      park(Duration.ofSeconds(seconds));
+      TimeUnit.SECONDS.sleep(seconds);
       ProcessCost cost = ProcessCost.of(pids).since(before);
       double perSecond = (double) sessions.size() * KEEP_ALIVES_PER_TTL / ttl;
       ObjectNode kept = JSON.createObjectNode();
@@ -104,54 +103,40 @@ public final class LeaseLoadCommand implements Callable<Integer> {
     }
   }
 
-  private QuorateClient open() {
-    return target.open();
-  }
-
   private List<Session> grant(QuorateClient client, AtomicLong lost) throws InterruptedException {
     ConcurrentLinkedQueue<Session> granted = new ConcurrentLinkedQueue<>();
-    AtomicLong failures = new AtomicLong();
-    Semaphore permits = new Semaphore(inFlight);
-    Recorder latency = new Recorder(3);
+
     ProcessCost before = ProcessCost.of(pids);
     long startedAt = System.nanoTime();
-    for (int i = 0; i < leases; i++) {
-      permits.acquire();
-      int number = i;
-      long sent = System.nanoTime();
-      CompletableFuture<Session> pending = client.leases().session(ttl);
-      CompletableFuture<?> done = withKey
-          ? pending.thenCompose(session -> client.put(
-              Bytes.utf8("bench-lease/" + number),
-              Bytes.utf8("v"),
-              PutOptions.DEFAULT.withLease(session.id())))
-          : pending;
-      var unusedKept = pending.thenAccept(session -> {
-        granted.add(session);
-        var unusedCallback = session.lost().thenAccept(why -> lost.incrementAndGet());
-      });
-      var unusedEnd = done.whenComplete((session, failure) -> {
-        permits.release();
-        latency.recordValue(System.nanoTime() - sent);
-        if (failure != null) {
-          failures.incrementAndGet();
-        }
-      });
-    }
-    permits.acquire(inFlight);
+    LoadGenerator load = new LoadGenerator(inFlight);
+    load.sendAll(
+        leases,
+        number -> client.leases().session(ttl).thenCompose(session -> {
+          granted.add(session);
+          var unused = session.lost().thenAccept(why -> lost.incrementAndGet());
+          return withKey
+              ? client
+                  .put(
+                      Bytes.utf8("bench-lease/" + number),
+                      Bytes.utf8("v"),
+                      PutOptions.DEFAULT.withLease(session.id()))
+                  .thenRun(() -> {})
+              : CompletableFuture.allOf();
+        }));
     double took = (System.nanoTime() - startedAt) / 1e9;
     ProcessCost cost = ProcessCost.of(pids).since(before);
-    ObjectNode line = line("grant", latency.getIntervalHistogram());
-    line.put("leases", granted.size()).put("errors", failures.get()).put("seconds", took);
+    ObjectNode line = line("grant", load);
+    line.put("leases", granted.size()).put("seconds", took);
     line.put("perSecond", Math.round(granted.size() / took));
     line.put("serverCpuUsPerGrant", cost.cpuMillis() * 1000.0 / Math.max(1, granted.size()));
     System.out.println(line);
     return new ArrayList<>(granted);
   }
 
-  private static ObjectNode line(String phase, Histogram latency) {
+  private static ObjectNode line(String phase, LoadGenerator load) {
+    Histogram latency = load.interval();
     ObjectNode line = JSON.createObjectNode();
-    line.put("phase", phase);
+    line.put("phase", phase).put("errors", load.errors());
     line.put("p50us", latency.getValueAtPercentile(50) / 1000);
     line.put("p99us", latency.getValueAtPercentile(99) / 1000);
     line.put("maxUs", latency.getMaxValue() / 1000);
@@ -159,69 +144,24 @@ public final class LeaseLoadCommand implements Callable<Integer> {
   }
 
   /** Measures concurrent puts before and during the expiry of all leases. */
-  private void expire(QuorateClient keeper, QuorateClient writer, List<Session> sessions) {
-    Foreground puts = new Foreground(writer);
-    puts.begin();
-    park(Duration.ofSeconds(Math.min(10, seconds)));
-    System.out.println(line("foreground before", puts.take()));
+  private void expire(QuorateClient keeper, QuorateClient writer, List<Session> sessions)
+      throws InterruptedException {
+    LoadGenerator puts = new LoadGenerator(WRITERS)
+        .startClients(random -> writer.put(
+            Bytes.utf8("bench-foreground/" + random.nextInt(WRITERS * 1000)), Bytes.utf8("v")));
+    TimeUnit.SECONDS.sleep(Math.min(10, seconds));
+    System.out.println(line("foreground before", puts));
     long startedAt = System.nanoTime();
     sessions.forEach(Session::close);
-    park(Duration.ofSeconds(ttl * 2 / 3));
+    TimeUnit.SECONDS.sleep(ttl * 2 / 3);
     // From now on the first leases may expire.
-    Histogram unused = puts.take();
+    Histogram unused = puts.interval();
     while (!keeper.leases().list().join().isEmpty()) {
-      LockSupport.parkNanos(POLL_NANOS);
+      Thread.sleep(POLL_MILLIS);
     }
-    ObjectNode line = line("foreground while all expire", puts.take());
+    ObjectNode line = line("foreground while all expire", puts);
     line.put("allGoneAfterSeconds", (System.nanoTime() - startedAt) / 1e9);
     System.out.println(line);
-    puts.end();
-  }
-
-  /** Sixteen writers. Each waits for its put before the next one. */
-  private static final class Foreground {
-    private static final int WRITERS = 16;
-
-    private final QuorateClient client;
-    private final Recorder latency = new Recorder(3);
-    private volatile boolean over;
-
-    Foreground(QuorateClient client) {
-      this.client = client;
-    }
-
-    void begin() {
-      for (int i = 0; i < WRITERS; i++) {
-        put(i, 0);
-      }
-    }
-
-    private void put(int writer, long number) {
-      if (over) {
-        return;
-      }
-      long sent = System.nanoTime();
-      var unused = client
-          .put(Bytes.utf8("bench-foreground/" + writer + "/" + number % 1000), Bytes.utf8("v"))
-          .whenComplete((done, failure) -> {
-            latency.recordValue(System.nanoTime() - sent);
-            put(writer, number + 1);
-          });
-    }
-
-    Histogram take() {
-      return latency.getIntervalHistogram();
-    }
-
-    void end() {
-      over = true;
-    }
-  }
-
-  private static void park(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    while (end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(end - System.nanoTime());
-    }
+    puts.stop();
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.bench.watch;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.bench.generator.LoadGenerator;
 import io.quorate.bench.setup.BenchTarget;
 import io.quorate.client.QuorateClient;
 import io.quorate.concurrent.TaskScheduler;
@@ -11,11 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,9 +70,6 @@ public final class OverwriteCommand implements Callable<Integer> {
       description = "Data directories of the stores whose size is measured, one for each replica.")
   List<Path> dirs = List.of();
 
-  private final Recorder latency = new Recorder(3);
-  private final AtomicLong done = new AtomicLong();
-  private final AtomicLong failed = new AtomicLong();
   private final long startedAt = System.nanoTime();
   private long longestSilence;
   private long lastResponse = startedAt;
@@ -85,20 +80,21 @@ public final class OverwriteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    LoadGenerator load = new LoadGenerator(inFlight);
     StoreFiles files = new StoreFiles(dirs);
     // Print on a separate thread: measuring the disk usage on the sending thread would look like a
     // pause.
     TaskScheduler printer = new TaskScheduler("disk-use");
     try (QuorateClient client = target.open();
-        PastReads past = new PastReads(client, starts(), done::get)) {
+        PastReads past = new PastReads(client, starts(), load::successes)) {
       printer
-          .task("measurement of the disk use", () -> print(files.use(), past))
+          .task("measurement of the disk use", () -> print(load, files.use(), past))
           .every(Duration.ofSeconds(every));
-      put(client);
+      put(load, client);
       printer.close();
-      print(files.use(), past);
+      print(load, files.use(), past);
       past.violations().forEach(System.err::println);
-      return failed.get() == 0 && past.violations().isEmpty() ? 0 : 1;
+      return load.errors() == 0 && past.violations().isEmpty() ? 0 : 1;
     } finally {
       printer.interrupt(Duration.ZERO);
     }
@@ -112,33 +108,19 @@ public final class OverwriteCommand implements Callable<Integer> {
     return Bytes.utf8(String.format("overwrite/%08d", number));
   }
 
-  private void put(QuorateClient client) throws InterruptedException {
+  private void put(LoadGenerator load, QuorateClient client) throws InterruptedException {
     Random random = new Random(1);
     byte[] noise = new byte[valueBytes];
-    Semaphore permits = new Semaphore(inFlight);
-    for (long i = 0; i < overwrites; i++) {
-      permits.acquire();
+    load.sendAll(overwrites, number -> {
       random.nextBytes(noise);
-      Bytes key = key(random.nextInt(keys));
-      long sent = System.nanoTime();
-      var unused = client.put(key, Bytes.copyOf(noise)).whenComplete((put, failure) -> {
-        onResponse(sent, failure == null);
-        permits.release();
-      });
-    }
-    permits.acquire(inFlight);
+      return client.put(key(random.nextInt(keys)), Bytes.copyOf(noise)).thenRun(this::onSuccess);
+    });
   }
 
-  private synchronized void onResponse(long sent, boolean well) {
+  private synchronized void onSuccess() {
     long now = System.nanoTime();
-    latency.recordValue(now - sent);
-    if (well) {
-      longestSilence = Math.max(longestSilence, now - lastResponse);
-      lastResponse = now;
-      done.incrementAndGet();
-    } else {
-      failed.incrementAndGet();
-    }
+    longestSilence = Math.max(longestSilence, now - lastResponse);
+    lastResponse = now;
   }
 
   private synchronized long takeLongestSilence() {
@@ -147,16 +129,16 @@ public final class OverwriteCommand implements Callable<Integer> {
     return silence;
   }
 
-  private void print(StoreFiles.Use disk, PastReads past) {
-    Histogram part = latency.getIntervalHistogram();
+  private void print(LoadGenerator load, StoreFiles.Use disk, PastReads past) {
+    Histogram part = load.interval();
     long now = System.nanoTime();
-    long all = done.get();
+    long all = load.successes();
     long versions = keys + all - past.writtenAtCompacted();
     long retained = versions * (key(0).length() + valueBytes) * dirs.size();
     ObjectNode line = JSON.createObjectNode();
     line.put("second", (now - startedAt) / 1_000_000_000)
         .put("done", all)
-        .put("errors", failed.get());
+        .put("errors", load.errors());
     line.put("perSecond", Math.round((all - printedDone) * 1e9 / (now - printedAt)));
     line.put("p50us", part.getValueAtPercentile(50) / 1000);
     line.put("p99us", part.getValueAtPercentile(99) / 1000);

@@ -5,17 +5,18 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.QuorateException;
 import io.quorate.client.RangeOptions;
 import io.quorate.client.RefusedException;
+import io.quorate.concurrent.Futures;
+import io.quorate.concurrent.TaskScheduler;
 import io.quorate.model.Bytes;
 import io.quorate.model.KeyRange;
 import io.quorate.proto.RefusalCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -25,7 +26,7 @@ import java.util.function.LongSupplier;
  * counters.
  */
 final class PastReads implements AutoCloseable {
-  private static final long PACE_MILLIS = 50;
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final int TURNS_PER_MOMENT = 20;
   private static final int KEYS_PER_READ = 100;
   /** Maximum number of recorded revisions. A short retention keeps far fewer. */
@@ -52,8 +53,8 @@ final class PastReads implements AutoCloseable {
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong failedReads = new AtomicLong();
   private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
-  private final CountDownLatch over = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::run, "past-reads");
+  private final TaskScheduler scheduler = new TaskScheduler("past-reads");
+  private long turns;
   private volatile long writtenAtCompacted;
 
   /**
@@ -66,7 +67,7 @@ final class PastReads implements AutoCloseable {
     this.client = client;
     this.starts = List.copyOf(starts);
     this.written = written;
-    thread.start();
+    scheduler.task("read of old revisions", this::run).every(PAUSE);
   }
 
   /** Returns the number of reads that found the expected content. */
@@ -99,19 +100,13 @@ final class PastReads implements AutoCloseable {
 
   private void run() {
     try {
-      for (long turn = 0; !over.await(PACE_MILLIS, TimeUnit.MILLISECONDS); turn++) {
-        try {
-          turn(turn);
-        } catch (CompletionException e) {
-          if (e.getCause() instanceof QuorateException) {
-            failedReads.incrementAndGet();
-          } else {
-            violated("unknown: unexpected failure of a read: " + e.getCause());
-          }
-        }
+      turn(turns++);
+    } catch (RuntimeException e) {
+      if (Futures.cause(e) instanceof QuorateException) {
+        failedReads.incrementAndGet();
+      } else {
+        violated("unknown: unexpected failure of a read: " + Futures.cause(e));
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -192,11 +187,6 @@ final class PastReads implements AutoCloseable {
 
   @Override
   public void close() {
-    over.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    scheduler.close();
   }
 }

@@ -46,21 +46,21 @@ final class AsyncWorkload {
   }
 
   /** Inserts the next record of the load phase. */
-  OpenLoop.Operation load() {
-    return new OpenLoop.Operation("INSERT", client.put(key(loaded++), record()));
+  AsyncRun.Operation load() {
+    return new AsyncRun.Operation("INSERT", client.put(key(loaded++), record()));
   }
 
   /** Starts the next operation of the run phase. */
-  OpenLoop.Operation next() {
+  AsyncRun.Operation next() {
     String kind = kinds.nextValue();
     return switch (kind) {
-      case "read" -> new OpenLoop.Operation("READ", read(existing()));
-      case "update" -> new OpenLoop.Operation("UPDATE", client.put(existing(), record()));
+      case "read" -> new AsyncRun.Operation("READ", read(existing()));
+      case "update" -> new AsyncRun.Operation("UPDATE", client.put(existing(), record()));
       case "scan" ->
-        new OpenLoop.Operation("SCAN", client.scan(existing(), 1 + random.nextInt(maxScan)));
+        new AsyncRun.Operation("SCAN", client.scan(existing(), 1 + random.nextInt(maxScan)));
       case "insert" -> {
         long number = inserts.nextValue();
-        yield new OpenLoop.Operation(
+        yield new AsyncRun.Operation(
             "INSERT",
             client
                 .put(key(number), record())
@@ -69,7 +69,7 @@ final class AsyncWorkload {
       default -> {
         byte[] key = existing();
         byte[] record = record();
-        yield new OpenLoop.Operation(
+        yield new AsyncRun.Operation(
             Timeline.READ_MODIFY_WRITE, read(key).thenCompose(found -> client.put(key, record)));
       }
     };

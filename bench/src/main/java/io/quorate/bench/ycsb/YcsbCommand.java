@@ -214,12 +214,12 @@ public final class YcsbCommand implements Callable<Integer> {
       if (!skipLoad
           && print(
                   "-- load",
-                  new OpenLoop(0, LOAD_IN_FLIGHT, new Timeline(0)).run(work::load, records, 0))
+                  new AsyncRun(0, LOAD_IN_FLIGHT, new Timeline(0)).run(work::load, records, 0))
               != 0) {
         return 1;
       }
       Timeline timeline = new Timeline(warmup);
-      OpenLoop loop = new OpenLoop(rate, rate == 0 ? threads : MAX_IN_FLIGHT, timeline);
+      AsyncRun loop = new AsyncRun(rate, rate == 0 ? threads : MAX_IN_FLIGHT, timeline);
       return report(chosen, loop.run(work::next, operations, warmup + seconds), timeline);
     }
   }

@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class OpenLoopTest {
+class AsyncRunTest {
   @Test
   void aStallCountsForAllOperationsThatItDelays() throws InterruptedException {
     AtomicInteger started = new AtomicInteger();
     // Only the first response is slow. With one operation in progress, it delays the 19 that are
     // planned within 20 ms.
-    String measured = new OpenLoop(1000, 1, new Timeline(0))
+    String measured = new AsyncRun(1000, 1, new Timeline(0))
         .run(
-            () -> new OpenLoop.Operation(
+            () -> new AsyncRun.Operation(
                 "READ",
                 started.getAndIncrement() == 0
                     ? new CompletableFuture<Boolean>()
@@ -30,9 +30,9 @@ class OpenLoopTest {
 
   @Test
   void failuresAreCounted() throws InterruptedException {
-    String measured = new OpenLoop(0, 4, new Timeline(0))
+    String measured = new AsyncRun(0, 4, new Timeline(0))
         .run(
-            () -> new OpenLoop.Operation(
+            () -> new AsyncRun.Operation(
                 "READ", CompletableFuture.failedFuture(new IllegalStateException())),
             5,
             0);

@@ -1,4 +1,4 @@
-package io.quorate.bench.load;
+package io.quorate.bench.generator;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;

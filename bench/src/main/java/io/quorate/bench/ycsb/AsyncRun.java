@@ -1,25 +1,23 @@
 package io.quorate.bench.ycsb;
 
+import io.quorate.bench.generator.LoadGenerator;
+import io.quorate.bench.generator.Schedule;
+import io.quorate.concurrent.TaskScheduler;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Starts operations from one thread at a fixed rate, without waiting for responses. The latency of an operation counts from its
+ * Runs YCSB's operations without a thread for each, and records them by kind. The latency of an operation counts from its
  * planned start, so a stall shows in all operations that it has delayed. Used once.
  */
-final class OpenLoop {
-  private static final Logger LOG = LoggerFactory.getLogger(OpenLoop.class);
-  private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+final class AsyncRun {
+  private static final Duration SAMPLE_PAUSE = Duration.ofSeconds(1);
 
   /** An operation that has started, with YCSB's name for its kind. */
   record Operation(String kind, CompletableFuture<?> response) {}
@@ -37,7 +35,7 @@ final class OpenLoop {
    * @param rate operations per second; 0 starts each as soon as fewer than the maximum are in progress
    * @param maxInFlight maximum number of operations in progress
    */
-  OpenLoop(long rate, int maxInFlight, Timeline timeline) {
+  AsyncRun(long rate, int maxInFlight, Timeline timeline) {
     this.timeline = timeline;
     this.rate = rate;
     this.maxInFlight = maxInFlight;
@@ -51,39 +49,25 @@ final class OpenLoop {
    * @return the measurements in YCSB's text format
    */
   String run(Supplier<Operation> operations, long count, long seconds) throws InterruptedException {
-    Semaphore free = new Semaphore(maxInFlight);
+    Schedule schedule = (rate == 0 ? Schedule.UNPACED : Schedule.atRate((double) rate))
+        .limit(count == 0 ? Long.MAX_VALUE : count);
+    LoadGenerator load = new LoadGenerator(maxInFlight);
     start = System.nanoTime();
     sampled = start;
-    long started = 0;
-    while ((count == 0 || started < count)
-        && (seconds == 0 || System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds))) {
-      acquire(free, 1);
-      long planned = rate == 0 ? System.nanoTime() : start + (long) (started * 1e9 / rate);
-      for (long early = planned - System.nanoTime();
-          early > 0;
-          early = planned - System.nanoTime()) {
-        LockSupport.parkNanos(early);
-      }
-      Operation operation = operations.get();
-      started++;
-      var unused = operation.response().whenComplete((response, failure) -> {
-        record(operation.kind(), System.nanoTime() - planned, failure);
-        free.release();
-      });
+    try (TaskScheduler sampler = new TaskScheduler("timeline")) {
+      sampler.task("sample of the timeline", this::sample).every(SAMPLE_PAUSE);
+      load.send(
+          seconds == 0 ? schedule : schedule.limit(Duration.ofSeconds(seconds)), (number, due) -> {
+            Operation operation = operations.get();
+            return operation
+                .response()
+                .whenComplete((response, failure) ->
+                    record(operation.kind(), System.nanoTime() - due, failure));
+          });
+      load.drain();
     }
-    acquire(free, maxInFlight);
     sample();
     return export();
-  }
-
-  /** Waits for responses. Also takes the samples that are due, so that a stall shows in the timeline. */
-  private void acquire(Semaphore free, int permits) throws InterruptedException {
-    do {
-      if (System.nanoTime() - sampled >= SAMPLE_NANOS) {
-        sample();
-      }
-    } while (!free.tryAcquire(
-        permits, sampled + SAMPLE_NANOS - System.nanoTime(), TimeUnit.NANOSECONDS));
   }
 
   private void sample() {
@@ -97,11 +81,7 @@ final class OpenLoop {
     Tally tally = tallies.computeIfAbsent(
         kind, first -> new Tally(new Recorder(3), new AtomicLong(), new AtomicLong()));
     tally.micros().recordValue(nanos / 1000);
-    if (failure == null) {
-      tally.succeeded().incrementAndGet();
-    } else if (tally.failed().getAndIncrement() == 0) {
-      LOG.warn("request failed, further failures are only counted: cause={}", failure.toString());
-    }
+    (failure == null ? tally.succeeded() : tally.failed()).incrementAndGet();
   }
 
   private String export() {
