@@ -1,6 +1,6 @@
 package io.quorate.placement.history;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,9 +50,9 @@ public record TimeMap(List<Sample> samples) {
         || sample.drawn() < before.drawn()) {
       return this;
     }
-    List<Sample> all = new ArrayList<>(samples);
-    all.add(sample);
-    return new TimeMap(thinned(all, Math.max(0, all.size() - MAX_SAMPLES), sample.age()));
+    Sample[] all = samples.toArray(new Sample[samples.size() + 1]);
+    all[samples.size()] = sample;
+    return new TimeMap(thinned(all, Math.max(0, all.length - MAX_SAMPLES), sample.age()));
   }
 
   /**
@@ -74,19 +74,17 @@ public record TimeMap(List<Sample> samples) {
     return samples.subList(first, samples.size());
   }
 
-  private static List<Sample> thinned(List<Sample> all, int from, long now) {
-    List<Sample> kept = new ArrayList<>(all.size());
-    for (int i = from; i < all.size(); i++) {
-      boolean between = !kept.isEmpty() && i + 1 < all.size();
-      if (between) {
-        long older = kept.get(kept.size() - 1).age();
-        if ((all.get(i + 1).age() - older) * PARTS <= now - older) {
-          continue;
-        }
+  /** Overwrites the array. */
+  private static List<Sample> thinned(Sample[] all, int from, long now) {
+    int kept = 0;
+    long older = 0;
+    for (int i = from; i < all.length; i++) {
+      if (kept == 0 || i + 1 == all.length || (all[i + 1].age() - older) * PARTS > now - older) {
+        older = all[i].age();
+        all[kept++] = all[i];
       }
-      kept.add(all.get(i));
     }
-    return kept;
+    return List.of(Arrays.copyOf(all, kept));
   }
 
   /** Returns the last sample that is not after this age. */
