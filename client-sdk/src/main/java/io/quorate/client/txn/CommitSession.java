@@ -75,10 +75,6 @@ final class CommitSession {
   private @Nullable CompletableFuture<Void> prepared;
   private boolean dead;
 
-  CommitSession(Context context, Head head, long deadlineNanos) {
-    this(context, head, deadlineNanos, parts -> CompletableFuture.allOf());
-  }
-
   /** @param whileLocked runs once, when all parts are locked. The transaction commits after it, or is rolled back if it fails */
   CommitSession(
       Context context,
