@@ -316,7 +316,9 @@ class WatchIT {
       }
     }
     for (Acked one : acked) {
-      assertThat(known).as("Acknowledged %s", one).contains(name(one.revision(), one.key()));
+      assertThat(known.contains(name(one.revision(), one.key())))
+          .as("Acknowledged %s", one)
+          .isTrue();
     }
     newest.forEach((key, event) ->
         assertThat(read(client, key, last)).as("Newest of %s", key).isEqualTo(value(event)));

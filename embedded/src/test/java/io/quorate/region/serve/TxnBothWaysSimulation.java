@@ -26,12 +26,8 @@ import io.quorate.model.KeyRange;
 import io.quorate.proto.Request;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
-import io.quorate.raft.storage.RaftDatabase;
-import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.region.serve.call.RegionHostConfig;
-import io.quorate.region.storage.StoreFamilies;
 import io.quorate.testing.Seeds;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,9 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Goal: clients cannot detect the boundaries of regions. Method: the same random etcd transactions with all their
@@ -57,21 +51,9 @@ class TxnBothWaysSimulation {
   private static final long SECOND = 1_000_000_000;
   private static final int KEYS = 8;
   private static final int TXNS = 40;
-  private static final List<RaftDatabase> DATABASES = new ArrayList<>();
 
-  @BeforeAll
-  static void openDatabases(@TempDir Path directory) {
-    for (int store = 1; store <= 3; store++) {
-      DATABASES.add(RaftDatabase.open(
-          directory.resolve("store-" + store), StoreFamilies.all(), RaftDatabaseConfig.defaults()));
-    }
-  }
-
-  @AfterAll
-  static void closeDatabases() {
-    DATABASES.forEach(RaftDatabase::close);
-    DATABASES.clear();
-  }
+  @RegisterExtension
+  static final SimDisks DISKS = new SimDisks();
 
   @Seeds(60)
   void inOneRegionAsOverTwo(long seed) {
@@ -146,7 +128,7 @@ class TxnBothWaysSimulation {
       scheduler = new SimScheduler(seed);
       SimOracle oracle = new SimOracle(scheduler, 0, 2_000_000);
       cluster = new SimRegions(
-          scheduler, oracle, SimFaults.none(), DATABASES, RegionHostConfig.defaults());
+          scheduler, oracle, SimFaults.none(), DISKS.next(), RegionHostConfig.defaults());
       wire = new SimWire(cluster, SimWire.Weather.CALM, 1, new SimProcess(scheduler));
       calls = new SimTxnCalls(wire, oracle.port(1), 1);
       transactions = new TransactionClient(

@@ -23,12 +23,8 @@ import io.quorate.proto.Request;
 import io.quorate.proto.ScanLocksRequest;
 import io.quorate.raft.sim.SimFaults;
 import io.quorate.raft.sim.SimScheduler;
-import io.quorate.raft.storage.RaftDatabase;
-import io.quorate.raft.storage.RaftDatabaseConfig;
 import io.quorate.region.serve.call.RegionHostConfig;
-import io.quorate.region.storage.StoreFamilies;
 import io.quorate.testing.Seeds;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,13 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs small transactions over two or three regions. The client's coordinators and lock resolvers and the regions'
@@ -54,40 +45,9 @@ import org.rocksdb.RocksDBException;
 class TxnSimulation {
   private static final long MILLISECOND = 1_000_000;
   private static final long SECOND = 1000 * MILLISECOND;
-  private static final List<RaftDatabase> DATABASES = new ArrayList<>();
 
-  /** Number of runs per database. A store that loads its regions also finds those of all earlier runs. */
-  private static final int RUNS_PER_DATABASE = 50;
-
-  @TempDir
-  private static Path directory = Path.of("");
-
-  private static int runs;
-
-  @BeforeEach
-  void openDatabases() throws RocksDBException {
-    if (runs++ % RUNS_PER_DATABASE != 0) {
-      return;
-    }
-    closeDatabases();
-    for (int store = 1; store <= 3; store++) {
-      DATABASES.add(RaftDatabase.open(
-          directory.resolve(runs + "-" + store),
-          StoreFamilies.all(),
-          RaftDatabaseConfig.defaults()));
-    }
-  }
-
-  @AfterAll
-  static void closeDatabases() throws RocksDBException {
-    for (RaftDatabase database : DATABASES) {
-      database.close();
-      try (Options options = new Options()) {
-        RocksDB.destroyDB(database.directory().toString(), options);
-      }
-    }
-    DATABASES.clear();
-  }
+  @RegisterExtension
+  static final SimDisks DISKS = new SimDisks();
 
   /** Two concurrent transactions without faults. Only the order of the messages is random. */
   @Seeds(100)
@@ -153,7 +113,7 @@ class TxnSimulation {
           scheduler,
           oracle,
           bad ? SimFaults.bad() : SimFaults.none(),
-          DATABASES,
+          DISKS.next(),
           RegionHostConfig.defaults());
     }
 

@@ -410,11 +410,18 @@ class EtcdWatchStreamSimulation {
       }
 
       void deliver() {
-        List<WatchEvent> left = history.stream()
-            .filter(event -> event.revision() > delivered && range.contains(event.key()))
+        if (demand == 0) {
+          return;
+        }
+        int first = history.size();
+        while (first > 0 && history.get(first - 1).revision() > delivered) {
+          first--;
+        }
+        List<WatchEvent> left = history.subList(first, history.size()).stream()
+            .filter(event -> range.contains(event.key()))
             .skip(nextSub)
             .toList();
-        if (demand == 0 || (left.isEmpty() && !progressWanted)) {
+        if (left.isEmpty() && !progressWanted) {
           return;
         }
         demand--;
