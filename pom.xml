@@ -83,10 +83,10 @@
     <test.jvm.options>-Xms384m -Xmx1g ${quick.jvm.options} -XX:+UseSerialGC</test.jvm.options>
     <!-- Set by the profile huge-pages. -->
     <huge.pages.option/>
-    <!-- JVMs that run the integration tests of a module at the same time: most of them wait more than they compute.
-         Modules that would leave processors idle use more. FreeBase has ports for four. -->
-    <cluster.test.forks>2</cluster.test.forks>
-    <!-- The same for unit tests. Modules beside which no other can be built use two. -->
+    <!-- Classes of integration tests that run at the same time: most of them wait more than they compute. They share one JVM,
+         which loads and compiles the servers once. A class that inspects or changes the whole JVM needs JUnit's @Isolated. -->
+    <cluster.test.threads>2</cluster.test.threads>
+    <!-- JVMs that run the unit tests of a module. Modules beside which no other can be built use two. -->
     <unit.test.forks>1</unit.test.forks>
     <!-- Set by the profile coverage. -->
     <argLine/>
@@ -297,8 +297,15 @@
               <include>**/*Simulation.java</include>
               <include>**/*Properties.java</include>
             </includes>
-            <forkCount>${cluster.test.forks}</forkCount>
-            <systemPropertyVariables><quorate.test.fork>$${surefire.forkNumber}</quorate.test.fork></systemPropertyVariables>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled = true
+                junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                junit.jupiter.execution.parallel.config.strategy = fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism = ${cluster.test.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${cluster.test.threads}
+              </configurationParameters>
+            </properties>
             <argLine>@{argLine} ${jvm.native.access} ${test.jvm.options}</argLine>
           </configuration>
           <executions>

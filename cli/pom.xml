@@ -13,7 +13,7 @@
 
   <properties>
     <unit.test.forks>2</unit.test.forks>
-    <cluster.test.forks>3</cluster.test.forks>
+    <cluster.test.threads>3</cluster.test.threads>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
     <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>

@@ -12,7 +12,7 @@
   <description>Backup, restore, archive, feeds into files and Kafka, mirror, and migration from etcd.</description>
 
   <properties>
-    <cluster.test.forks>3</cluster.test.forks>
+    <cluster.test.threads>3</cluster.test.threads>
     <api.f29f8852.phase>none</api.f29f8852.phase>
     <api.fedf471.phase>none</api.fedf471.phase>
   </properties>

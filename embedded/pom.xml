@@ -12,7 +12,7 @@
   <description>A whole cluster in one JVM, for development and for tests.</description>
   <properties>
     <!-- Only the simulations run beside this module. -->
-    <cluster.test.forks>4</cluster.test.forks>
+    <cluster.test.threads>4</cluster.test.threads>
     <!-- The published jar contains quorate-raft and jraft: see the profile release. -->
     <raft.included>false</raft.included>
     <raft.excluded>none</raft.excluded>

@@ -27,6 +27,9 @@
           <testClassesDirectory>${project.basedir}/../raft/target/test-classes</testClassesDirectory>
           <includes><include>**/*IT.java</include></includes>
           <failIfNoTests>true</failIfNoTests>
+          <!-- Each JVM runs one class at a time: Lincheck instruments all of it, and other tests count its threads. -->
+          <forkCount>2</forkCount>
+          <properties combine.self="override"/>
         </configuration>
       </plugin>
     </plugins>

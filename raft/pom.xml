@@ -12,7 +12,7 @@
   <description>An independent multi-group Raft on sofa-jraft: one shared log, shared threads, one stream per store pair.</description>
 
   <properties>
-    <cluster.test.forks>1</cluster.test.forks>
+    <cluster.test.threads>1</cluster.test.threads>
     <!-- The parent of jraft-core is in no public repository, so its dependencies are listed in the published POM. -->
     <flatten.dependencies>all</flatten.dependencies>
   </properties>

@@ -13,8 +13,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the start and the end of embedded clusters. */
+@Isolated("lists the threads of the JVM")
 class EmbeddedClusterLifeIT {
   private static final Bytes KEY = Bytes.utf8("k");
 

@@ -58,6 +58,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,7 @@ import org.slf4j.LoggerFactory;
  * before. The default is a few hundred requests. {@code -Dfuzz.minutes=N -Dfuzz.seed=S -Dfuzz.threads=T} runs the test
  * for N minutes with T concurrent requests, and appends a line to {@code target/fuzz-results.txt}.
  */
+@Isolated("measures the files, threads and heap of the JVM")
 class EtcdFuzzIT {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdFuzzIT.class);
   private static final int INPUTS = 300;

@@ -11,10 +11,13 @@ import java.util.stream.IntStream;
  * other socket receives one before its server binds it.
  */
 public final class FreeBase {
-  /** The build runs up to four test JVMs at a time. Each searches a range of its own. */
-  private static final int FORKS = 4;
 
-  private static final int PORTS_OF_FORK = 3_000;
+  private static final String RESTRICTED = "quorate.test.ports";
+  private static final int LOWEST = Integer.getInteger(RESTRICTED, 20_000);
+  private static final int PORTS = Integer.getInteger(RESTRICTED) == null ? 12_000 : 1_000;
+
+  /** Ports are taken in turn, since those of a concurrent test are free while its server is down. */
+  private static int next = ThreadLocalRandom.current().nextInt(PORTS);
 
   private FreeBase() {}
 
@@ -24,13 +27,10 @@ public final class FreeBase {
   }
 
   /** Same, with this many free ports. */
-  public static int port(int count) {
-    Integer restricted = Integer.getInteger("quorate.test.ports");
-    int from = 20_000 + Integer.getInteger("quorate.test.fork", 0) % FORKS * PORTS_OF_FORK;
+  public static synchronized int port(int count) {
     while (true) {
-      int base = restricted == null
-          ? ThreadLocalRandom.current().nextInt(from, from + PORTS_OF_FORK - count)
-          : restricted + ThreadLocalRandom.current().nextInt(1_000 - count);
+      int base = LOWEST + (next + count > PORTS ? 0 : next);
+      next = base - LOWEST + count;
       if (IntStream.range(base, base + count).allMatch(FreeBase::isFree)) {
         return base;
       }
