@@ -161,8 +161,10 @@ public final class LoadCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--op watch needs --db, and --op import does not go with it");
     }
-    // The libraries of other systems print to standard output, which is reserved for the results.
-    System.setOut(System.err);
+    if (binding != null) {
+      // The libraries of other systems print to standard output, which is reserved for the results.
+      System.setOut(System.err);
+    }
     try (AsyncStore store = binding == null
         ? new AsyncStore.Sdk(target.open())
         : AsyncStore.of(new YcsbBinding(binding, bindingPath, List.of(), properties))) {
