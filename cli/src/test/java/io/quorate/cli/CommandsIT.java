@@ -10,6 +10,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.client.txn.CommitStep;
 import io.quorate.client.txn.TransactionLimits;
 import io.quorate.model.Bytes;
+import io.quorate.testing.FreeBase;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CommandsIT {
-  private static final int BASE_PORT = 26_379;
+  private static final int BASE_PORT = FreeBase.port();
 
   private Path directory;
 

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -68,6 +69,11 @@ class RecoveryIT {
     cluster.stop();
   }
 
+  /** Each poll runs a whole command, which takes processor time from the starting processes. */
+  private static ConditionFactory eventually() {
+    return await().atMost(TIMEOUT).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(500));
+  }
+
   private record Ended(int exitCode, String out, String err) {
     boolean isDone() {
       return exitCode == 0;
@@ -100,7 +106,7 @@ class RecoveryIT {
 
   private void putBoth(String value) {
     for (String key : List.of("a", "z")) {
-      await().atMost(TIMEOUT).until(() -> quorate("put", key, value).isDone());
+      eventually().until(() -> quorate("put", key, value).isDone());
     }
   }
 
@@ -124,8 +130,7 @@ class RecoveryIT {
 
   /** Waits until all regions have three replicas, none of them on that store. */
   private void awaitRepairWithout(long store) {
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .untilAsserted(() -> assertThat(quorate("region", "list").out().lines().skip(1))
             .isNotEmpty()
             .allMatch(region -> region.split("/r", -1).length == 4)
@@ -171,7 +176,7 @@ class RecoveryIT {
     long old = id("store-3");
     lose("store-3");
     cluster.startMissing();
-    await().atMost(TIMEOUT).until(() -> id("store-3") > 3);
+    eventually().until(() -> id("store-3") > 3);
     awaitRepairWithout(old);
     bothAre("1");
   }
@@ -183,19 +188,17 @@ class RecoveryIT {
     lose(cluster.pds().toArray(String[]::new));
     configure(cluster.pds(), "rebuild=first");
     cluster.startMissing();
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .until(
             () -> quorate("recover", "pd", "--finish").err(),
             refusal -> refusal.contains(
                 "authentication is off, and every client that reaches the cluster can read and write all keys"));
     assertThat(quorate("recover", "pd").out())
         .contains("warning: users and roles are lost", "--finish --without-authentication");
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .until(() ->
             quorate("recover", "pd", "--finish", "--without-authentication").isDone());
-    await().atMost(TIMEOUT).untilAsserted(() -> bothAre("2"));
+    eventually().untilAsserted(() -> bothAre("2"));
     putBoth("3");
     bothAre("3");
     assertThat(quorate("recover", "pd").err()).contains("no rebuild is in progress");
@@ -211,11 +214,10 @@ class RecoveryIT {
         .contains("sent a heartbeat");
     leaveWorkInProgress();
     lose("store-1", "store-2");
-    await().atMost(TIMEOUT).until(() -> quorate("recover", "show").out().contains("RECOVERABLE"));
+    eventually().until(() -> quorate("recover", "show").out().contains("RECOVERABLE"));
     assertThat(quorate("recover", "regions", "--lost-stores", lost).out())
         .contains("nothing was changed");
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .until(() -> quorate("recover", "regions", "--lost-stores", lost, "--accept-data-loss")
             .isDone());
     bothAre("3");
@@ -223,11 +225,10 @@ class RecoveryIT {
     assertThat(quorate("get", "z/txn").out()).isEqualTo("all\n");
     putBoth("4");
     cluster.startMissing();
-    await().atMost(TIMEOUT).until(() -> id("store-1") > survivor && id("store-2") > survivor);
+    eventually().until(() -> id("store-1") > survivor && id("store-2") > survivor);
     awaitRepairWithout(0);
     bothAre("4");
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .untilAsserted(() -> assertThat(List.of(
                 quorate("get", "a/leased").out(), quorate("get", "z/leased").out()))
             .containsOnly(""));
@@ -248,21 +249,18 @@ class RecoveryIT {
     // The new stores at the old addresses wait for the end of the rebuild.
     cluster.startMissing();
 
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .untilAsserted(() ->
             assertThat(finishWithHoles().err()).contains("hold replicas and have not joined"));
-    await()
-        .atMost(TIMEOUT)
+    eventually()
         .untilAsserted(() -> assertThat(new ObjectMapper()
                 .readTree(quorate("recover", "pd", "--json").out())
                 .path("highest_revision")
                 .asLong())
             .isGreaterThanOrEqualTo(revision));
-    await().atMost(TIMEOUT).until(() -> finishWithHoles("--lost-stores", lost).isDone());
+    eventually().until(() -> finishWithHoles("--lost-stores", lost).isDone());
     // A follower may not know the cluster id yet. The first response must already show the regions.
-    Ended shown = await()
-        .atMost(TIMEOUT)
+    Ended shown = eventually()
         .until(
             () -> quorate("recover", "show", "--lost-stores", lost),
             ended -> !ended.out().isEmpty());
@@ -274,9 +272,9 @@ class RecoveryIT {
     putBoth("6");
     assertThat(modRevision("a")).isGreaterThan(revision);
     cluster.startMissing();
-    await().atMost(TIMEOUT).until(() -> id("store-1") > lastLost && id("store-2") > lastLost);
+    eventually().until(() -> id("store-1") > lastLost && id("store-2") > lastLost);
     awaitRepairWithout(lastLost);
-    await().atMost(TIMEOUT).until(() -> quorate("status").isDone());
+    eventually().until(() -> quorate("status").isDone());
   }
 
   private Ended finishWithHoles(String... more) {
