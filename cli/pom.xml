@@ -103,7 +103,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- The tests that mostly wait come first, while the simulations can still use the processors. -->
+          <!-- The same order on every file system. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <quorate.process.attached>true</quorate.process.attached>

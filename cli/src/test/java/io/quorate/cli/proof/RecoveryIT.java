@@ -260,7 +260,8 @@ class RecoveryIT {
             .isGreaterThanOrEqualTo(revision));
     eventually().until(() -> finishWithHoles("--lost-stores", lost).isDone());
     // A follower may not know the cluster id yet. The first response must already show the regions.
-    Ended shown = eventually()
+    Ended shown = await()
+        .atMost(TIMEOUT)
         .until(
             () -> quorate("recover", "show", "--lost-stores", lost),
             ended -> !ended.out().isEmpty());
