@@ -1,4 +1,4 @@
-/** Sends the requests of all benchmarks, and measures them. */
+/** Generates the load of the benchmarks, and measures it. */
 @NullMarked
 package io.quorate.bench.generator;
 

@@ -104,7 +104,6 @@ public final class NamespacesCommand implements Callable<Integer> {
 
   /** Creates the namespaces, four at a time, and measures the time to the first put of each. */
   private void create() throws InterruptedException {
-
     try (QuorateClient operator = target.open()) {
       LoadGenerator load = new LoadGenerator(4);
       load.prepare(count, blocking(number -> createAndPut(operator, number)));
