@@ -62,6 +62,7 @@ public final class LoadGenerator {
   private final AtomicLong successes = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+  private volatile @Nullable Exception senderFailure;
   private volatile boolean stopped;
 
   public LoadGenerator(int maxInFlight) {
@@ -133,7 +134,8 @@ public final class LoadGenerator {
       try {
         send(schedule, (number, due) -> attempt(() -> request.apply(number)));
       } catch (InterruptedException | RuntimeException e) {
-        record(0, e);
+        senderFailure = e;
+        errors.incrementAndGet();
       }
     };
     DaemonThreads.unstarted(sender, "load").start();
@@ -219,9 +221,13 @@ public final class LoadGenerator {
     free.release(maxInFlight);
   }
 
-  /** Ends the load for good, and waits for the last responses. */
+  /** Ends the load for good, and waits for the last responses. Throws if it has ended early: its figures would be wrong. */
   public void stop() throws InterruptedException {
     stopped = true;
+    Exception failure = senderFailure;
+    if (failure != null) {
+      throw new IllegalStateException("the load ended early: " + failure.getMessage(), failure);
+    }
     drain();
   }
 

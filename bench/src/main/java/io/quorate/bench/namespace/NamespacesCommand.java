@@ -259,7 +259,12 @@ public final class NamespacesCommand implements Callable<Integer> {
       light.stop();
       // Throws if the lease has ended.
       var unused = operator.namespace(name(1)).blocking().leases().keepAliveOnce(session.id());
-      return light.errors() == quietErrors ? 0 : 1;
+      long failed = light.errors() - quietErrors;
+      if (failed > 0) {
+        System.err.println(
+            failed + " requests of the light client failed during and between the floods");
+      }
+      return failed == 0 ? 0 : 1;
     }
   }
 

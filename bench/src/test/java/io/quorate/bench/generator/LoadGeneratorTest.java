@@ -75,6 +75,18 @@ class LoadGeneratorTest {
   }
 
   @Test
+  void stopFailsIfTheSenderHasEndedEarly() {
+    LoadGenerator running = load.start(
+        (number, now) -> {
+          throw failure;
+        },
+        number -> request());
+    await().until(() -> running.errors() > 0);
+
+    assertThatThrownBy(running::stop).hasCause(failure);
+  }
+
+  @Test
   void preparationEndsAtTheFirstFailure() {
     assertThatThrownBy(() -> load.prepare(100, number -> CompletableFuture.failedFuture(failure)))
         .hasCause(failure);
