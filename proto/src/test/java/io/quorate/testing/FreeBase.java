@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
  * other socket receives one before its server binds it.
  */
 public final class FreeBase {
-
   private static final String RESTRICTED = "quorate.test.ports";
   private static final int LOWEST = Integer.getInteger(RESTRICTED, 20_000);
   private static final int PORTS = Integer.getInteger(RESTRICTED) == null ? 12_000 : 1_000;
@@ -28,13 +27,15 @@ public final class FreeBase {
 
   /** Same, with this many free ports. */
   public static synchronized int port(int count) {
-    while (true) {
+    for (int tried = 0; tried < PORTS; tried += count) {
       int base = LOWEST + (next + count > PORTS ? 0 : next);
       next = base - LOWEST + count;
       if (IntStream.range(base, base + count).allMatch(FreeBase::isFree)) {
         return base;
       }
     }
+    throw new IllegalStateException(
+        "no " + count + " consecutive ports from " + LOWEST + " on are free");
   }
 
   private static boolean isFree(int port) {
