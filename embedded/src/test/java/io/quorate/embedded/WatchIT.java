@@ -164,6 +164,7 @@ class WatchIT {
       }
       assertThat(immediate.upTo(last)).containsExactlyInAnyOrderElementsOf(history);
       assertThat(resumes.get()).isGreaterThan(20);
+      slow.cancel();
       watches.forEach(Watch::close);
       for (Watch watch : watches) {
         watch.done().get(60, TimeUnit.SECONDS);
@@ -195,6 +196,10 @@ class WatchIT {
 
     void hurry() {
       subscription.join().request(Long.MAX_VALUE);
+    }
+
+    void cancel() {
+      subscription.join().cancel();
     }
 
     @Override
