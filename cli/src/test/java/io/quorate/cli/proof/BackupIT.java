@@ -23,9 +23,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,11 +66,11 @@ class BackupIT {
         .start()) {
       QuorateClient client = from.client();
       Random random = new Random(1);
-      for (int i = 0; i < 2_000; i++) {
-        client
-            .put(key(i), Bytes.utf8("first " + i + ".".repeat(random.nextInt(2_000))))
-            .join();
-      }
+      IntStream.range(0, 2_000)
+          .mapToObj(i ->
+              client.put(key(i), Bytes.utf8("first " + i + ".".repeat(random.nextInt(2_000)))))
+          .toList()
+          .forEach(CompletableFuture::join);
       leased = client.leases().session(30).join().id();
       long bare = client.leases().grant(500).join().id();
       for (int i = 0; i < 12; i++) {
