@@ -28,6 +28,7 @@
     <module>console</module>
     <module>datamove</module>
     <module>cli</module>
+    <module>cli-tests</module>
     <module>spring-boot-starter</module>
     <module>bom</module>
     <module>distribution</module>
@@ -78,8 +79,9 @@
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <!-- JVMs of tests live for seconds or minutes, in which the optimizing compiler costs more time than it saves.
          Without that compiler the default code cache is only 48 MiB. A full one ends the JVM, so the size is set here and in .mvn.
-         The first compiler is cheap, so methods leave the interpreter early. -->
-    <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.25 -XX:MetaspaceSize=160m ${huge.pages.option}</quick.jvm.options>
+         The first compiler is cheap, so methods leave the interpreter early. With a variable number of threads it reads the
+         free memory after each method. -->
+    <quick.jvm.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.25 -XX:CICompilerCount=1 -XX:-UseDynamicNumberOfCompilerThreads -XX:MetaspaceSize=160m ${huge.pages.option}</quick.jvm.options>
     <test.jvm.options>-Xms384m -Xmx1g ${quick.jvm.options} -XX:+UseSerialGC</test.jvm.options>
     <!-- Set by the profile huge-pages. -->
     <huge.pages.option/>

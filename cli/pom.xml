@@ -13,15 +13,9 @@
 
   <properties>
     <unit.test.forks>2</unit.test.forks>
-    <cluster.test.threads>3</cluster.test.threads>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
     <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
-    <!-- Of the stores and placement drivers that tests start. -->
-    <process.jars>${project.build.directory}/${project.build.finalName}.jar${path.separator}${project.build.directory}/lib/*</process.jars>
-    <!-- They end before early compilation pays. The launcher has no leak detection either. -->
-    <process.jvm.options>-XX:CompileThresholdScaling=1 -XX:+UseSerialGC -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled</process.jvm.options>
-    <process.classes>${project.build.directory}/tests.jsa</process.classes>
   </properties>
 
   <dependencies>
@@ -85,32 +79,9 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Class data for the many processes that the tests start. -->
-        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-data</id><phase>pre-integration-test</phase><goals><goal>exec</goal></goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <executable>${java.home}/bin/java</executable>
-              <commandlineArgs>${quick.jvm.options} ${jvm.native.access} -Xlog:disable "--class-path=${process.jars}" "-XX:ArchiveClassesAtExit=${process.classes}" io.quorate.cli.Quorate bench rehearse --seconds 1</commandlineArgs>
-              <!-- A timeout only leaves less class data. An unexpected exception, such as a missing class, fails the build. -->
-              <successCodes>0,1,3,4,5,6</successCodes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
+        <!-- The module cli-tests runs the integration tests. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- The same order on every file system. -->
-          <runOrder>alphabetical</runOrder>
-          <systemPropertyVariables>
-            <quorate.process.attached>true</quorate.process.attached>
-            <quorate.process.classes>${process.classes}</quorate.process.classes>
-            <quorate.process.options>${quick.jvm.options} ${process.jvm.options} --class-path=${process.jars} -XX:SharedArchiveFile=${process.classes} -Xlog:cds*=off -Dquorate.native.directory=${project.build.directory}/native</quorate.process.options>
-          </systemPropertyVariables>
-        </configuration>
+        <configuration><skip>true</skip></configuration>
       </plugin>
     </plugins>
   </build>

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.testing.FreeBase;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -47,7 +48,7 @@ class MonitoringIT {
   void start(@TempDir Path directory) throws Exception {
     archive = UnpackedArchive.in(Files.createDirectory(directory.resolve("archive")));
     cluster = directory.resolve("cluster");
-    int port = FreePorts.base();
+    int port = FreeBase.port();
     UnpackedArchive.Ended started = archive.quorate(
         "cluster",
         "start",
