@@ -24,6 +24,10 @@ public final class UncaughtExceptions implements BeforeAllCallback, AfterAllCall
 
   @Override
   public void afterAll(ExtensionContext context) {
+    throwRecorded();
+  }
+
+  static void throwRecorded() {
     AssertionError first = FIRST.getAndSet(null);
     if (first != null) {
       throw first;
