@@ -96,7 +96,7 @@ public final class PagePublisher implements Flow.Publisher<KeyValue> {
         demand.decrementAndGet();
         try {
           subscriber.onNext(page.remove());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
           failure = e;
         }
       }

@@ -233,7 +233,7 @@ public final class CachedPrefix implements AutoCloseable {
       if (changed) {
         notifyListeners();
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       end(e, /* notifies= */ true);
     }
     ready.complete(this);

@@ -149,7 +149,7 @@ final class Delivery {
     }
     try {
       listener.onUpdate(item.update());
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       // The listener has not processed this update. To continue would lose it.
       synchronized (this) {
         queue.clear();
