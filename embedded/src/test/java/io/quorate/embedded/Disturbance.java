@@ -4,13 +4,10 @@ import io.quorate.model.Bytes;
 import io.quorate.model.Peer;
 import io.quorate.model.RegionDescriptor;
 import io.quorate.model.RegionId;
-import io.quorate.raft.LogException;
 import io.quorate.region.command.Split;
 import io.quorate.region.serve.RegionHost;
-import io.quorate.region.storage.RegionChecksum;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -84,14 +81,6 @@ final class Disturbance {
   boolean tryTransfer(Random random) {
     List<RegionHost> all = leaders();
     return !all.isEmpty() && tryTransfer(all.get(random.nextInt(all.size())), random);
-  }
-
-  /** Returns the leader's checksum of the key's region. The other replicas calculate theirs at the same log entry. */
-  RegionChecksum.Sum sum(Bytes key) {
-    return Awaitility.await()
-        .atMost(TIMEOUT)
-        .ignoreExceptionsMatching(failure -> failure.getCause() instanceof LogException)
-        .until(() -> leaderOf(key).check(0).get(60, TimeUnit.SECONDS), Objects::nonNull);
   }
 
   private static boolean done(CompletableFuture<?> change) {
