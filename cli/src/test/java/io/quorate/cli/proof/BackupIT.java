@@ -66,11 +66,13 @@ class BackupIT {
         .start()) {
       QuorateClient client = from.client();
       Random random = new Random(1);
-      IntStream.range(0, 2_000)
-          .mapToObj(i ->
-              client.put(key(i), Bytes.utf8("first " + i + ".".repeat(random.nextInt(2_000)))))
-          .toList()
-          .forEach(CompletableFuture::join);
+      for (int first = 0; first < 2_000; first += 100) {
+        IntStream.range(first, first + 100)
+            .mapToObj(i ->
+                client.put(key(i), Bytes.utf8("first " + i + ".".repeat(random.nextInt(2_000)))))
+            .toList()
+            .forEach(CompletableFuture::join);
+      }
       leased = client.leases().session(30).join().id();
       long bare = client.leases().grant(500).join().id();
       for (int i = 0; i < 12; i++) {
