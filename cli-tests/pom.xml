@@ -62,6 +62,7 @@
         <configuration>
           <testClassesDirectory>${cli.directory}/target/test-classes</testClassesDirectory>
           <workingDirectory>${cli.directory}</workingDirectory>
+          <includes><include>**/*IT.java</include></includes>
           <failIfNoTests>true</failIfNoTests>
           <!-- The same order on every file system. -->
           <runOrder>alphabetical</runOrder>

@@ -12,7 +12,6 @@
   <description>The command quorate: runs processes and clusters, reads and writes, inspects.</description>
 
   <properties>
-    <unit.test.forks>2</unit.test.forks>
     <!-- Jars in lib/tools, which servers do not load. The archive has the same list: distribution/src/assembly/archive.xml. -->
     <tools.groups>software.amazon.awssdk,org.reactivestreams,org.apache.kafka,org.openjdk.jmh,net.sf.jopt-simple,site.ycsb,org.apache.htrace,org.codehaus.jackson</tools.groups>
     <tools.artifacts>quorate-soak,commons-math3</tools.artifacts>
@@ -79,9 +78,15 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The module cli-tests runs the integration tests. -->
+        <!-- The module cli-tests runs the integration tests, unless -Dit.test selects some here. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><skip>true</skip></configuration>
+        <configuration>
+          <includes><include>**/*Simulation.java</include><include>**/*Properties.java</include></includes>
+          <systemPropertyVariables>
+            <quorate.process.attached>true</quorate.process.attached>
+            <quorate.process.options>${quick.jvm.options}</quorate.process.options>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>
