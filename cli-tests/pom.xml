@@ -41,6 +41,8 @@
         <configuration>
           <skip>${skipTests}</skip>
           <executable>${java.home}/bin/java</executable>
+          <!-- In milliseconds. A server that never becomes ready fails the build. -->
+          <timeout>300000</timeout>
         </configuration>
         <executions>
           <execution>
